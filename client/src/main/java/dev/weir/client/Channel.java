@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The operations of one channel in a {@link Session}, at the client's default deadline. For others,
- * or for messages that were named beforehand, pass requests to the session itself.
+ * The operations of one channel in a {@link Session}, at the client's default deadline. For other
+ * deadlines, pass requests to the session itself.
  *
  * <p>Reads see what the session wrote and what it has seen before; the {@link Session} says what
  * that means across regions. {@link #at} makes them cheaper, or stricter; {@link #kept} does so
@@ -106,6 +106,19 @@ public final class Channel {
     return name;
   }
 
+  /** As {@link #append(MessageId, long, Body)}, with text alone. */
+  public void append(MessageId message, long author, String text) {
+    append(message, author, Body.of(text));
+  }
+
+  /**
+   * Stores a message under an id from {@link WeirClient#nameMessage()}. After any failure the same
+   * call may be repeated: the message is stored once. Different messages under one id mix.
+   */
+  public void append(MessageId message, long author, Body body) {
+    session.ask(new Append(id, message, author, body), write());
+  }
+
   /** As {@link #append(long, String)}, without blocking. */
   public CompletionStage<MessageId> appendAsync(long author, String text) {
     return appendAsync(author, Body.of(text));
@@ -120,6 +133,17 @@ public final class Channel {
             session
                 .append(new Append(id, name, author, body), call)
                 .thenApply(acknowledged -> name));
+  }
+
+  /** As {@link #append(MessageId, long, String)}, without blocking. */
+  public CompletionStage<Void> appendAsync(MessageId message, long author, String text) {
+    return appendAsync(message, author, Body.of(text));
+  }
+
+  /** As {@link #append(MessageId, long, Body)}, without blocking. */
+  public CompletionStage<Void> appendAsync(MessageId message, long author, Body body) {
+    return asked(() -> session.append(new Append(id, message, author, body), write()))
+        .thenAccept(acknowledged -> {});
   }
 
   /**
@@ -175,19 +199,23 @@ public final class Channel {
     return session.get(new Get(id, message), call()).thenApply(Found::message);
   }
 
-  /** Replaces a message's body with text alone. */
+  /**
+   * Replaces a message's text and keeps its payload, which is read first. A payload that another
+   * edit writes at the same time may be overwritten. A client whose access token may not read
+   * writes an empty payload.
+   */
   public void edit(MessageId message, String text) {
-    edit(message, Body.of(text));
+    textEdit(message, text).run();
   }
 
-  /** Replaces a message's body. */
+  /** Replaces a message's text and payload, in one write and without a read. */
   public void edit(MessageId message, Body body) {
     session.ask(new Edit(id, message, body, timeAfter(message)), write());
   }
 
   /** As {@link #edit(MessageId, String)}, without blocking. */
   public CompletionStage<Void> editAsync(MessageId message, String text) {
-    return editAsync(message, Body.of(text));
+    return asked(() -> textEdit(message, text).start());
   }
 
   /** As {@link #edit(MessageId, Body)}, without blocking. */
@@ -266,6 +294,10 @@ public final class Channel {
   private Call write() {
     Call call = call();
     return durability.map(call::kept).orElse(call);
+  }
+
+  private TextEdit textEdit(MessageId message, String text) {
+    return new TextEdit(session, new Edit(id, message, Body.of(text), timeAfter(message)), write());
   }
 
   private void deleteBulk(DeleteBulk first) {

@@ -4,7 +4,6 @@ import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
-import dev.weir.messages.Channels;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
@@ -114,10 +113,7 @@ final class Errand {
 
   /** Whether it may leave something behind. */
   boolean isWrite() {
-    return query instanceof Query.Ask ask
-        && !(ask.request() instanceof History
-            || ask.request() instanceof Get
-            || ask.request() instanceof Channels);
+    return query instanceof Query.Ask ask && ask.request().isWrite();
   }
 
   /** Whether a reply is of a kind that it asks for. */

@@ -44,20 +44,31 @@ public interface Messages {
 
   /** Claims a channel for an import. Refused where imports are not told apart. */
   default CompletionStage<ImportDeletions> importInto(ImportInto request, Call call) {
-    return CompletableFuture.failedFuture(unknown());
+    return CompletableFuture.failedFuture(unknown(request));
   }
 
   /** Claims many channels for an import. Refused where imports are not told apart. */
   default CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return CompletableFuture.failedFuture(unknown());
+    return CompletableFuture.failedFuture(unknown(request));
   }
 
   /** Notes how far an import came. Refused where imports are not told apart. */
   default CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
-    return CompletableFuture.failedFuture(unknown());
+    return CompletableFuture.failedFuture(unknown(request));
   }
 
-  private static WeirException unknown() {
-    return new WeirException(ErrorCode.UNKNOWN_OPERATION, "imports are not told apart here");
+  /** Stores names of channels. Refused by a store that keeps none. */
+  default CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
+    return CompletableFuture.failedFuture(unknown(request));
+  }
+
+  /** The stored names of channels. Refused by a store that keeps none. */
+  default CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
+    return CompletableFuture.failedFuture(unknown(request));
+  }
+
+  private static WeirException unknown(Request<?> request) {
+    return new WeirException(
+        ErrorCode.UNKNOWN_OPERATION, request.getClass().getSimpleName() + " is not served here");
   }
 }

@@ -20,7 +20,9 @@ public sealed interface Request<A extends Answer>
         Channels,
         ImportInto,
         ImportProgress,
-        ImportChannels {
+        ImportChannels,
+        NameChannels,
+        GetChannelNames {
 
   /** Asks {@code messages} this: the one place where a request meets its method. */
   CompletionStage<A> ask(Messages messages, Call call);
@@ -30,4 +32,12 @@ public sealed interface Request<A extends Answer>
 
   /** The channel whose owner serves this; empty if any node does as well. */
   Optional<ChannelId> routingKey();
+
+  /** Whether the request may change stored data. */
+  default boolean isWrite() {
+    return !(this instanceof History
+        || this instanceof Get
+        || this instanceof Channels
+        || this instanceof GetChannelNames);
+  }
 }

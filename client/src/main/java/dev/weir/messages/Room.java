@@ -90,4 +90,14 @@ public interface Room extends Messages {
   default CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
     return answer(request, call);
   }
+
+  @Override
+  default CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
+    return answer(request, call);
+  }
+
+  @Override
+  default CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
+    return answer(request, call);
+  }
 }

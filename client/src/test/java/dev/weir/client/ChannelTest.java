@@ -77,6 +77,19 @@ class ChannelTest extends ClientFixture {
   }
 
   @Test
+  void appendUnderAnId_mayBeRepeated() throws Exception {
+    MessageId first = answer(client.nameMessage());
+    MessageId second = answer(client.nameMessage());
+    for (int i = 0; i < 2; i++) {
+      channel.append(first, 1, "one");
+      answer(channel.appendAsync(second, 2, "two"));
+    }
+    assertThat(channel.latest(50).messages())
+        .containsExactly(
+            Message.created(second, 2, Body.of("two")), Message.created(first, 1, Body.of("one")));
+  }
+
+  @Test
   void kept_isSaidOfWrites_andOfNothingElse() throws Exception {
     Channel kept = channel.kept(Durability.EVERY_REGION).at(ReadLevel.EVENTUAL);
     MessageId first = kept.append(1, "one");
@@ -100,6 +113,7 @@ class ChannelTest extends ClientFixture {
             .toList();
     int reads = asks.size() - 3;
     assertThat(asks.subList(0, reads))
+        .filteredOn(ask -> ask.request().isWrite())
         .hasSizeGreaterThanOrEqualTo(10)
         .extracting(Query.Ask::durability)
         .containsOnly(Optional.of(Durability.EVERY_REGION));

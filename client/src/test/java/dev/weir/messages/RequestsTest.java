@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -104,5 +105,14 @@ class RequestsTest {
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void channelNames_haveBounds() {
+    refused(() -> new NameChannels(Map.of()), "0 channels");
+    refused(() -> new GetChannelNames(Collections.nCopies(1_001, CHANNEL)), "1001 channels");
+    for (String name : List.of("", "é".repeat(129), "\ud83d")) {
+      refused(() -> new NameChannels(Map.of(CHANNEL, name)), "1 to 256 bytes");
+    }
   }
 }

@@ -30,7 +30,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-21, clocks",
               936,
-              "46517226cd39de5c9ceab2a8d858f84283d199751b83a0e13bfc77498a6607ac"));
+              "46517226cd39de5c9ceab2a8d858f84283d199751b83a0e13bfc77498a6607ac"),
+          new Seal(
+              "2026-12-25",
+              970,
+              "55964859a54e8c559b21e4cf4784e5260389f87d6f9a08f748cfd314cd7819ba"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

@@ -16,7 +16,13 @@ public enum Feature {
    * {@link dev.weir.messages.ImportInto} and {@link dev.weir.messages.ImportProgress}, and what
    * answers them.
    */
-  IMPORTS(2);
+  IMPORTS(2),
+
+  /**
+   * {@link dev.weir.messages.NameChannels}, {@link dev.weir.messages.GetChannelNames} and its
+   * answer.
+   */
+  CHANNEL_NAMES(3);
 
   /** Every feature that this version understands. */
   public static final Set<Feature> ALL = Set.of(values());

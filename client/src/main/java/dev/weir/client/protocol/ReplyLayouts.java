@@ -2,6 +2,7 @@ package dev.weir.client.protocol;
 
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.BulkProgress;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.DeleteBulk;
@@ -48,7 +49,12 @@ final class ReplyLayouts {
               new Layout<>(
                   148, ChannelPage.class, ReplyLayouts::channelPage, ReplyLayouts::channelPage),
               new Layout<>(
-                  149, ImportDeletions.class, ReplyLayouts::deletions, ReplyLayouts::deletions)));
+                  149, ImportDeletions.class, ReplyLayouts::deletions, ReplyLayouts::deletions),
+              new Layout<>(
+                  150,
+                  ChannelNames.class,
+                  (sink, answer) -> ChannelFields.writeNames(sink, answer.names()),
+                  source -> new ChannelNames(ChannelFields.readNames(source)))));
 
   private ReplyLayouts() {}
 
@@ -157,15 +163,13 @@ final class ReplyLayouts {
   private static void channelPage(FieldSink sink, ChannelPage page) {
     sink.flag(page.next().isPresent());
     page.next().ifPresent(next -> sink.i64(next.value()));
-    sink.u32(page.channels().size());
-    page.channels().forEach(channel -> sink.i64(channel.value()));
+    ChannelFields.writeList(sink, page.channels());
   }
 
   private static ChannelPage channelPage(FieldSource source) {
     Optional<ChannelId> next =
         source.flag() ? Optional.of(new ChannelId(source.i64())) : Optional.empty();
-    return new ChannelPage(
-        source.list(Channels.MAX_LIMIT, MessageFields.ID, id -> new ChannelId(id.i64())), next);
+    return new ChannelPage(ChannelFields.readList(source, Channels.MAX_LIMIT), next);
   }
 
   private static void deletions(FieldSink sink, ImportDeletions deletions) {

@@ -2,16 +2,19 @@ package dev.weir.client.protocol;
 
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Slice;
 import dev.weir.topology.ChannelId;
 import java.util.List;
@@ -69,7 +72,19 @@ final class RequestLayouts {
                   26,
                   ImportChannels.class,
                   RequestLayouts::importChannels,
-                  RequestLayouts::importChannels)));
+                  RequestLayouts::importChannels),
+              new Layout<>(
+                  27,
+                  NameChannels.class,
+                  (sink, request) -> ChannelFields.writeNames(sink, request.names()),
+                  source -> new NameChannels(ChannelFields.readNames(source))),
+              new Layout<>(
+                  28,
+                  GetChannelNames.class,
+                  (sink, request) -> ChannelFields.writeList(sink, request.channels()),
+                  source ->
+                      new GetChannelNames(
+                          ChannelFields.readList(source, ChannelNames.MAX_CHANNELS)))));
 
   private static final int NEWEST = 0;
   private static final int BEFORE = 1;
@@ -258,17 +273,12 @@ final class RequestLayouts {
 
   private static void importChannels(FieldSink sink, ImportChannels request) {
     uuid(sink, request.importId());
-    sink.u32(request.channels().size());
-    request.channels().forEach(channel -> sink.i64(channel.value()));
+    ChannelFields.writeList(sink, request.channels());
   }
 
   private static ImportChannels importChannels(FieldSource source) {
     return new ImportChannels(
-        uuid(source),
-        source.list(
-            ImportChannels.MAX_CHANNELS,
-            MessageFields.ID,
-            channel -> new ChannelId(channel.i64())));
+        uuid(source), ChannelFields.readList(source, ImportChannels.MAX_CHANNELS));
   }
 
   private static void uuid(FieldSink sink, UUID uuid) {

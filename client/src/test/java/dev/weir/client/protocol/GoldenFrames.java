@@ -6,6 +6,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Degraded;
@@ -17,6 +18,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
@@ -24,6 +26,7 @@ import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Page;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
@@ -100,6 +103,7 @@ final class GoldenFrames {
   private GoldenFrames() {
     requests();
     imports();
+    channelNames();
     replies();
     handshakes();
     workers();
@@ -175,6 +179,16 @@ final class GoldenFrames {
     ask("delete-bulk-before", deleteBefore(), ReadLevel.SESSION);
     ask("channels-first", new Channels(Optional.empty(), 100), ReadLevel.EVENTUAL);
     ask("channels-next", new Channels(Optional.of(CHANNEL), 100), ReadLevel.EVENTUAL);
+  }
+
+  private void channelNames() {
+    Map<ChannelId, String> names = Map.of(CHANNEL, "é", new ChannelId(-1), "#a");
+    ask("name-channels", new NameChannels(names), ReadLevel.SESSION);
+    ask(
+        "get-channel-names",
+        new GetChannelNames(List.of(CHANNEL, new ChannelId(-1))),
+        ReadLevel.SESSION);
+    answer("channel-names", new ChannelNames(names));
   }
 
   private void imports() {

@@ -32,11 +32,18 @@ class GoldenFramesTest {
   private static final SortedMap<Integer, String> SEALS =
       new TreeMap<>(
           Map.of(
-              43, "bdc5cc4fd58af7af4f733af6c438a4ead3330f73fe8df8f09977e054e9796ad5",
-              45, "30a8869c3f94ed60bf62096e9fb46b54a2181d321da0249a23f9fedb39cd44a0",
-              49, "df3f1998d7667f7d900be766ea216dab0f893d64e73aa792eaff9c55a6407cc3",
-              51, "ea9d595684c876172296ce5fa4b87d7f4c7487b0ecbd48dd5243e82c58120a10",
-              52, "6c59252f3871f39a743654cbb1699fcf1c6d776c96333a1036c1746048cfd125"));
+              43,
+              "bdc5cc4fd58af7af4f733af6c438a4ead3330f73fe8df8f09977e054e9796ad5",
+              45,
+              "30a8869c3f94ed60bf62096e9fb46b54a2181d321da0249a23f9fedb39cd44a0",
+              49,
+              "df3f1998d7667f7d900be766ea216dab0f893d64e73aa792eaff9c55a6407cc3",
+              51,
+              "ea9d595684c876172296ce5fa4b87d7f4c7487b0ecbd48dd5243e82c58120a10",
+              52,
+              "6c59252f3871f39a743654cbb1699fcf1c6d776c96333a1036c1746048cfd125",
+              55,
+              "70ed106022b014470bab90e18da8f9f53ddb3d6cc677ec47e65d47ee22288155"));
 
   private final List<String> lines;
 

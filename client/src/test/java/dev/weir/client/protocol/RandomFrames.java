@@ -6,6 +6,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Degraded;
@@ -17,6 +18,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
@@ -24,6 +26,7 @@ import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Page;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
@@ -44,6 +47,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -84,6 +88,8 @@ final class RandomFrames {
             () -> ask(deleteBulk()),
             () -> ask(new Channels(maybe(this::channel), 1 + below(Channels.MAX_LIMIT))),
             () -> ask(new ImportChannels(uuid(), some(this::channel))),
+            () -> ask(new NameChannels(names())),
+            () -> ask(new GetChannelNames(some(this::channel))),
             () -> ask(new ImportInto(channel(), uuid(), id())),
             () ->
                 ask(
@@ -103,6 +109,7 @@ final class RandomFrames {
             () -> answered(new Acknowledged()),
             () -> answered(new BulkProgress(maybe(this::deleteBulk))),
             () -> answered(new ChannelPage(some(this::channel), maybe(this::channel))),
+            () -> answered(new ChannelNames(names())),
             () -> answered(new ImportDeletions(maybe(this::id), some(this::id))));
   }
 
@@ -330,5 +337,13 @@ final class RandomFrames {
 
   private int below(int bound) {
     return random.nextInt(bound);
+  }
+
+  private Map<ChannelId, String> names() {
+    return some(this::channel).stream()
+        .distinct()
+        .collect(
+            Collectors.toMap(
+                channel -> channel, channel -> "é".repeat(1 + below(ChannelNames.MAX_BYTES / 2))));
   }
 }

@@ -1,18 +1,12 @@
 package dev.weir.node.access;
 
-import dev.weir.messages.Append;
-import dev.weir.messages.AppendAll;
-import dev.weir.messages.Channels;
-import dev.weir.messages.Delete;
-import dev.weir.messages.DeleteBulk;
-import dev.weir.messages.Edit;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.ImportChannels;
-import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Request;
 import dev.weir.topology.ChannelId;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 
@@ -38,19 +32,7 @@ public record Rights(Set<Role> roles, ChannelScope channels) {
 
   /** What is missing for this request; empty if nothing is. */
   public Optional<String> missingFor(Request<?> request) {
-    Role role =
-        switch (request) {
-          case History _, Get _, Channels _ -> Role.READ;
-          case Append _,
-              AppendAll _,
-              Edit _,
-              Delete _,
-              DeleteBulk _,
-              ImportInto _,
-              ImportProgress _,
-              ImportChannels _ ->
-              Role.WRITE;
-        };
+    Role role = request.isWrite() ? Role.WRITE : Role.READ;
     return missingFor(role).or(() -> missingOn(request));
   }
 
@@ -58,10 +40,9 @@ public record Rights(Set<Role> roles, ChannelScope channels) {
     return switch (request) {
       // What an import says of itself is about no channel.
       case ImportProgress _ -> Optional.empty();
-      case ImportChannels some ->
-          some.channels().stream()
-              .flatMap(channel -> missingOn(Optional.of(channel)).stream())
-              .findFirst();
+      case ImportChannels some -> missingOnAny(some.channels());
+      case NameChannels some -> missingOnAny(some.names().keySet());
+      case GetChannelNames some -> missingOnAny(some.channels());
       default -> missingOn(request.routingKey());
     };
   }
@@ -72,5 +53,9 @@ public record Rights(Set<Role> roles, ChannelScope channels) {
     return allowed
         ? Optional.empty()
         : Optional.of(channel.map(one -> "channel " + one).orElse("all channels"));
+  }
+
+  private Optional<String> missingOnAny(Collection<ChannelId> some) {
+    return some.stream().flatMap(channel -> missingOn(Optional.of(channel)).stream()).findFirst();
   }
 }

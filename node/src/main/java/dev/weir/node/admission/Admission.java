@@ -11,12 +11,14 @@ import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
@@ -69,7 +71,9 @@ public final class Admission implements Room {
           DeleteBulk _,
           ImportInto _,
           ImportProgress _,
-          ImportChannels _ ->
+          ImportChannels _,
+          NameChannels _,
+          GetChannelNames _ ->
           next.pass(request, call);
     };
   }
@@ -86,7 +90,9 @@ public final class Admission implements Room {
           Channels _,
           ImportInto _,
           ImportProgress _,
-          ImportChannels _ ->
+          ImportChannels _,
+          NameChannels _,
+          GetChannelNames _ ->
           Optional.empty();
     };
   }

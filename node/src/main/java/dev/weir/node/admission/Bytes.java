@@ -5,6 +5,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.BulkProgress;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Delete;
@@ -12,12 +13,14 @@ import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import java.util.List;
@@ -42,7 +45,9 @@ final class Bytes {
           Channels _,
           ImportInto _,
           ImportProgress _,
-          ImportChannels _ ->
+          ImportChannels _,
+          NameChannels _,
+          GetChannelNames _ ->
           LEAST;
     };
   }
@@ -51,7 +56,8 @@ final class Bytes {
     return switch (answer) {
       case Page page -> of(page.messages());
       case Found found -> of(found.message().stream().toList());
-      case Acknowledged _, BulkProgress _, ChannelPage _, ImportDeletions _ -> LEAST;
+      case Acknowledged _, BulkProgress _, ChannelPage _, ImportDeletions _, ChannelNames _ ->
+          LEAST;
     };
   }
 

@@ -7,8 +7,10 @@ import dev.weir.messages.Channels;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportInto;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
@@ -313,7 +315,9 @@ public final class DatabaseWork implements Room {
             || request instanceof AppendAll
             || request instanceof DeleteBulk
             || request instanceof ImportInto
-            || request instanceof ImportChannels)
+            || request instanceof ImportChannels
+            || request instanceof NameChannels
+            || request instanceof GetChannelNames)
         && call.level() != ReadLevel.STRONG
         && (call.level() == ReadLevel.EVENTUAL || call.tokens().outside(region).isEmpty())
         && call.durability().filter(Durability.EVERY_REGION::equals).isEmpty();

@@ -8,10 +8,12 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 
@@ -41,7 +43,9 @@ public enum Priority {
           DeleteBulk _,
           ImportInto _,
           ImportProgress _,
-          ImportChannels _ ->
+          ImportChannels _,
+          NameChannels _,
+          GetChannelNames _ ->
           DEFERRABLE;
       case History _, Get _ ->
           call.level() == ReadLevel.EVENTUAL ? DEFERRABLE : byRegion(call.regional());

@@ -3,13 +3,10 @@ package dev.weir.node.durability;
 import dev.weir.messages.Answer;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
-import dev.weir.messages.Channels;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
@@ -61,7 +58,7 @@ public final class EveryRegion implements Room {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    if (isRead(request)) {
+    if (!request.isWrite()) {
       return next.pass(request, call);
     }
     // Named from here on: another region may have another default.
@@ -70,10 +67,6 @@ public final class EveryRegion implements Room {
     return without.isEmpty()
         ? next.pass(request, call.kept(durability))
         : keepWithout(without, request, call);
-  }
-
-  private static boolean isRead(Request<?> request) {
-    return request instanceof History || request instanceof Get || request instanceof Channels;
   }
 
   private <A extends Answer> CompletionStage<Served<A>> keepWithout(

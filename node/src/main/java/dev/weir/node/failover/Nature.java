@@ -6,9 +6,11 @@ import dev.weir.messages.Channels;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportInto;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.topology.ChannelId;
@@ -43,7 +45,7 @@ record Nature(
    */
   static Nature of(Request<?> request, Call call, int home, Durability usual) {
     boolean read = request instanceof History || request instanceof Get;
-    boolean write = !read && !(request instanceof Channels);
+    boolean write = request.isWrite();
     boolean everywhere =
         write
             ? call.durability().orElse(usual) == Durability.EVERY_REGION || deletesBefore(request)
@@ -55,6 +57,8 @@ record Nature(
             || request instanceof DeleteBulk
             || request instanceof ImportInto
             || request instanceof ImportChannels
+            || request instanceof NameChannels
+            || request instanceof GetChannelNames
             || request instanceof Channels;
     return new Nature(
         request.routingKey(),

@@ -2,10 +2,7 @@ package dev.weir.node.route;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Channels;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
@@ -123,7 +120,7 @@ public final class Route implements Room {
           if (!isUnreached(code)) {
             return CompletableFuture.<Served<A>>failedStage(failure);
           }
-          return code.isUndone() || !isWrite(request) ? otherwise.get() : again(otherwise.get());
+          return code.isUndone() || !request.isWrite() ? otherwise.get() : again(otherwise.get());
         })
         .thenCompose(stage -> stage);
   }
@@ -133,10 +130,6 @@ public final class Route implements Room {
       CompletionStage<Served<A>> otherwise) {
     return otherwise.exceptionallyCompose(
         failure -> CompletableFuture.failedStage(WeirException.of(failure).afterUnknown()));
-  }
-
-  private static boolean isWrite(Request<?> request) {
-    return !(request instanceof History || request instanceof Get || request instanceof Channels);
   }
 
   /** Whether the node, not the request, was at fault. */

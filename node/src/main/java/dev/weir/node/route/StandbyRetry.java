@@ -2,10 +2,7 @@ package dev.weir.node.route;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Channels;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
@@ -58,10 +55,6 @@ public final class StandbyRetry implements Room {
         : answer.exceptionallyCompose(failure -> again(request, call, WeirException.of(failure)));
   }
 
-  private static boolean isWrite(Request<?> request) {
-    return !(request instanceof History || request instanceof Get || request instanceof Channels);
-  }
-
   /** If the standby fails, too, the owner's failure tells why; but a write may have been kept. */
   private <A extends Answer> CompletionStage<Served<A>> again(
       Request<A> request, Call call, WeirException failure) {
@@ -85,7 +78,7 @@ public final class StandbyRetry implements Room {
             : peers.ask(standby.get(), request, call.forward());
     return second.exceptionallyCompose(again ->
         CompletableFuture.failedStage(
-            isWrite(request) && !WeirException.of(again).code().isUndone()
+            request.isWrite() && !WeirException.of(again).code().isUndone()
                 ? failure.afterUnknown()
                 : failure));
   }

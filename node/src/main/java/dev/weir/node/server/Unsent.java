@@ -3,6 +3,7 @@ package dev.weir.node.server;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.BulkProgress;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Found;
 import dev.weir.messages.ImportDeletions;
@@ -94,7 +95,7 @@ final class Unsent {
   /** Whether an answer can wait. An answer to a write is small, and never refused. */
   static boolean canWait(Served<?> served) {
     return switch (wholeOf(served)) {
-      case Page _, Found _, ChannelPage _ -> true;
+      case Page _, Found _, ChannelPage _, ChannelNames _ -> true;
       case Acknowledged _, BulkProgress _, ImportDeletions _ -> false;
     };
   }
@@ -134,6 +135,7 @@ final class Unsent {
       case Page page -> bytesOf(page.messages());
       case Found found -> bytesOf(found.message().stream().toList());
       case ChannelPage page -> (long) page.channels().size() * OVERHEAD;
+      case ChannelNames some -> (long) some.names().size() * (OVERHEAD + ChannelNames.MAX_BYTES);
       case Acknowledged _, BulkProgress _, ImportDeletions _ -> 0;
     };
   }

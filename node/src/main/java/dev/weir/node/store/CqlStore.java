@@ -6,6 +6,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Deadline;
@@ -14,11 +15,13 @@ import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
@@ -55,6 +58,7 @@ public final class CqlStore implements Store, AutoCloseable {
   private final DeletedImports deletedImports;
   private final ImportClaims importClaims;
   private final Imports imports;
+  private final ChannelNameTable names;
   private final Scrubber scrubber;
   private final SelectProbe probe;
   private final Condition condition;
@@ -90,6 +94,7 @@ public final class CqlStore implements Store, AutoCloseable {
     this.deletions = new Deletions(database, index, marks, deletedImports, settings.writes());
     this.importClaims = new ImportClaims(database, settings.writes(), wall);
     this.imports = new Imports(database, importClaims);
+    this.names = new ChannelNameTable(database, settings.writes(), wall);
     this.probe = new SelectProbe(database);
     this.condition = database.condition(settings.connection().keyspace());
     this.clock = new SelectClock(database);
@@ -193,6 +198,16 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public CompletionStage<ChannelPage> channels(Channels request, Call call) {
     return answer(() -> selectChannels.ask(request, call));
+  }
+
+  @Override
+  public CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
+    return answer(() -> names.write(request, call));
+  }
+
+  @Override
+  public CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
+    return answer(() -> names.read(request, call));
   }
 
   @Override

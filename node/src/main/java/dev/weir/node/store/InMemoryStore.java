@@ -5,6 +5,7 @@ import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Deadline;
@@ -14,12 +15,14 @@ import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
@@ -28,6 +31,7 @@ import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Messages in memory, with the outcomes of Cassandra: cells with timestamps, tombstones and its
@@ -48,6 +53,7 @@ public final class InMemoryStore implements Store {
 
   private final Object lock = new Object();
   private final Map<ChannelId, MemoryChannel> channels = new TreeMap<>();
+  private final Map<ChannelId, String> names = new HashMap<>();
   private final MemoryImports imports;
   private final Doomstones doomstones;
   private final Ticker ticker;
@@ -154,6 +160,28 @@ public final class InMemoryStore implements Store {
           }
           return new ChannelPage(found, Optional.empty());
         });
+  }
+
+  @Override
+  public CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
+    return answer(
+        call,
+        () -> {
+          names.putAll(request.names());
+          return new Acknowledged();
+        });
+  }
+
+  @Override
+  public CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
+    return answer(
+        call,
+        () ->
+            new ChannelNames(
+                request.channels().stream()
+                    .distinct()
+                    .filter(names::containsKey)
+                    .collect(Collectors.toMap(channel -> channel, names::get))));
   }
 
   @Override

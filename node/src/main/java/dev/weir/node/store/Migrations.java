@@ -39,7 +39,8 @@ final class Migrations {
           "002-worker-leases.cql",
           "003-region-orders.cql",
           "004-imports.cql",
-          "005-import-claims.cql");
+          "005-import-claims.cql",
+          "006-channel-names.cql");
 
   /**
    * Steps up to this one are recorded by their number. Those after it only add tables, which older

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.messages.Channels;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
@@ -20,6 +22,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -202,6 +206,15 @@ class AccessTokenTest {
     assertThat(READER.missingFor(new Get(new ChannelId(1_999), id))).isEmpty();
     assertThat(READER.missingFor(new Get(new ChannelId(2_000), id))).contains("channel 2000");
     assertThat(READER.missingFor(new Channels(Optional.empty(), 1))).contains("all channels");
+    ChannelId own = new ChannelId(42);
+    ChannelId other = new ChannelId(2_000);
+    assertThat(READER.missingFor(new GetChannelNames(List.of(own)))).isEmpty();
+    assertThat(READER.missingFor(new GetChannelNames(List.of(own, other))))
+        .contains("channel 2000");
+    NameChannels naming = new NameChannels(Map.of(own, "a", other, "b"));
+    assertThat(READER.missingFor(naming)).contains("the role write");
+    assertThat(new Rights(Set.of(Role.WRITE), READER.channels()).missingFor(naming))
+        .contains("channel 2000");
     assertThat(READER.missingFor(Role.WRITE)).contains("the role write");
     Rights nobody = new Rights(Set.of(), ChannelScope.ALL);
     assertThat(nobody.missingFor(new Get(new ChannelId(42), id))).contains("the role read");

@@ -16,5 +16,6 @@ public interface StoreContract
         CursorContract,
         BulkContract,
         ImportContract,
+        ChannelNamesContract,
         ContentContract,
         ModelContract {}

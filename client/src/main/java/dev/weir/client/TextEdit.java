@@ -1,0 +1,77 @@
+package dev.weir.client;
+
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Edit;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Found;
+import dev.weir.messages.Get;
+import dev.weir.messages.Payload;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * An edit that keeps the message's payload. The database stores text and payload in one cell, so
+ * the payload is read and written back.
+ *
+ * <p>The edit is dated before the read. Edits that one caller starts in a row therefore keep their
+ * order, whichever read ends first.
+ *
+ * @param edit the new text, with an empty payload
+ * @param write the edit's call; the reads share its deadline
+ */
+record TextEdit(Session session, Edit edit, Call write) {
+
+  /** Blocks. */
+  void run() {
+    Found found;
+    try {
+      found = session.ask(get(), read(ReadLevel.SESSION));
+      if (found.message().isEmpty()) {
+        // Another region may hold the message, and the edit would erase its payload there.
+        found = session.ask(get(), read(ReadLevel.STRONG));
+      }
+    } catch (WeirException e) {
+      found = nothingIfForbidden(e);
+    }
+    session.ask(withPayloadOf(found), write);
+  }
+
+  /** As {@link #run}, without blocking. */
+  CompletionStage<Void> start() {
+    return session
+        .get(get(), read(ReadLevel.SESSION))
+        .thenCompose(found ->
+            found.message().isEmpty()
+                ? session.get(get(), read(ReadLevel.STRONG))
+                : CompletableFuture.completedStage(found))
+        .exceptionally(failure -> nothingIfForbidden(WeirException.of(failure)))
+        .thenCompose(found -> session.edit(withPayloadOf(found), write))
+        .thenAccept(acknowledged -> {});
+  }
+
+  private Get get() {
+    return new Get(edit.channel(), edit.id());
+  }
+
+  private Call read(ReadLevel level) {
+    return Call.by(write.deadline()).at(level);
+  }
+
+  /** An access token with the role "write" alone is enough to edit. */
+  private static Found nothingIfForbidden(WeirException failure) {
+    if (failure.code() != ErrorCode.FORBIDDEN) {
+      throw failure;
+    }
+    return new Found(Optional.empty());
+  }
+
+  private Edit withPayloadOf(Found found) {
+    Payload payload = found.message().map(stored -> stored.body().payload()).orElse(Payload.EMPTY);
+    return new Edit(
+        edit.channel(), edit.id(), new Body(edit.body().content(), payload), edit.atMicros());
+  }
+}

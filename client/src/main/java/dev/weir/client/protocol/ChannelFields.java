@@ -1,0 +1,42 @@
+package dev.weir.client.protocol;
+
+import dev.weir.messages.ChannelNames;
+import dev.weir.topology.ChannelId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Lists of channels and of their names, as requests and replies carry them. */
+final class ChannelFields {
+
+  private ChannelFields() {}
+
+  static void writeList(FieldSink sink, List<ChannelId> channels) {
+    sink.u32(channels.size());
+    channels.forEach(channel -> sink.i64(channel.value()));
+  }
+
+  static List<ChannelId> readList(FieldSource source, int max) {
+    return source.list(max, Long.BYTES, item -> new ChannelId(item.i64()));
+  }
+
+  static void writeNames(FieldSink sink, Map<ChannelId, String> names) {
+    sink.u32(names.size());
+    names.forEach((channel, name) -> {
+      sink.i64(channel.value());
+      sink.text(name);
+    });
+  }
+
+  /** Of two entries for one channel the last counts. */
+  static Map<ChannelId, String> readNames(FieldSource source) {
+    Map<ChannelId, String> names = new HashMap<>();
+    source
+        .list(
+            ChannelNames.MAX_CHANNELS,
+            Long.BYTES + Integer.BYTES,
+            item -> Map.entry(new ChannelId(item.i64()), item.text()))
+        .forEach(entry -> names.put(entry.getKey(), entry.getValue()));
+    return names;
+  }
+}
