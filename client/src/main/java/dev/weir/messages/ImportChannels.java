@@ -7,9 +7,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Claims many channels for an import at once. Answers those of them in which imported messages were
- * deleted: {@link ImportInto} tells which. Refused with {@link ErrorCode#IMPORT_UNDER_WAY} if
- * another running import has one of the channels.
+ * Claims many channels for an import at once. Answers those of them in which messages were deleted:
+ * {@link ImportInto} tells which. Refused with {@link ErrorCode#IMPORT_UNDER_WAY} if another
+ * running import has one of the channels.
  *
  * @param importId drawn at random by each run of an import
  * @param channels 1 to {@value #MAX_CHANNELS}

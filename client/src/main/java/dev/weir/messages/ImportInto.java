@@ -6,9 +6,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Claims a channel for an import, and asks which of its imported messages were deleted. Refused
- * with {@link ErrorCode#IMPORT_UNDER_WAY} while another import that has the channel runs. The claim
- * lasts as long as {@link ImportProgress} keeps the import running.
+ * Claims a channel for an import, and asks which of its messages were deleted. Refused with {@link
+ * ErrorCode#IMPORT_UNDER_WAY} while another import that has the channel runs. The claim lasts as
+ * long as {@link ImportProgress} keeps the import running.
  *
  * @param importId drawn at random by each run of an import
  * @param from the lowest message that the import will store in the channel from now on

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Which imported messages were deleted, as data that no compaction drops. Only deletions of
- * imported messages cost this second write: no import can bring back another message.
+ * Which messages were deleted, as data that no compaction drops. Every deletion costs this second
+ * write, because an import that keeps ids can bring back any message.
  */
 final class DeletedImports {
 
@@ -44,27 +44,17 @@ final class DeletedImports {
                 + " WHERE channel_id = ? AND message_id >= ? LIMIT ?");
   }
 
-  /** Whether an import has named the message, and names it so again. */
-  static boolean isImported(MessageId id) {
-    return id.worker() == MessageId.IMPORT_WORKER && id.region() == 0;
-  }
-
   /** A deletion of these, acknowledged once it is kept for imports as well. */
   <A> CompletionStage<A> with(
       ChannelId channel, List<MessageId> ids, CompletionStage<A> deletion, Call call) {
-    List<MessageId> imported = ids.stream().filter(DeletedImports::isImported).toList();
-    if (imported.isEmpty()) {
-      return deletion;
-    }
-    CompletionStage<?> record = keep(channel, imported, call);
+    CompletionStage<?> record = keep(channel, ids, call);
     return Writes.all(List.of(() -> deletion, () -> record), 2).thenCompose(done -> deletion);
   }
 
   /** Keeps that these were deleted: one write of one partition. */
-  private CompletionStage<AsyncResultSet> keep(
-      ChannelId channel, List<MessageId> imported, Call call) {
+  private CompletionStage<AsyncResultSet> keep(ChannelId channel, List<MessageId> ids, Call call) {
     BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
-    for (MessageId id : imported) {
+    for (MessageId id : ids) {
       batch.addStatement(insert.bind().setLong(0, channel.value()).setLong(1, id.value()));
     }
     return database.write(batch.build(), call);

@@ -172,11 +172,7 @@ final class Deletions {
    * deletion is dated at that id: this covers all messages below it.
    */
   CompletionStage<Void> overtake(AppendAll imported, Call call) {
-    List<MessageId> ids =
-        imported.messages().stream().map(Message::id).filter(DeletedImports::isImported).toList();
-    if (ids.isEmpty()) {
-      return CompletableFuture.completedStage(null);
-    }
+    List<MessageId> ids = imported.messages().stream().map(Message::id).toList();
     return imports
         .below(imported.channel(), call)
         .thenCompose(below -> {

@@ -27,7 +27,7 @@ final class MemoryChannel implements Paging.Rows {
    */
   private final NavigableMap<MessageId, Long> deletedBelow = new TreeMap<>();
 
-  /** Deletions of imported messages, which outlive their tombstones. */
+  /** Deletions as imports see them: they outlive their tombstones. */
   private final NavigableSet<MessageId> deletedImports = new TreeSet<>();
 
   private Optional<MessageId> importsDeletedBelow = Optional.empty();
@@ -45,9 +45,7 @@ final class MemoryChannel implements Paging.Rows {
 
   void delete(MessageId id, long atMicros) {
     write(id, Cells.deleted(atMicros));
-    if (DeletedImports.isImported(id)) {
-      deletedImports.add(id);
-    }
+    deletedImports.add(id);
   }
 
   void deleteBelow(MessageId bound, long atMicros) {

@@ -91,7 +91,7 @@ public interface ImportContract {
   }
 
   @Test
-  default void deletedImports_areListed_andOtherDeletionsAreNot() {
+  default void deletions_areListed_whateverNamedTheMessage() {
     List<MessageId> ids = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       ids.add(imported(Duration.ofDays(300 - i)));
@@ -108,7 +108,7 @@ public interface ImportContract {
     ImportDeletions all = into(running(), MessageId.MIN);
 
     assertThat(all.below()).isEmpty();
-    assertThat(all.ids()).startsWith(ids.get(7)).endsWith(ids.get(249)).hasSize(151);
+    assertThat(all.ids()).startsWith(ids.get(7)).endsWith(ids.get(249), sent).hasSize(152);
     assertThat(subject().get(ids.get(7))).isEmpty();
     assertThat(subject().get(ids.get(8))).isPresent();
   }
@@ -133,7 +133,8 @@ public interface ImportContract {
     MessageId kept = imported(Duration.ofDays(90));
     subject().deleteBelow(bound, subject().wall().micros());
 
-    BulkContract.appendAll(subject(), List.of(old, bound, kept));
+    MessageId snowflake = subject().idAgo(Duration.ofDays(500), 0);
+    BulkContract.appendAll(subject(), List.of(snowflake, old, bound, kept));
 
     assertThat(subject().get(old)).isEmpty();
     assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 10)))
