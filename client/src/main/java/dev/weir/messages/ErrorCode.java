@@ -167,7 +167,12 @@ public enum ErrorCode {
       506,
       true,
       "The node cannot join the cluster of its region.",
-      "Check cluster.listen, cluster.discovery and cluster.tls, and that the other nodes run.");
+      "Check cluster.listen, cluster.discovery and cluster.tls, and that the other nodes run."),
+  FILE_FORMAT_UNKNOWN(
+      507,
+      false,
+      "A file is in no format that import reads.",
+      "See the formats and options in: weir help import");
 
   private final int number;
   private final boolean retryable;

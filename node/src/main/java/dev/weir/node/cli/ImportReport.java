@@ -1,12 +1,17 @@
 package dev.weir.node.cli;
 
+import dev.weir.node.ingest.DryRun;
 import dev.weir.node.ingest.ImportListener;
-import dev.weir.node.ingest.ImportSource;
 import dev.weir.node.ingest.ImportSummary;
+import dev.weir.node.ingest.Location;
+import dev.weir.node.ingest.Remarks;
+import dev.weir.node.ingest.format.Format;
+import dev.weir.node.ingest.format.ImportSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
@@ -19,24 +24,44 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private static final int SHOWN_REJECTIONS = 20;
   private static final int BAR_WIDTH = 90;
   private static final int BAR_MILLIS = 200;
+  private static final int LEAST_FOR_A_BAR = 2_000;
   private static final long MEGABYTE = 1_000_000;
   private static final String CLEAR_LINE = "\r\u001b[K";
 
   private final Output output;
   private final ImportSource source;
-  private final @Nullable ProgressBar bar;
+  private @Nullable ProgressBar bar;
   private final List<Map<String, Object>> rejections = new ArrayList<>();
   private long rejected;
+  private boolean isSorted;
 
   ImportReport(Output output, ImportSource source) {
     this.output = output;
     this.source = source;
-    this.bar = output.isWatched() ? bar(output, source) : null;
   }
 
   @Override
-  public void resumed(long line) {
-    note("going on behind line %,d, where the last import ended".formatted(line));
+  public void reading() {
+    if (bar == null && output.isWatched() && !isSorted && source.consumed() >= MEGABYTE) {
+      bar = bar("reading", source.size().orElse(-1)).setUnit(" MB", MEGABYTE).build();
+    }
+    if (bar != null && !isSorted) {
+      bar.stepTo(source.consumed());
+    }
+  }
+
+  @Override
+  public void sorted(long messages) {
+    close();
+    isSorted = true;
+    if (output.isWatched() && messages >= LEAST_FOR_A_BAR) {
+      bar = bar("messages", messages).build();
+    }
+  }
+
+  @Override
+  public void resumed(long messages) {
+    note("resuming after %,d messages".formatted(messages));
   }
 
   @Override
@@ -45,34 +70,38 @@ final class ImportReport implements ImportListener, AutoCloseable {
   }
 
   @Override
-  public void rejected(long line, String reason) {
+  public void rejected(Location location, String reason) {
     rejected++;
     if (rejections.size() < SHOWN_REJECTIONS) {
       String plain = Plain.text(reason);
       Map<String, Object> json = new LinkedHashMap<>();
-      json.put("line", line);
+      if (!location.file().isEmpty()) {
+        json.put("file", location.file());
+      }
+      json.put("line", location.line());
       json.put("reason", plain);
       rejections.add(json);
-      note("line %d: %s".formatted(line, plain));
+      note(Plain.text(location.toString()) + ": " + plain);
     } else if (rejected == SHOWN_REJECTIONS + 1) {
       note("more lines were rejected; the summary counts them");
     }
   }
 
   @Override
-  public void settled(long line) {
+  public void settled(long messages) {
     if (bar != null) {
-      bar.stepTo(source.consumed());
+      bar.stepTo(messages);
     }
   }
 
   /** Prints what was done. */
   void tell(ImportSummary summary) {
     close();
+    remarks(summary.remarks(), output::note);
     if (summary.end().stopped()) {
       output.note(
-          "stopped behind line %,d: the same command goes on there"
-              .formatted(summary.end().line()));
+          "stopped after %,d messages: the same command goes on there"
+              .formatted(summary.messages()));
     }
     if (summary.deleted() > 0) {
       output.note(
@@ -87,10 +116,36 @@ final class ImportReport implements ImportListener, AutoCloseable {
     }
   }
 
+  /** Prints what a dry run found. */
+  void tell(DryRun.Result result) {
+    close();
+    if (output.isJson()) {
+      output.json(json(result));
+      return;
+    }
+    output.line("format    " + String.join(", ", formats()));
+    output.line(
+        "messages  %,d (%,d edited; the largest has %,d bytes)"
+            .formatted(result.messages(), result.edited(), result.largestBytes()));
+    result.first().ifPresent(time -> output.line("first     " + Shown.time(time)));
+    result.last().ifPresent(time -> output.line("last      " + Shown.time(time)));
+    output.line("channels  %,d".formatted(result.channels()));
+    output.line(
+        "authors   %,d%s"
+            .formatted(result.authors(), result.authors() == DryRun.MAX_AUTHORS ? " or more" : ""));
+    output.line("rejected  %,d".formatted(result.rejected()));
+    remarks(result.remarks(), output::line);
+    if (result.messages() > 0) {
+      list("CHANNEL", result.topChannels());
+      list("AUTHOR", result.topAuthors());
+    }
+  }
+
   @Override
   public void close() {
     if (bar != null) {
       bar.close();
+      bar = null; // A second close would draw the bar again.
     }
   }
 
@@ -118,26 +173,82 @@ final class ImportReport implements ImportListener, AutoCloseable {
     json.put("resumed_at_line", summary.resumedAtLine());
     json.put("last_line", summary.end().line());
     json.put("stopped", summary.end().stopped());
+    return withFindings(json, summary.remarks());
+  }
+
+  private Map<String, Object> json(DryRun.Result result) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("messages", result.messages());
+    json.put("edited", result.edited());
+    json.put("channels", result.channels());
+    json.put("authors", result.authors());
+    json.put("rejected", result.rejected());
+    result.first().ifPresent(time -> json.put("first", Shown.time(time)));
+    result.last().ifPresent(time -> json.put("last", Shown.time(time)));
+    json.put("largest_bytes", result.largestBytes());
+    json.put("top_channels", result.topChannels().stream().map(ImportReport::json).toList());
+    json.put("top_authors", result.topAuthors().stream().map(ImportReport::json).toList());
+    return withFindings(json, result.remarks());
+  }
+
+  private static Map<String, Object> json(DryRun.Count count) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("id", Long.toString(count.id()));
+    json.put("name", count.name());
+    json.put("messages", count.messages());
+    return json;
+  }
+
+  private Map<String, Object> withFindings(Map<String, Object> json, Remarks remarks) {
+    json.put("formats", formats());
+    json.put("assumed", remarks.assumed());
+    json.put("left_out", remarks.lost());
     json.put("rejections", rejections);
     return json;
   }
 
+  private List<String> formats() {
+    return source.formats().stream().map(Format::toString).toList();
+  }
+
+  private static void remarks(Remarks remarks, Consumer<String> lines) {
+    remarks
+        .assumed()
+        .forEach(
+            (kind, count) -> lines.accept("assumed   %s (%,d)".formatted(Plain.text(kind), count)));
+    remarks
+        .lost()
+        .forEach(
+            (kind, count) -> lines.accept("left out  %s (%,d)".formatted(Plain.text(kind), count)));
+  }
+
+  private void list(String title, List<DryRun.Count> counts) {
+    TextTable table = TextTable.of(title, "NAME", "MESSAGES");
+    counts.forEach(each ->
+        table.row(
+            Long.toString(each.id()), Plain.text(each.name()), "%,d".formatted(each.messages())));
+    output.line("");
+    table.print(output);
+  }
+
   private void note(String text) {
-    output.note(bar == null ? text : CLEAR_LINE + text);
+    if (bar != null) {
+      output.err().print(CLEAR_LINE);
+    }
+    output.note(text);
   }
 
   private static double seconds(ImportSummary summary) {
     return summary.elapsed().toNanos() / 1e9;
   }
 
-  private static ProgressBar bar(Output output, ImportSource source) {
+  private ProgressBarBuilder bar(String task, long max) {
     return new ProgressBarBuilder()
-        .setTaskName("import")
+        .setTaskName(task)
         .setStyle(ProgressBarStyle.UNICODE_BLOCK)
-        .setInitialMax(source.size().orElse(-1))
-        .setUnit(" MB", MEGABYTE)
+        .setInitialMax(max)
+        .clearDisplayOnFinish()
         .setUpdateIntervalMillis(BAR_MILLIS)
-        .setConsumer(new ConsoleProgressBarConsumer(output.err(), BAR_WIDTH))
-        .build();
+        .setConsumer(new ConsoleProgressBarConsumer(output.err(), BAR_WIDTH));
   }
 }

@@ -2,11 +2,11 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.ingest.Checkpoints;
+import dev.weir.node.ingest.DryRun;
 import dev.weir.node.ingest.ImportOptions;
-import dev.weir.node.ingest.ImportSource;
 import dev.weir.node.ingest.ImportSummary;
 import dev.weir.node.ingest.Importer;
-import java.io.IOException;
+import dev.weir.node.ingest.format.ImportSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -23,17 +23,18 @@ import picocli.CommandLine.Parameters;
     name = "import",
     header = "Stores a chat history from a file.",
     description = {
-      "Reads one JSON object a line, plain or compressed by gzip:",
+      "Reads Weir's export, the exports of Discord, Slack, Mattermost, Matrix and Telegram, IRC"
+          + " logs, CSV, and JSON with one object a line. The format is detected from the content.",
       "",
       "  {\"channel\":\"#ubuntu\",\"at\":\"2004-12-25T09:14:00Z\",\"author\":\"crimsun\","
           + "\"content\":\"hi\"}",
       "",
-      "channel and author are numbers, or names, which get stable numbers; at is a time with its"
-          + " zone, or epoch milliseconds. The lines of a channel must be in the order of time.",
+      "Further fields are id, author_id, channel_name, edited_at, reply_to, attachments, reactions"
+          + " and payload. All others go into the payload. Messages may come in any order.",
       "",
-      "A message's id follows from its time and its place among those of the same millisecond: what"
-          + " is stored already is not stored again, and an import that was interrupted goes on"
-          + " where it was. Lines that cannot be imported are told, and the others are stored.",
+      "An id that is a snowflake is kept. Other messages get an id from their time and their place"
+          + " in the source. A stored message is not stored again, and an interrupted import"
+          + " resumes. Bad lines are reported, and the others are stored.",
       "",
       "Import one file after the other into a channel: a second import at the same time is refused."
           + " What was deleted from a channel stays deleted.",
@@ -45,7 +46,9 @@ import picocli.CommandLine.Parameters;
       "69:nodes did not answer for too long; the same command goes on",
     },
     footer = {
+      "  weir import slack-export.zip --check",
       "  weir import chat.ndjson.gz",
+      "  weir import messages.csv --map id=msg_id,content=txt --channel 42",
       "  weir import chat.ndjson --contact eu-1:7400,eu-2:7400 --concurrency 32 -o json",
       "  zstd -dc chat.zst | weir import - --state chat.state",
     })
@@ -58,8 +61,23 @@ final class ImportVerb implements Verb {
 
   @Mixin private Nodes nodes = new Nodes();
 
-  @Parameters(paramLabel = "FILE", description = "The file, or - for standard input.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "A file, folder or zip archive, or - for standard input.")
   private String file = STANDARD_INPUT;
+
+  @Option(
+      names = "--check",
+      description = "Report what the source holds and what would be lost. Needs no node.")
+  private boolean check;
+
+  @Mixin private ImportFormatOptions format = new ImportFormatOptions();
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description = "Where a large source is sorted (default: TMPDIR, else the system's).")
+  private @Nullable Path tempDirectory;
 
   @Option(
       names = "--concurrency",
@@ -84,22 +102,25 @@ final class ImportVerb implements Verb {
   }
 
   @Override
-  public int run(Shell shell) throws IOException {
+  public int run(Shell shell) {
     if (concurrency < 1 || concurrency > ImportOptions.MAX_CONCURRENCY) {
       throw WeirException.invalid(
           "concurrency %d is not within 1..%d"
               .formatted(concurrency, ImportOptions.MAX_CONCURRENCY));
     }
+    ImportSource source = source(shell).with(format.toReadOptions());
+    if (check) {
+      return check(source, shell);
+    }
     Checkpoints remembered = checkpoints(shell);
     Checkpoints checkpoints = restart ? remembered.startingOver() : remembered;
-    try (ImportSource source = source(shell);
-        Connection connection = nodes.connect(shell);
+    try (Connection connection = nodes.connect(shell);
         ImportReport report = new ImportReport(shell.output(), source)) {
       Importer importer =
           new Importer(
               connection.messages(),
               connection::call,
-              ImportOptions.DEFAULT.withConcurrency(concurrency),
+              options(shell),
               report,
               shell.ticker(),
               new SplittableRandom());
@@ -109,6 +130,23 @@ final class ImportVerb implements Verb {
           ? ExitStatus.OK
           : ExitStatus.FAILED;
     }
+  }
+
+  private int check(ImportSource source, Shell shell) {
+    try (ImportReport report = new ImportReport(shell.output(), source)) {
+      DryRun.Result result = DryRun.of(source, options(shell), report, shell.clock().instant());
+      report.tell(result);
+      return result.rejected() == 0 ? ExitStatus.OK : ExitStatus.FAILED;
+    }
+  }
+
+  private ImportOptions options(Shell shell) {
+    ImportOptions options = ImportOptions.DEFAULT.withConcurrency(concurrency);
+    if (tempDirectory != null) {
+      return options.withTempDirectory(tempDirectory);
+    }
+    String usual = shell.environment().getOrDefault("TMPDIR", "");
+    return usual.isEmpty() ? options : options.withTempDirectory(Path.of(usual));
   }
 
   private static ImportSummary run(
@@ -151,6 +189,6 @@ final class ImportVerb implements Verb {
     }
     return file.equals(STANDARD_INPUT)
         ? Checkpoints.none()
-        : Checkpoints.in(Path.of(file + STATE_SUFFIX), destination);
+        : Checkpoints.in(Path.of(Path.of(file).normalize() + STATE_SUFFIX), destination);
   }
 }

@@ -1,10 +1,13 @@
 package dev.weir.node.ingest;
 
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Message;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,10 +57,12 @@ final class Appender {
    * Appends one part. Blocks.
    *
    * @param refused told of messages that no node takes
+   * @return the messages that were written
    */
-  void append(Batch part, Consumer<Rejection> refused) {
+  List<Pending> append(Batch part, Consumer<Rejection> refused) {
     try {
       var _ = requests.ask(request(part.id(), part.messages()), condition);
+      return part.messages();
     } catch (WeirException failure) {
       if (!isAboutContent(failure.code())) {
         throw failure;
@@ -66,18 +71,39 @@ final class Appender {
       if (size == 1) {
         Pending offender = part.messages().getFirst();
         refused.accept(
-            new Rejection(offender.line(), failure.code() + ": " + failure.getMessage()));
-      } else {
-        append(part.with(part.messages().subList(0, size / 2)), refused);
-        append(part.with(part.messages().subList(size / 2, size)), refused);
+            new Rejection(offender.location(), failure.code() + ": " + failure.getMessage()));
+        return List.of();
       }
+      List<Pending> written = new ArrayList<>();
+      written.addAll(append(part.with(part.messages().subList(0, size / 2)), refused));
+      written.addAll(append(part.with(part.messages().subList(size / 2, size)), refused));
+      return written;
+    }
+  }
+
+  /** Gives a stored message the source's body and edit time. Blocks. */
+  void edit(ChannelId channel, Pending edited, Consumer<Rejection> refused) {
+    Message message = edited.message();
+    long micros = ChronoUnit.MICROS.between(Instant.EPOCH, message.editedAt().orElseThrow());
+    try {
+      var _ = requests.ask(new Edit(channel, message.id(), message.body(), micros), condition);
+    } catch (WeirException failure) {
+      if (!isAboutContent(failure.code())) {
+        throw failure;
+      }
+      refused.accept(
+          new Rejection(
+              edited.location(),
+              "the message is stored without its edit: %s: %s"
+                  .formatted(failure.code(), failure.getMessage())));
     }
   }
 
   private static AppendAll request(ChannelId channel, List<Pending> pending) {
     List<Message> messages = new ArrayList<>(pending.size());
     for (Pending each : pending) {
-      messages.add(each.message());
+      Message message = each.message();
+      messages.add(Message.created(message.id(), message.author(), message.body()));
     }
     return new AppendAll(channel, messages);
   }

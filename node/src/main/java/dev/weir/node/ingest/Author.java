@@ -27,6 +27,11 @@ public record Author(long id, Payload payload) {
 
   /** The author's name, if the payload holds one. */
   public static Optional<String> nameIn(Payload payload) {
+    return textIn(payload, FIELD);
+  }
+
+  /** The text under a key, if the payload is a JSON object that has one. */
+  static Optional<String> textIn(Payload payload, String key) {
     if (payload.size() == 0) {
       return Optional.empty();
     }
@@ -35,8 +40,8 @@ public record Author(long id, Payload payload) {
         return Optional.empty();
       }
       while (json.nextToken() == JsonToken.PROPERTY_NAME) {
-        boolean isAuthor = FIELD.equals(json.currentName());
-        if (json.nextToken() == JsonToken.VALUE_STRING && isAuthor) {
+        boolean isWanted = key.equals(json.currentName());
+        if (json.nextToken() == JsonToken.VALUE_STRING && isWanted) {
           return Optional.of(json.getString());
         }
         json.skipChildren();

@@ -1,17 +1,16 @@
 package dev.weir.node.ingest;
 
 import dev.weir.topology.ChannelId;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The messages of one channel in one window, in ascending order of their ids. */
-record Batch(ChannelId id, TrackedChannel channel, List<Pending> messages) {
+record Batch(TrackedChannel channel, List<Pending> messages) {
 
-  static Batch of(ChannelId id, TrackedChannel channel) {
-    return new Batch(id, channel, new ArrayList<>());
+  ChannelId id() {
+    return channel.id();
   }
 
   Batch with(List<Pending> others) {
-    return new Batch(id, channel, others);
+    return new Batch(channel, others);
   }
 }

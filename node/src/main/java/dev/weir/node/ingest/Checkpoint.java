@@ -7,8 +7,7 @@ import java.util.UUID;
  *
  * @param source what is imported, and whereto
  * @param importId by which the database knows the run that came so far
- * @param checksum of the lines that are done: another source with the same beginning differs in it
- * @param lines the leading lines of the source whose messages are all acknowledged, or rejected
+ * @param lines the leading entries of the sorted source that are acknowledged or rejected
  * @param messages how many of them were accepted
  * @param added how many messages were not stored before
  * @param deleted how many messages were deleted before
@@ -17,7 +16,6 @@ import java.util.UUID;
 public record Checkpoint(
     String source,
     UUID importId,
-    long checksum,
     long lines,
     long messages,
     long added,
@@ -27,11 +25,11 @@ public record Checkpoint(
   private static final UUID NOBODY = new UUID(0, 0);
 
   static Checkpoint start(String source) {
-    return new Checkpoint(source, NOBODY, 0, 0, 0, 0, 0, 0);
+    return new Checkpoint(source, NOBODY, 0, 0, 0, 0, 0);
   }
 
   /** The same, reached by this run. */
   Checkpoint by(UUID run) {
-    return new Checkpoint(source, run, checksum, lines, messages, added, deleted, rejected);
+    return new Checkpoint(source, run, lines, messages, added, deleted, rejected);
   }
 }

@@ -81,7 +81,7 @@ public final class Checkpoints {
   }
 
   /** Where an earlier import of this source to this destination ended, if one was interrupted. */
-  Checkpoint load(ImportSource source) throws IOException {
+  Checkpoint load(SortedSource source) {
     if (file == null) {
       return Checkpoint.start("");
     }

@@ -1,20 +1,26 @@
 package dev.weir.node.ingest;
 
-/** Follows an import; told by the thread that runs it, in the order of lines. */
+/** Follows an import. The thread that runs the import calls it. */
 public interface ImportListener {
 
   /** Hears nothing. */
   ImportListener NONE = new ImportListener() {};
 
-  /** The import goes on behind {@code line}, where an earlier one was interrupted. */
-  default void resumed(long line) {}
+  /** More of the source was read. */
+  default void reading() {}
 
-  /** Something that whoever runs the import should know. */
+  /** The source is read and holds so many messages. */
+  default void sorted(long messages) {}
+
+  /** The import skips so many messages, which an interrupted import has settled. */
+  default void resumed(long messages) {}
+
+  /** A fact for the user. */
   default void noted(String text) {}
 
-  /** A line was not imported. */
-  default void rejected(long line, String reason) {}
+  /** A message was not imported. */
+  default void rejected(Location location, String reason) {}
 
-  /** Everything up to {@code line} is acknowledged or rejected. */
-  default void settled(long line) {}
+  /** So many messages are acknowledged or rejected. */
+  default void settled(long messages) {}
 }

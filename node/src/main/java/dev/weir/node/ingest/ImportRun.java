@@ -3,17 +3,17 @@ package dev.weir.node.ingest;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** One import under way: windows start in the order of lines, and are settled in that order. */
+/** One import under way: windows start in sorted order, and are settled in that order. */
 final class ImportRun {
 
   private static final int MIN_UNDERWAY = 3;
@@ -25,7 +25,7 @@ final class ImportRun {
   private final Requests requests;
   private final Underway.Means means;
   private final ExecutorService windows;
-  private final ChannelTracker tracker;
+
   private final Deque<Future<Underway.Outcome>> underway = new ArrayDeque<>();
   private Checkpoints checkpoints = Checkpoints.none();
   private CompletableFuture<Boolean> looked = CompletableFuture.completedFuture(true);
@@ -42,82 +42,72 @@ final class ImportRun {
     this.requests = requests;
     this.means = means;
     this.windows = windows;
-    this.tracker = new ChannelTracker(options.channels());
   }
 
   ImportSummary run(
-      ImportSource source, Checkpoints places, Ticker ticker, BooleanSupplier stopping)
+      Source source,
+      SortedSource sorted,
+      Checkpoints places,
+      Ticker ticker,
+      BooleanSupplier stopping)
       throws InterruptedException {
     long started = ticker.nanos();
+    Optional<WeirException> brokenOff = sorted.load(source);
+    WindowReader reader = new WindowReader(sorted);
     Checkpoint start = done;
     checkpoints = places;
     try {
-      start = means.own().begin(checkpoints.load(source));
-      done = start;
-      checkpoints.store(done);
-      WindowReader reader = resume(source);
-      while (!stopping.getAsBoolean()) {
-        Window window = reader.next(options.windowLines());
-        if (window.lines() == 0) {
-          break;
-        }
-        begin(window);
-      }
-      settleAll();
       if (!stopping.getAsBoolean()) {
-        checkpoints.clear();
-        means.own().finished();
+        start = means.own().begin(checkpoints.load(sorted));
+        done = start;
+        checkpoints.store(done);
+        skipSettled(reader);
+        write(reader, stopping);
       }
-    } catch (IOException e) {
-      throw unreadable(source, e);
     } catch (WeirException failure) {
       requests.abandon();
       if (!stopping.getAsBoolean()) {
         throw givenUp(failure);
       }
     }
+    if (brokenOff.isPresent()) {
+      throw partly(brokenOff.get());
+    }
+    boolean stopped = stopping.getAsBoolean();
+    long line = stopped ? Math.min(done.lines(), reader.unmoved()) : sorted.lastLine();
     return new ImportSummary(
         done.messages(),
         done.added(),
         done.deleted(),
-        tracker.channels(),
-        done.rejected(),
+        reader.channels(),
+        sorted.rejected() + done.rejected(),
         start.lines(),
         done.messages() - start.messages(),
         Duration.ofNanos(ticker.nanos() - started),
-        new ImportSummary.End(done.lines(), stopping.getAsBoolean()));
+        new ImportSummary.End(line, stopped),
+        sorted.remarks());
   }
 
-  /** Reads what is done without asking for it, because later names depend on it. */
-  private WindowReader resume(ImportSource source) throws IOException {
-    WindowReader reader = new WindowReader(source.lines(), tracker);
+  /** Numbers the settled entries again, because later ids depend on them. */
+  private void skipSettled(WindowReader reader) {
     long left = done.lines();
-    long checksum = done.checksum();
-    while (left > 0) {
-      Window window = reader.next(Math.min(left, options.windowLines()));
-      checksum = window.checksum();
-      if (window.lines() == 0) {
-        break;
-      }
-      left -= window.lines();
-    }
-    if (left > 0 || checksum != done.checksum()) {
-      throw another(source);
+    while (left > 0 && reader.hasNext()) {
+      left -= reader.next(Math.min(left, options.windowLines())).lines();
     }
     if (done.lines() > 0) {
       listener.resumed(done.lines());
     }
-    return reader;
   }
 
-  /** What was passed over is not imported, and a stream cannot be read again. */
-  private WeirException another(ImportSource source) {
-    long lines = done.lines();
-    done = Checkpoint.start(done.source());
-    checkpoints.clear();
-    means.own().finished();
-    return WeirException.invalid(
-        "%s is not what was imported before, up to line %,d".formatted(source.name(), lines));
+  private void write(WindowReader reader, BooleanSupplier stopping) throws InterruptedException {
+    while (!stopping.getAsBoolean() && reader.hasNext()) {
+      begin(reader.next(options.windowLines()));
+    }
+    settleAll();
+    if (!stopping.getAsBoolean()) {
+      checkpoints.clear();
+      means.own().finished();
+    }
   }
 
   private void begin(Window window) throws InterruptedException {
@@ -152,13 +142,12 @@ final class ImportRun {
         new Checkpoint(
             done.source(),
             done.importId(),
-            window.checksum(),
             done.lines() + window.lines(),
             done.messages() + window.messages() - (rejected - parsed),
             done.added() + outcome.added(),
             done.deleted() + outcome.deleted(),
             done.rejected() + rejected);
-    outcome.rejections().forEach(each -> listener.rejected(each.line(), each.reason()));
+    outcome.rejections().forEach(each -> listener.rejected(each.location(), each.reason()));
     if (checkpoints.isKept()) {
       // The database first: a file that knows more than the database is not believed.
       means.own().settled(done.lines());
@@ -180,17 +169,15 @@ final class ImportRun {
   private WeirException givenUp(WeirException failure) {
     return new WeirException(
         failure.code(),
-        "%s; the import stopped after line %,d: start it again to go on, nothing is stored twice"
+        "%s; the import stopped after %,d messages: start it again to go on, nothing is stored twice"
             .formatted(failure.getMessage(), done.lines()),
         failure);
   }
 
-  /** What was read before the source failed is kept. */
-  private WeirException unreadable(ImportSource source, IOException e) throws InterruptedException {
-    settleAll();
+  private WeirException partly(WeirException failure) {
     return new WeirException(
-        ErrorCode.FILE_UNREADABLE,
-        "cannot read %s behind line %,d: %s".formatted(source.name(), done.lines(), e.getMessage()),
-        e);
+        failure.code(),
+        "%s; messages imported up to there: %,d".formatted(failure.getMessage(), done.messages()),
+        failure);
   }
 }

@@ -12,14 +12,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Imports messages, in three steps per window of lines.
+ * Imports messages in four steps. The last three work on one window of messages at a time.
  *
  * <ol>
- *   <li>Name: a message's id is its time, {@link dev.weir.messages.MessageId#IMPORT_WORKER}, and
- *       how many earlier messages of the channel have the same millisecond. So the same source
- *       always gives the same ids.
+ *   <li>Sort the source by channel and time, so that a channel's messages share requests.
+ *   <li>Number: the same source always gives the same ids, see {@link Numbering}.
  *   <li>Look: ask each channel's history which of these ids are stored already.
- *   <li>Append the others, many in a request, several requests at once.
+ *   <li>Append the others, many in a request, several requests at once. Edits follow.
  * </ol>
  *
  * <p>A message that was deleted meanwhile stays deleted, and is counted. A line that cannot be
@@ -60,9 +59,10 @@ public final class Importer {
    *     checkpoint cannot be read or written, or another import uses them; what was settled is
    *     remembered
    */
-  public ImportSummary run(ImportSource source, Checkpoints checkpoints) {
+  public ImportSummary run(Source source, Checkpoints checkpoints) {
     ThreadFactory virtual = Thread.ofVirtual().factory();
     try (CheckpointLock _ = checkpoints.lock();
+        SortedSource sorted = new SortedSource(options, listener, () -> stopping);
         RunningImport own = new RunningImport(requests, ticker, listener);
         ExecutorService windows = Executors.newThreadPerTaskExecutor(virtual);
         ExecutorService askers = Executors.newFixedThreadPool(options.concurrency(), virtual)) {
@@ -74,7 +74,7 @@ public final class Importer {
               askers,
               options.concurrency());
       return new ImportRun(options, listener, requests, means, windows)
-          .run(source, checkpoints, ticker, () -> stopping);
+          .run(source, sorted, checkpoints, ticker, () -> stopping);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new WeirException(ErrorCode.CLIENT_CLOSED, "the import was interrupted", e);

@@ -1,11 +1,31 @@
 package dev.weir.node.ingest;
 
 import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import java.util.Comparator;
+import java.util.Optional;
 
-/** A message on its way, with the line it came from. */
-record Pending(long line, Message message) {
+/**
+ * A message on its way, with its place in the source.
+ *
+ * @param isIdKept whether the id is the source's own
+ * @param alias another id under which the message may be stored, see {@link Numbering.Numbered}
+ */
+record Pending(Location location, Message message, boolean isIdKept, Optional<MessageId> alias) {
+
+  static final Comparator<Pending> BY_ID = Comparator.comparingLong(Pending::id);
 
   long id() {
     return message.id().value();
+  }
+
+  /** The same message under its alias, if it has one. */
+  Optional<Pending> underAlias() {
+    return alias.map(other ->
+        new Pending(
+            location,
+            Message.created(other, message.author(), message.body()),
+            false,
+            Optional.empty()));
   }
 }

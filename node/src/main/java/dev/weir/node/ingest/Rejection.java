@@ -1,4 +1,4 @@
 package dev.weir.node.ingest;
 
-/** A line that was not imported, and why. */
-record Rejection(long line, String reason) {}
+/** A message that was not imported, and why. */
+record Rejection(Location location, String reason) {}

@@ -1,12 +1,14 @@
 package dev.weir.node.ingest;
 
 import dev.weir.messages.Answer;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Request;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -14,8 +16,10 @@ import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -144,12 +148,41 @@ final class RunningImport implements AutoCloseable {
         some.forEach(batch -> batch.channel().claimed());
         some.stream()
             .filter(batch -> !deletedIn.contains(batch.id()))
-            .forEach(batch -> batch.channel().open());
+            .forEach(batch -> batch.channel().openFrom(Long.MIN_VALUE));
       } catch (WeirException failure) {
         if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
           throw failure;
         }
         return; // The node claims one channel at a time: see open.
+      }
+    }
+  }
+
+  /** Stores the names of the channels that are new to the import. Blocks. */
+  void name(Collection<Batch> batches) {
+    Map<ChannelId, String> names = new HashMap<>();
+    for (Batch batch : batches) {
+      TrackedChannel channel = batch.channel();
+      if (!channel.isNamed() && ChannelNames.isValid(channel.name())) {
+        names.put(channel.id(), channel.name());
+        channel.named();
+      }
+      if (names.size() == ChannelNames.MAX_CHANNELS) {
+        store(names);
+        names.clear();
+      }
+    }
+    store(names);
+  }
+
+  private void store(Map<ChannelId, String> names) {
+    try {
+      if (isKnown && !names.isEmpty()) {
+        var _ = requests.ask(new NameChannels(names));
+      }
+    } catch (WeirException failure) {
+      if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
+        throw failure;
       }
     }
   }
@@ -191,7 +224,7 @@ final class RunningImport implements AutoCloseable {
    * @throws WeirException IMPORT_UNDER_WAY if another import has the channel
    */
   List<Pending> open(Batch batch) {
-    if (!isKnown || batch.channel().isOpen()) {
+    if (!isKnown || batch.channel().isOpenFrom(batch.messages().getFirst().id())) {
       return batch.messages();
     }
     try {
@@ -219,7 +252,7 @@ final class RunningImport implements AutoCloseable {
       from = isWhole ? from : some.ids().getLast().value() + 1;
     }
     if (deleted.isEmpty() && below <= from) {
-      batch.channel().open();
+      batch.channel().openFrom(from);
       return batch.messages();
     }
     List<Pending> left = new ArrayList<>();

@@ -9,9 +9,10 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /**
  * Finds out which messages of a batch are stored already: a merge of two ascending sequences, the
@@ -33,20 +34,22 @@ final class StoredMessages {
   }
 
   /**
-   * The messages that are not stored. Blocks. Called for one batch of a channel at a time, in the
-   * order of the source.
+   * How a batch differs from the stored history.
    *
-   * @param conflicts told of messages whose id another message has
+   * @param missing not stored
+   * @param outdated stored, but the source has a later edit
+   * @param conflicts another message is stored under the id
    */
-  List<Pending> missing(Batch batch, Consumer<Rejection> conflicts) {
-    if (batch.messages().isEmpty()) {
-      return List.of();
+  record Difference(List<Pending> missing, List<Pending> outdated, List<Pending> conflicts) {}
+
+  /** Compares a batch with the history. Blocks. Called for one batch of a channel at a time. */
+  Difference compare(Batch batch) {
+    List<Pending> all = batch.messages();
+    if (all.isEmpty() || batch.channel().isClear(all.getFirst().id(), all.getLast().id())) {
+      return new Difference(all, List.of(), List.of());
     }
-    Merge merge = new Merge(batch.messages(), conflicts);
-    MessageId last = batch.messages().getLast().message().id();
-    if (batch.channel().isClearUpTo(last)) {
-      return batch.messages();
-    }
+    Merge merge = new Merge(all);
+    long last = all.getLast().id();
     long covered = batch.messages().getFirst().id() - 1;
     int limit = History.MAX_LIMIT;
     while (merge.hasMore()) {
@@ -56,18 +59,18 @@ final class StoredMessages {
       Page page = requests.ask(new History(batch.id(), seek, limit));
       covered = reach(page, limit, seek);
       merge.accept(page.messages(), covered);
-      batch.channel().clearBelow(firstAbove(last.value(), page, covered));
+      batch.channel().clearBetween(last, firstAbove(last, page, covered));
       limit = Math.clamp(4L * (before - merge.left()), MIN_PAGE, History.MAX_LIMIT);
     }
-    return merge.missing;
+    return new Difference(merge.missing, merge.outdated, merge.conflicts);
   }
 
   /** Whether this message is stored, and no other one under its id. Blocks. */
-  boolean isStored(ChannelId channel, Message message) {
+  boolean isStored(ChannelId channel, Pending pending) {
     return requests
-        .ask(new Get(channel, message.id()))
+        .ask(new Get(channel, pending.message().id()))
         .message()
-        .filter(stored -> Merge.isSame(stored, message))
+        .filter(stored -> Merge.isSame(stored, pending))
         .isPresent();
   }
 
@@ -100,13 +103,13 @@ final class StoredMessages {
   /** The merge's place in the batch. */
   private static final class Merge {
     private final List<Pending> batch;
-    private final Consumer<Rejection> conflicts;
+    private final List<Pending> conflicts = new ArrayList<>();
+    private final List<Pending> outdated = new ArrayList<>();
     private final List<Pending> missing = new ArrayList<>();
     private int next;
 
-    Merge(List<Pending> batch, Consumer<Rejection> conflicts) {
+    Merge(List<Pending> batch) {
       this.batch = batch;
-      this.conflicts = conflicts;
     }
 
     boolean hasMore() {
@@ -131,20 +134,36 @@ final class StoredMessages {
         }
         if (stored < 0 || newestFirst.get(stored).id().value() > pending.id()) {
           missing.add(pending);
-        } else if (!isSame(newestFirst.get(stored), pending.message())) {
-          conflicts.accept(
-              new Rejection(
-                  pending.line(),
-                  "another message of that channel and millisecond is stored under its id, %s:"
-                          .formatted(pending.message().id())
-                      + " import what shares a millisecond from one file, in one order"));
+        } else if (!isSame(newestFirst.get(stored), pending)) {
+          conflicts.add(pending);
+        } else if (editTime(pending.message()).isAfter(editTime(newestFirst.get(stored)))) {
+          outdated.add(pending);
         }
       }
     }
 
-    private static boolean isSame(Message stored, Message imported) {
-      return stored.author() == imported.author()
-          && (stored.editedAt().isPresent() || stored.content().equals(imported.content()));
+    private static Instant editTime(Message message) {
+      return message.editedAt().orElse(Instant.MIN);
+    }
+
+    /** A snowflake names one message. A positional id may name another one in each source. */
+    private static boolean isSame(Message stored, Pending pending) {
+      Message imported = pending.message();
+      boolean sameAuthor =
+          stored.author() == imported.author() || agree(stored, imported, "author").orElse(false);
+      boolean sameContent = stored.content().equals(imported.content());
+      if (stored.id().worker() != MessageId.IMPORT_WORKER || stored.id().region() != 0) {
+        return sameAuthor || sameContent;
+      }
+      boolean isEdited =
+          stored.editedAt().isPresent() || (pending.isIdKept() && imported.editedAt().isPresent());
+      return sameAuthor && (sameContent || agree(stored, imported, "source_id").orElse(isEdited));
+    }
+
+    /** Whether both payloads have the same text under a key; empty if one of them has none. */
+    private static Optional<Boolean> agree(Message one, Message other, String key) {
+      return Author.textIn(one.body().payload(), key)
+          .flatMap(text -> Author.textIn(other.body().payload(), key).map(text::equals));
     }
   }
 }

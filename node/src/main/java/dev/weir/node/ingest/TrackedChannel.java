@@ -1,60 +1,50 @@
 package dev.weir.node.ingest;
 
-import dev.weir.messages.MessageId;
-import java.time.Instant;
+import dev.weir.topology.ChannelId;
 
-/** How far the import of one channel has come. Named by the reading thread alone. */
+/** What the import knows of a channel. Written by one thread at a time, see {@link Underway}. */
 final class TrackedChannel {
 
-  private static final int REGION = 0;
-
-  private final NumberOrName name;
-  private long lastMillis = Long.MIN_VALUE;
-  private int sequence;
-
-  /** Written by the thread that looks for stored messages: one at a time, see Importer. */
+  private final ChannelId id;
+  private final String name;
+  private volatile long clearAbove = Long.MAX_VALUE;
   private volatile long clearBelow = Long.MIN_VALUE;
-
-  /** Written by the same thread. */
   private volatile boolean claimed;
+  private volatile boolean named;
+  private volatile long openFrom = Long.MAX_VALUE;
 
-  /** Written by the same thread. */
-  private volatile boolean open;
-
-  TrackedChannel(NumberOrName name) {
+  TrackedChannel(ChannelId id, String name) {
+    this.id = id;
     this.name = name;
   }
 
-  /** The id of the channel's next message, which no later line can change. */
-  MessageId next(long millis) throws BadLine {
-    if (millis < lastMillis) {
-      throw new BadLine(
-          "time goes back in channel %s, from %s to %s; sort the file by time"
-              .formatted(name, Instant.ofEpochMilli(lastMillis), Instant.ofEpochMilli(millis)));
-    }
-    int next = millis == lastMillis ? sequence + 1 : 0;
-    if (next > MessageId.MAX_SEQUENCE) {
-      throw new BadLine(
-          "channel %s has more than %,d messages at %s"
-              .formatted(name, MessageId.MAX_SEQUENCE + 1, Instant.ofEpochMilli(millis)));
-    }
-    lastMillis = millis;
-    sequence = next;
-    return MessageId.of(millis, REGION, MessageId.IMPORT_WORKER, next);
+  ChannelId id() {
+    return id;
   }
 
-  long lastMillis() {
-    return lastMillis;
+  /** Empty if the source has no name. */
+  String name() {
+    return name;
   }
 
-  /** Whether no stored message can be among ids up to {@code last} that were not asked for yet. */
-  boolean isClearUpTo(MessageId last) {
-    return last.value() < clearBelow;
+  /** Whether the name was sent to a node. */
+  boolean isNamed() {
+    return named;
   }
 
-  /** Nothing is stored between the last message asked for and {@code id}. */
-  void clearBelow(long id) {
-    clearBelow = id;
+  void named() {
+    named = true;
+  }
+
+  /** Whether the ids from {@code first} to {@code last} are known to be free. */
+  boolean isClear(long first, long last) {
+    return first > clearAbove && last < clearBelow;
+  }
+
+  /** Notes that nothing is stored between two ids, both excluded. */
+  void clearBetween(long above, long below) {
+    clearAbove = above;
+    clearBelow = below;
   }
 
   /** Whether the import has the channel. */
@@ -66,17 +56,17 @@ final class TrackedChannel {
     claimed = true;
   }
 
-  /** Whether the import has the channel, and nothing that it may still bring was deleted before. */
-  boolean isOpen() {
-    return open;
+  /** Whether the import has the channel, and no message from {@code first} on was deleted. */
+  boolean isOpenFrom(long first) {
+    return first >= openFrom;
   }
 
-  void open() {
-    open = true;
+  void openFrom(long first) {
+    openFrom = first;
   }
 
   /** The same channel, of which nothing is known. */
   TrackedChannel unseen() {
-    return new TrackedChannel(name);
+    return new TrackedChannel(id, name);
   }
 }

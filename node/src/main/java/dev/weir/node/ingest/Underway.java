@@ -1,9 +1,13 @@
 package dev.weir.node.ingest;
 
+import dev.weir.messages.MessageId;
+import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,6 +31,10 @@ final class Underway {
   private final Means means;
   private final CompletableFuture<Boolean> looked = new CompletableFuture<>();
   private final Queue<Rejection> late = new ConcurrentLinkedQueue<>();
+  private final AtomicLong written = new AtomicLong();
+
+  /** Sent after the appends. If the import ends between the two, the next one sends them. */
+  private final Queue<Callable<Boolean>> edits = new ConcurrentLinkedQueue<>();
 
   /** Messages that were deleted before, and that the look for them did not count as missing. */
   private final AtomicLong deleted = new AtomicLong();
@@ -63,37 +71,74 @@ final class Underway {
   Outcome work(CompletableFuture<Boolean> previousLooked)
       throws ExecutionException, InterruptedException {
     List<Batch> missing;
-    int conflicts;
+
     Tasks<Boolean> appends;
     try {
       previousLooked.get();
       means.own().claim(window.batches());
+      means.own().name(window.batches());
       List<Callable<Batch>> looks = new ArrayList<>();
       for (Batch batch : window.batches()) {
         looks.add(() -> missing(batch));
       }
       missing = Tasks.start(looks, means).await();
-      conflicts = late.size();
+
       appends = Tasks.start(appends(missing), means);
     } finally {
       looked.complete(true); // Not before the appends are in the queue, ahead of the next window's.
     }
     List<Boolean> _ = appends.await();
-    long added = 0;
-    for (Batch batch : missing) {
-      added += batch.messages().size();
-    }
+    List<Boolean> _ = Tasks.start(List.copyOf(edits), means).await();
     return new Outcome(
-        window,
-        added - (late.size() - conflicts) - gone.get(),
-        deleted.get() + gone.get(),
-        rejections());
+        window, written.get() - gone.get(), deleted.get() + gone.get(), rejections());
   }
 
   private Batch missing(Batch batch) {
+    StoredMessages.Difference difference = means.stored().compare(withoutDeleted(batch));
+    difference.conflicts().forEach(this::rejectConflict);
+    difference.outdated().forEach(each -> editLater(batch.id(), each));
+    return withoutAliased(batch.with(difference.missing()));
+  }
+
+  private Batch withoutDeleted(Batch batch) {
     Batch open = batch.with(means.own().open(batch));
     deleted.addAndGet(batch.messages().size() - open.messages().size());
-    return open.with(means.stored().missing(open, late::add));
+    return open;
+  }
+
+  /** Takes out the messages that are stored under their alias, or were deleted under it. */
+  private Batch withoutAliased(Batch batch) {
+    List<Pending> aliases = new ArrayList<>();
+    batch.messages().forEach(each -> each.underAlias().ifPresent(aliases::add));
+    if (aliases.isEmpty()) {
+      return batch;
+    }
+    aliases.sort(Pending.BY_ID);
+    StoredMessages.Difference difference =
+        means.stored().compare(withoutDeleted(batch.with(aliases)));
+    Set<MessageId> absent = new HashSet<>();
+    difference.missing().forEach(each -> absent.add(each.message().id()));
+    difference.conflicts().forEach(each -> absent.add(each.message().id()));
+    return batch.with(
+        batch.messages().stream()
+            .filter(each -> each.alias().map(absent::contains).orElse(true))
+            .toList());
+  }
+
+  private void rejectConflict(Pending pending) {
+    late.add(
+        new Rejection(
+            pending.location(),
+            "another message of that channel and millisecond is stored under its id, %s:"
+                    .formatted(pending.message().id())
+                + " import what shares a millisecond from one file, in one order"));
+  }
+
+  private void editLater(ChannelId channel, Pending edited) {
+    edits.add(() -> {
+      means.appender().edit(channel, edited, late::add);
+      return true;
+    });
   }
 
   private List<Callable<Boolean>> appends(List<Batch> missing) {
@@ -110,26 +155,33 @@ final class Underway {
   }
 
   private void append(Batch part) {
-    List<Rejection> refused = new ArrayList<>();
-    means.appender().append(part, refused::add);
-    late.addAll(refused);
-    if (refused.isEmpty() && part.messages().size() >= WORTH_A_LOOK) {
+    List<Pending> kept = means.appender().append(part, late::add);
+    written.addAndGet(kept.size());
+    for (Pending each : kept) {
+      if (each.message().editedAt().isPresent()) {
+        editLater(part.id(), each);
+      }
+    }
+    if (kept.size() == part.messages().size() && kept.size() >= WORTH_A_LOOK) {
       lookAgain(part);
     }
   }
 
   /** Looks for one message of those that were written; for all of them if it is not there. */
   private void lookAgain(Batch part) {
-    if (!means.stored().isStored(part.id(), part.messages().getLast().message())) {
-      Batch unseen = new Batch(part.id(), part.channel().unseen(), part.messages());
-      gone.addAndGet(means.stored().missing(unseen, late::add).size());
+    if (!means.stored().isStored(part.id(), part.messages().getLast())) {
+      Batch unseen = new Batch(part.channel().unseen(), part.messages());
+      StoredMessages.Difference difference = means.stored().compare(unseen);
+      gone.addAndGet(difference.missing().size());
+      written.addAndGet(-difference.conflicts().size());
+      difference.conflicts().forEach(this::rejectConflict);
     }
   }
 
   private List<Rejection> rejections() {
     List<Rejection> all = new ArrayList<>(window.rejections());
     all.addAll(late);
-    all.sort(Comparator.comparingLong(Rejection::line));
+    all.sort(Comparator.comparingLong(each -> each.location().line()));
     return all;
   }
 

@@ -1,8 +1,5 @@
 package dev.weir.node.ingest;
 
-import dev.weir.messages.Body;
-import dev.weir.messages.Message;
-import dev.weir.messages.MessageId;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Some successive lines: what is asked, written and remembered together. */
+/** Some successive entries: what is asked, written and remembered together. */
 final class Window {
 
   private final Map<ChannelId, Batch> batches = new LinkedHashMap<>();
@@ -18,7 +15,6 @@ final class Window {
   private long lines;
   private long messages;
   private long bytes;
-  private long checksum;
 
   /** Counts a line that was read, whatever it holds. */
   void count(int length) {
@@ -26,23 +22,19 @@ final class Window {
     bytes += length;
   }
 
-  void add(long line, TrackedChannel channel, MessageId id, Entry entry) {
-    ChannelId channelId = new ChannelId(entry.channel().id());
-    Message message =
-        Message.created(
-            id, entry.author().id(), new Body(entry.content(), entry.author().payload()));
+  void add(TrackedChannel channel, Pending message) {
     batches
-        .computeIfAbsent(channelId, fresh -> Batch.of(fresh, channel))
+        .computeIfAbsent(channel.id(), _ -> new Batch(channel, new ArrayList<>()))
         .messages()
-        .add(new Pending(line, message));
+        .add(message);
     messages++;
   }
 
-  void reject(long line, String reason) {
-    rejections.add(new Rejection(line, reason));
+  void reject(Location location, String reason) {
+    rejections.add(new Rejection(location, reason));
   }
 
-  /** Lines read: empty and rejected ones too. */
+  /** Entries read: repeated and rejected ones too. */
   long lines() {
     return lines;
   }
@@ -55,15 +47,6 @@ final class Window {
   /** Messages that the lines hold, rejected lines aside. */
   long messages() {
     return messages;
-  }
-
-  /** Of all lines of the source up to the window's last one. */
-  long checksum() {
-    return checksum;
-  }
-
-  void checksum(long value) {
-    checksum = value;
   }
 
   Collection<Batch> batches() {

@@ -1,10 +1,17 @@
 package dev.weir.node.ingest;
 
+import dev.weir.messages.Body;
+import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
-import java.io.IOException;
-import java.util.zip.CRC32C;
+import dev.weir.messages.Payload;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Iterator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Cuts the lines of a source into windows, and names their messages. For one thread. */
+/** Turns sorted entries into messages, and cuts them into windows. For one thread. */
 final class WindowReader {
 
   private static final long MAX_BYTES = 4L * 1024 * 1024;
@@ -15,61 +22,104 @@ final class WindowReader {
   /** But not before this part of it is full. */
   private static final int EARLIEST_END = 10;
 
-  private final Lines lines;
-  private final ChannelTracker tracker;
-  private final LineParser parser = new LineParser();
-  private final CRC32C checksum = new CRC32C();
+  private final SortedSource source;
+  private final Iterator<byte[]> entries;
+  private final Numbering numbering = new Numbering();
+  private @Nullable TrackedChannel channel;
+  private long channels;
+  private long read;
+  private long unmoved;
 
-  WindowReader(Lines lines, ChannelTracker tracker) {
-    this.lines = lines;
-    this.tracker = tracker;
+  WindowReader(SortedSource source) {
+    this.source = source;
+    this.entries = source.entries();
   }
 
-  /**
-   * The next lines, up to a number and a size; none at the end. Many lines if they belong to many
-   * channels, because a request is about one; fewer if that makes no larger requests. Waits for the
-   * source.
-   */
-  Window next(long maxLines) throws IOException {
+  boolean hasNext() {
+    return entries.hasNext();
+  }
+
+  /** The next entries, up to a number and a size. */
+  Window next(long maxEntries) {
     Window window = new Window();
-    while (!isFull(window, maxLines) && lines.next()) {
-      window.count(lines.length());
-      sum();
-      if (!lines.isBlank()) {
-        try {
-          read(window);
-        } catch (BadLine e) {
-          window.reject(lines.number(), e.reason());
-        }
+    while (!isFull(window, maxEntries) && entries.hasNext()) {
+      byte[] encoded = entries.next();
+      if (unmoved == read && EntryCodec.ordinal(encoded) == read) {
+        unmoved++;
       }
+      read++;
+      window.count(encoded.length);
+      add(window, EntryCodec.decode(encoded));
     }
-    window.checksum(checksum.getValue());
+    // A kept id may differ a little from the time that its entry is sorted by.
+    window.batches().forEach(batch -> batch.messages().sort(Pending.BY_ID));
     return window;
   }
 
-  /** A line that is too long cannot be seen: it counts as an empty one. */
-  private void sum() {
-    if (!lines.isTooLong()) {
-      checksum.update(lines.buffer(), lines.offset(), lines.length());
-    }
-    checksum.update('\n');
+  /** The channels seen so far. */
+  long channels() {
+    return channels;
   }
 
-  private static boolean isFull(Window window, long maxLines) {
+  /** How many leading entries of the source the sort left in their place. */
+  long unmoved() {
+    return unmoved;
+  }
+
+  private void add(Window window, Entry entry) {
+    switch (numbering.next(entry)) {
+      case Numbering.Numbered(MessageId id, Optional<MessageId> alias) -> {
+        Message message = new Message(id, entry.author(), body(entry), editedAt(entry, id));
+        window.add(
+            channel(entry), new Pending(entry.location(), message, entry.id().isPresent(), alias));
+      }
+      case Numbering.Repeated() -> source.remarks().lose("repetitions of an id; the first is kept");
+      case Numbering.Refused(String reason) -> window.reject(entry.location(), reason);
+    }
+  }
+
+  private TrackedChannel channel(Entry entry) {
+    if (channel == null || !channel.id().equals(entry.channel())) {
+      channel = new TrackedChannel(entry.channel(), entry.channelName());
+      channels++;
+    }
+    return channel;
+  }
+
+  private Body body(Entry entry) {
+    if (entry.sourceReplyTo().isEmpty()) {
+      return entry.body();
+    }
+    Optional<MessageId> parent = source.parent(entry);
+    if (parent.isEmpty()) {
+      source.remarks().lose("links of replies to messages outside the source");
+      return entry.body();
+    }
+    String json = new String(entry.body().payload().toBytes(), StandardCharsets.UTF_8);
+    String linked =
+        json.substring(0, json.length() - 1) + ",\"reply_to\":\"" + parent.get() + "\"}";
+    return new Body(entry.body().content(), Payload.of(linked.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private Optional<Instant> editedAt(Entry entry, MessageId id) {
+    if (entry.editedMicros().isEmpty()) {
+      return Optional.empty();
+    }
+    long micros = entry.editedMicros().getAsLong();
+    if (micros <= id.unixMicros()) {
+      source.remarks().assume("an edit that is not later than its message follows it by 1 µs");
+      micros = id.unixMicros() + 1;
+    }
+    return Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+  }
+
+  private static boolean isFull(Window window, long maxEntries) {
     long channels = window.batches().size();
     boolean isEnough =
-        window.lines() * EARLIEST_END >= maxLines
+        window.lines() * EARLIEST_END >= maxEntries
             && window.messages() >= channels * ENOUGH_PER_CHANNEL;
-    return window.lines() >= maxLines || window.bytes() >= MAX_BYTES || (channels > 0 && isEnough);
-  }
-
-  private void read(Window window) throws BadLine {
-    if (lines.isTooLong()) {
-      throw new BadLine("longer than %,d bytes".formatted(Lines.MAX_BYTES));
-    }
-    Entry entry = parser.parse(lines.buffer(), lines.offset(), lines.length());
-    TrackedChannel channel = tracker.at(entry.channel(), entry.millis());
-    MessageId id = channel.next(entry.millis());
-    window.add(lines.number(), channel, id, entry);
+    return window.lines() >= maxEntries
+        || window.bytes() >= MAX_BYTES
+        || (channels > 0 && isEnough);
   }
 }

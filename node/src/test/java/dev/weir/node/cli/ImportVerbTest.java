@@ -3,7 +3,9 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.Body;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Message;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
@@ -12,12 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ImportVerbTest {
 
@@ -75,9 +80,7 @@ class ImportVerbTest {
     assertThat(fixture.json().at("/rejections/0/line").asLong()).isEqualTo(1);
     assertThat(fixture.err().lines().toList())
         .hasSize(21)
-        .startsWith(
-            "line 1: not JSON: Unrecognized token 'bad': was expecting (JSON String, Number,"
-                + " Array, Object or token 'null', 'true' or 'false')")
+        .startsWith("line 1: not JSON: Unrecognized token 'bad'")
         .endsWith("more lines were rejected; the summary counts them");
   }
 
@@ -91,14 +94,13 @@ class ImportVerbTest {
     assertThat(fixture.run("import", file.toString(), "--concurrency", "1"))
         .isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err())
-        .startsWith("weir: UNAUTHENTICATED: who are you?; the import stopped after line 2,000");
+        .startsWith("weir: UNAUTHENTICATED: who are you?; the import stopped after 2,000 messages");
     assertThat(folder.resolve("chat.ndjson.weir-import")).exists();
     fixture.node.failWhen(_ -> Optional.empty());
 
     assertThat(fixture.run("import", file.toString(), "-o", "json")).isZero();
     assertThat(fixture.json().get("resumed_at_line").asLong()).isEqualTo(2_000);
-    assertThat(fixture.err())
-        .isEqualTo("going on behind line 2,000, where the last import ended\n");
+    assertThat(fixture.err()).isEqualTo("resuming after 2,000 messages\n");
     assertThat(fixture.node.messages(UBUNTU)).hasSize(5_000);
     assertThat(folder.resolve("chat.ndjson.weir-import")).doesNotExist();
   }
@@ -152,6 +154,69 @@ class ImportVerbTest {
     assertThat(fixture.run("import", export.toString(), "-o", "json")).isZero();
     assertThat(fixture.json().get("messages").asLong()).isEqualTo(5_000);
     assertThat(fixture.json().get("new").asLong()).isZero();
+  }
+
+  @Test
+  void check_needsNoNode_andLeavesNoFile() throws IOException {
+    Files.writeString(
+        file,
+        "Title\n"
+            + "channel,at,author,text\n"
+            + "42,1500000060,1,a\n"
+            + "42,1500000000,2,bc\n"
+            + "42,1900000000,2,d\n");
+    fixture.isReachable = false;
+
+    assertThat(fixture.run("import", file.toString(), "--check")).isEqualTo(ExitStatus.FAILED);
+
+    assertThat(fixture.out())
+        .startsWith(
+            """
+            format    csv
+            messages  2 (0 edited; the largest has 2 bytes)
+            first     2017-07-14T02:40:00.000Z
+            last      2017-07-14T02:41:00.000Z
+            channels  1
+            authors   2
+            rejected  1
+            assumed   at counts seconds since 1970 (3)
+            left out  lines above the header (1)
+            """);
+    assertThat(fixture.err()).startsWith("line 5: time 2030");
+    assertThat(folder).isDirectoryNotContaining("glob:**.weir-import*");
+  }
+
+  @Test
+  void options_sayWhatTheFileDoesNot() throws IOException {
+    Files.writeString(file, "01/02/2020 10:00;7;Käse;secret\n", StandardCharsets.ISO_8859_1);
+    fixture.input = Files.readAllBytes(file);
+    String command =
+        "import - --format csv --map at=1,author=2,content=3 --channel #ubuntu --omit 4"
+            + " --zone Europe/Paris --date-order dmy";
+
+    assertThat(fixture.run(command.split(" ", -1))).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.err()).startsWith("line 1: not UTF-8; name the encoding");
+    assertThat(fixture.run((command + " --encoding latin1").split(" ", -1))).isZero();
+
+    Message stored = fixture.node.messages(UBUNTU).getFirst();
+    assertThat(stored.body()).isEqualTo(Body.of("Käse"));
+    assertThat(stored.id().time()).isEqualTo("2020-02-01T09:00:00Z");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--format=nope", "--map=nope=a", "--zone=nope", "--encoding=nope"})
+  void wrongOption_isNamed(String option) {
+    assertThat(fixture.run("import", file.toString(), option)).isEqualTo(ExitStatus.USAGE);
+    assertThat(fixture.err()).contains("\"nope\"");
+  }
+
+  @Test
+  void progressBar_endsBeforeTheResult() throws IOException {
+    Files.writeString(file, lines(0, 2_000).replace("\"at\":1400", "\"at\":1"));
+    fixture.terminals = Set.of(2);
+
+    assertThat(fixture.run("import", file.toString())).isZero();
+    assertThat(fixture.err()).contains("2000/2000").endsWith("seconds since 1970 (2,000)\n");
   }
 
   private static String lines(int from, int count) {

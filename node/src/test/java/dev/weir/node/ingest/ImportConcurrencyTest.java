@@ -95,7 +95,8 @@ class ImportConcurrencyTest {
   private static String[] lines() {
     String[] lines = new String[LINES];
     for (int i = 0; i < LINES; i++) {
-      lines[i] = ImportFixture.line("channel-" + i, 1_600_000_000_000L + i, Integer.toString(i));
+      lines[i] =
+          ImportFixture.line(Integer.toString(i), 1_600_000_000_000L + i, Integer.toString(i));
     }
     return lines;
   }

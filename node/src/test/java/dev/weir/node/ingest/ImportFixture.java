@@ -4,6 +4,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.ingest.format.ImportSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -54,8 +55,8 @@ final class ImportFixture {
         options,
         new ImportListener() {
           @Override
-          public void rejected(long line, String reason) {
-            rejections.add("line " + line + ": " + reason);
+          public void rejected(Location location, String reason) {
+            rejections.add(location + ": " + reason);
           }
 
           @Override

@@ -7,6 +7,7 @@ import dev.weir.messages.AppendAll;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Message;
 import dev.weir.messages.WeirException;
+import dev.weir.node.ingest.format.ImportSource;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImportResumeTest {
 
   private static final int LINES = 300;
-  private static final int WINDOW = 20;
+  private static final int WINDOW = 6;
 
   @TempDir private Path folder;
   private Path file;
@@ -99,7 +100,7 @@ class ImportResumeTest {
 
     assertThat(first.end().stopped()).isTrue();
     assertThat(first.end().line()).isLessThan(LINES);
-    assertThat(second.resumedAtLine()).isEqualTo(first.end().line());
+    assertThat(second.resumedAtLine()).isEqualTo(first.messages());
     assertThat(second.end().stopped()).isFalse();
     assertThat(stored(fixture.node)).isEqualTo(whole);
   }
@@ -195,10 +196,6 @@ class ImportResumeTest {
     importer.run(ImportFixture.source(lines), checkpoints("eu"));
     fixture.whenSettled = () -> {};
 
-    assertThatThrownBy(() -> fixture.run(ImportFixture.source(corrected), checkpoints("eu")))
-        .hasMessageContaining("test is not what was imported before")
-        .hasMessageContaining("start it again");
-
     ImportSummary again = fixture.run(ImportFixture.source(corrected), checkpoints("eu"));
     assertThat(again.messages() + again.rejected()).isEqualTo(4_000);
     assertThat(again.resumedAtLine()).isZero();
@@ -252,7 +249,7 @@ class ImportResumeTest {
 
     assertThatThrownBy(
             () -> fixture.run(ImportSource.of("broken.ndjson", broken), Checkpoints.none()))
-        .hasMessageMatching("cannot read broken.ndjson behind line 1\\d0: the disk broke");
+        .hasMessageMatching("cannot read broken.ndjson behind line 1\\d\\d: the disk broke; .*");
     assertThat(fixture.settled.getLast()).isGreaterThan(LINES / 3);
   }
 
@@ -274,7 +271,8 @@ class ImportResumeTest {
 
   private static ImportFixture fixture() {
     ImportFixture fixture = new ImportFixture();
-    fixture.options = fixture.options.withWindowLines(WINDOW).withConcurrency(3).withChannels(4);
+    fixture.options =
+        fixture.options.withWindowLines(WINDOW).withConcurrency(3).withSortBytes(8_000);
     return fixture;
   }
 
@@ -284,7 +282,7 @@ class ImportResumeTest {
     return stored;
   }
 
-  /** Many messages to the millisecond, more channels than are tracked, some steps back. */
+  /** Many messages to the millisecond, several channels, some steps back. */
   private static byte[] randomLines(long seed) {
     Random random = new Random(seed);
     String[] lines = new String[LINES];

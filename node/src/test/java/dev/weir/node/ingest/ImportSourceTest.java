@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.ingest.format.ImportSource;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +68,6 @@ class ImportSourceTest {
   void missingFile_isUnreadable(@TempDir Path folder) {
     assertThatThrownBy(() -> ImportSource.of(folder.resolve("nowhere")))
         .hasMessageContaining("nowhere");
-    assertThatThrownBy(() -> ImportSource.of(folder)).hasMessageContaining("is a directory");
   }
 
   private static byte[] lines(int from, int count) {

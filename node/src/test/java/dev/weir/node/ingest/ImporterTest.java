@@ -115,20 +115,18 @@ class ImporterTest {
   }
 
   @Test
-  void lineThatGoesBackInTime_isRejected() {
+  void lineThatGoesBackInTime_takesItsPlace() {
     ImportSummary summary =
         fixture.run(
             line("#ubuntu", "2014-01-01T00:00:02Z", "ann", "one"),
-            line("#other", "2014-01-01T00:00:01Z", "ann", "another channel may"),
+            line("#other", "2014-01-01T00:00:01Z", "ann", "elsewhere"),
             line("#ubuntu", "2014-01-01T00:00:01Z", "ann", "two"),
             line("#ubuntu", "2014-01-01T00:00:02Z", "ann", "three"));
 
-    assertThat(fixture.rejections)
-        .containsExactly(
-            "line 3: time goes back in channel #ubuntu, from 2014-01-01T00:00:02Z to"
-                + " 2014-01-01T00:00:01Z; sort the file by time");
-    assertThat(summary.rejected()).isEqualTo(1);
-    assertThat(node.messages(UBUNTU)).extracting(Message::content).containsExactly("one", "three");
+    assertThat(summary.rejected()).isZero();
+    assertThat(node.messages(UBUNTU))
+        .extracting(Message::content)
+        .containsExactly("two", "one", "three");
   }
 
   @Test

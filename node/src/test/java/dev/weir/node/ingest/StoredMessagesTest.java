@@ -12,6 +12,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -28,7 +29,7 @@ class StoredMessagesTest {
   private final StoredMessages stored =
       new StoredMessages(
           new Requests(node, () -> CALL, ImportFixture.NO_PAUSES, new SplittableRandom(1)));
-  private final TrackedChannel tracked = new TrackedChannel(NumberOrName.of(42));
+  private final TrackedChannel tracked = new TrackedChannel(CHANNEL, "");
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
@@ -42,7 +43,7 @@ class StoredMessagesTest {
     TreeSet<Long> asked = some(random, range);
     List<Pending> window = new ArrayList<>();
     for (long id : asked) {
-      window.add(new Pending(id, message(id)));
+      window.add(pending(id));
       if (random.nextInt(40) == 0) {
         assertMissing(window, present);
         window.clear();
@@ -59,11 +60,7 @@ class StoredMessagesTest {
     }
     store(present);
     node.forgetAsked();
-    List<Pending> three =
-        List.of(
-            new Pending(1, message(10)),
-            new Pending(2, message(25_000)),
-            new Pending(3, message(60_000)));
+    List<Pending> three = List.of(pending(10), pending(25_000), pending(60_000));
 
     assertMissing(three, present);
     assertThat(node.asked(History.class)).hasSizeLessThanOrEqualTo(4);
@@ -74,13 +71,8 @@ class StoredMessagesTest {
       return;
     }
     List<Pending> expected = window.stream().filter(each -> !present.contains(each.id())).toList();
-    List<Pending> missing =
-        stored.missing(
-            new Batch(CHANNEL, tracked, List.copyOf(window)),
-            conflict -> {
-              throw new AssertionError(conflict.toString());
-            });
-    assertThat(missing).isEqualTo(expected);
+    assertThat(stored.compare(new Batch(tracked, List.copyOf(window))))
+        .isEqualTo(new StoredMessages.Difference(expected, List.of(), List.of()));
   }
 
   private void store(TreeSet<Long> ids) {
@@ -102,5 +94,9 @@ class StoredMessagesTest {
 
   private static Message message(long id) {
     return Message.created(new MessageId(id), 7, Body.of("text"));
+  }
+
+  private static Pending pending(long id) {
+    return new Pending(new Location("", 1), message(id), true, Optional.empty());
   }
 }
