@@ -23,18 +23,6 @@ final class FaultPlans {
   private static final Set<Fault> RARE =
       EnumSet.of(Fault.ALL_SLOW, Fault.NODE_CUT_OFF, Fault.ONE_CLOCK);
 
-  /**
-   * Not together with a wrong clock yet: sessions that met one know of moments to come, and their
-   * reads ask all regions until then. Beside a slow database most of these are refused.
-   */
-  private static final Set<Fault> NOT_WITH_A_WRONG_CLOCK =
-      EnumSet.of(
-          Fault.SLOW_DATABASE,
-          Fault.ALL_SLOW,
-          Fault.OVERLOAD,
-          Fault.DATABASE_ERRORS,
-          Fault.REGIONS_CUT);
-
   private FaultPlans() {}
 
   /**
@@ -58,9 +46,6 @@ final class FaultPlans {
       if (random.nextDouble() * (RARE.contains(fault) ? 2 * usual : usual) < wanted) {
         plans.add(plan(fault, stage, length, random));
       }
-    }
-    if (plans.stream().anyMatch(plan -> NOT_WITH_A_WRONG_CLOCK.contains(plan.fault()))) {
-      plans.removeIf(plan -> plan.fault() == Fault.ONE_CLOCK);
     }
     plans.sort(Comparator.comparing(PlannedFault::begins));
     return plans;

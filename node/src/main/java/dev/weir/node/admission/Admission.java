@@ -19,7 +19,6 @@ import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
 import dev.weir.messages.NameChannels;
-import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
@@ -27,6 +26,7 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +37,9 @@ import java.util.concurrent.CompletionStage;
  * to all clients, and one writer's wrong clock would date the messages of all.
  */
 public final class Admission implements Room {
+
+  /** Odd, so that different sequences give different products. */
+  private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
 
   private final Room next;
   private final AdmissionLimits limits;
@@ -98,26 +101,34 @@ public final class Admission implements Room {
   }
 
   /**
-   * A session has a token from the future if a node's clock was ahead when it answered. That token
-   * would stand for all that the node has yet to say, so it goes no further: the read asks for all
-   * that anybody was acknowledged instead, and its answer takes the token's place.
+   * A session has a token from the future if a node's clock was ahead when it answered. A token
+   * covers all earlier ones of its incarnation, and this one would cover writes that are yet to
+   * come. So it gets an incarnation of its own, in which it covers itself alone.
    */
   private Call withinTime(Call call) {
-    if (call.tokens().isEmpty() || !isAhead(call.tokens())) {
+    if (call.tokens().isEmpty()) {
       return call;
     }
-    Call without = call.after(Tokens.NONE);
-    return call.level() == ReadLevel.EVENTUAL ? without : without.at(ReadLevel.STRONG);
-  }
-
-  private boolean isAhead(Tokens tokens) {
-    long latest = clock.latestMicros() + drift.toNanos() / 1_000;
-    for (Token token : tokens.listed()) {
-      if (token.sequence() > latest) {
-        return true;
+    long latestMicros = clock.latestMicros() + drift.toNanos() / 1_000;
+    for (Token token : call.tokens().listed()) {
+      if (token.sequence() > latestMicros) {
+        return call.after(isolateAfter(latestMicros, call.tokens()));
       }
     }
-    return false;
+    return call;
+  }
+
+  private static Tokens isolateAfter(long latestMicros, Tokens tokens) {
+    Tokens all = new Tokens(List.of(), tokens.more());
+    for (Token token : tokens.listed()) {
+      long own = token.incarnation() + token.sequence() * SCATTER;
+      all =
+          all.and(
+              token.sequence() > latestMicros
+                  ? new Token(token.region(), own, token.sequence())
+                  : token);
+    }
+    return all;
   }
 
   private Optional<WeirException> tooLarge(AppendAll all) {

@@ -2,9 +2,6 @@ package dev.weir.node.coalesce;
 
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 
 /**
  * What is known to have happened before a read begins: a small version vector of one channel. Too
@@ -21,9 +18,8 @@ final class Fence {
     if (!next.more()) {
       return next;
     }
-    List<Token> kept = new ArrayList<>(witnessed.listed());
-    kept.remove(kept.stream().min(Comparator.comparingLong(Token::sequence)).orElseThrow());
-    return new Tokens(kept, false).and(token);
+    // By order of arrival: a token from a clock that is ahead would never be the oldest by date.
+    return new Tokens(witnessed.listed().subList(1, Tokens.MAX), false).and(token);
   }
 
   /** What a read that begins now comes after: what its reader brings, and what was witnessed. */

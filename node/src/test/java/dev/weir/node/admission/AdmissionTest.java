@@ -100,8 +100,9 @@ class AdmissionTest {
     assertRefused(ask(new AppendAll(CHANNEL, messages)), ErrorCode.CONTENT_TOO_LARGE);
   }
 
+  /** As a STRONG read it would fail while any region is slow or away. */
   @Test
-  void readAfterTokenFromTheFuture_asksForEverythingInItsPlace() {
+  void tokenFromTheFuture_keepsTheReadsLevel_andCoversItselfAlone() {
     long now = clock.latestMicros();
     Get read = new Get(CHANNEL, ID);
     Call within = call().after(Tokens.of(new Token(1, 7, now + 60_000_000)));
@@ -109,11 +110,14 @@ class AdmissionTest {
     assertThat(calls).containsExactly(within);
     Call beyond = call().after(Tokens.of(new Token(1, 7, now + 60_000_001)));
     var _ = admission.pass(read, beyond);
-    assertThat(calls.getLast().tokens()).isEqualTo(Tokens.NONE);
-    assertThat(calls.getLast().level()).isEqualTo(ReadLevel.STRONG);
-    var _ = admission.pass(read, beyond.at(ReadLevel.EVENTUAL));
-    assertThat(calls.getLast().tokens()).isEqualTo(Tokens.NONE);
-    assertThat(calls.getLast().level()).isEqualTo(ReadLevel.EVENTUAL);
+    Tokens isolated = calls.getLast().tokens();
+    assertThat(calls.getLast().level()).isEqualTo(ReadLevel.SESSION);
+    assertThat(isolated.within(1).listed()).hasSize(1);
+    assertThat(isolated.covers(within.tokens())).isFalse();
+    var _ = admission.pass(read, beyond);
+    assertThat(calls.getLast().tokens()).as("equal tokens share a query").isEqualTo(isolated);
+    var _ = admission.pass(read, call().after(Tokens.of(new Token(1, 7, now + 60_000_002))));
+    assertThat(calls.getLast().tokens().covers(isolated)).isFalse();
   }
 
   /** The node's clock followed each write, and told all clients to date theirs after it. */

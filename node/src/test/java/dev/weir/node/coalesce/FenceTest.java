@@ -115,6 +115,17 @@ class FenceTest {
     assertThat(claims.more()).isFalse();
   }
 
+  @Test
+  void fenceFullOfTokensFromTheFuture_makesRoomForOthers() {
+    Tokens witnessed = Tokens.NONE;
+    for (int i = 0; i < Tokens.MAX; i++) {
+      witnessed = Fence.remember(witnessed, new Token(1, i, Long.MAX_VALUE));
+    }
+    Token one = new Token(1, 98, 5);
+    Token other = new Token(1, 99, 5);
+    assertThat(Fence.remember(Fence.remember(witnessed, one), other).listed()).contains(one, other);
+  }
+
   private long reads() {
     return tower.queries.stream().filter(query -> query.isFor(Tower.LATEST)).count();
   }
