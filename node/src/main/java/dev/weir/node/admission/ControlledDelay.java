@@ -54,8 +54,8 @@ final class ControlledDelay {
   private double databaseNanos;
 
   /** So many requests wait now. */
-  void waiting(long nowNanos, int count) {
-    if (count == 0) {
+  void waiting(long nowNanos, int requests) {
+    if (requests == 0) {
       if (stands) {
         stands = false;
         emptiedNanos = nowNanos;

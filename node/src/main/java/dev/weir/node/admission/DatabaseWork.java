@@ -47,6 +47,9 @@ public final class DatabaseWork implements Room {
   /** Refused this long before nobody waits any more, so that the client hears of it. */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
+  /** One in so many places of the queue is closed to clients that fill the others. */
+  private static final int RESERVED_ONE_IN = 8;
+
   private static final Priority[] PRIORITIES = Priority.values();
 
   private final Room next;
@@ -186,7 +189,7 @@ public final class DatabaseWork implements Room {
       }
       boolean mayWait =
           ahead == 0 && isFree(queued.priority, now)
-              || waiting < mostWaiting
+              || hasRoom(ahead)
                   && queue.bears(queued)
                   && delays
                       .get(queued.priority.ordinal())
@@ -198,6 +201,14 @@ public final class DatabaseWork implements Room {
       }
       return mayWait;
     }
+  }
+
+  /**
+   * The last part of the queue is for requests whose turn is near: their clients ask for little.
+   */
+  private boolean hasRoom(int ahead) {
+    int reserved = mostWaiting / RESERVED_ONE_IN;
+    return waiting < (ahead < reserved ? mostWaiting : mostWaiting - reserved);
   }
 
   private boolean isFree(Priority priority, long nowNanos) {

@@ -34,6 +34,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -186,7 +187,7 @@ class DatabaseWorkTest {
   /** One place is free every 2 ms. */
   @Test
   void queueThatStands_takesFewerAndFewer() {
-    work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
+    work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
     Call unmeasured = CALL.at(ReadLevel.STRONG);
     meet();
     assertThat(begun(unmeasured, 64 + 4_000)).isEqualTo(64);
@@ -215,7 +216,7 @@ class DatabaseWorkTest {
     Call bulk = CALL.with(new Named());
     DeleteBulk delete = new DeleteBulk(CHANNEL, new DeleteBulk.Before(ID), 1L << 60);
     meet();
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < 250; i++) {
       work.pass(delete, bulk);
     }
     for (int i = 0; i < 50; i++) {
@@ -250,7 +251,7 @@ class DatabaseWorkTest {
   /** Whoever asks again as soon as it fails does so in a row, too. */
   @Test
   void databaseThatFailsAtOnce_isAskedAgainByThousands() {
-    work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
+    work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
     meet();
     List<CompletableFuture<?>> all = new ArrayList<>();
     int[] deepest = new int[1];
@@ -273,7 +274,7 @@ class DatabaseWorkTest {
   /** Each answer begins the next request, in a row and not one within the other. */
   @Test
   void databaseThatFailsAtOnce_endsAQueueOfThousands() {
-    work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
+    work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
     meet();
     List<CompletableFuture<?>> all = new ArrayList<>();
     for (int i = 0; i < 4_000; i++) {
@@ -299,6 +300,17 @@ class DatabaseWorkTest {
     behind.clear();
     begun(other, 200);
     assertThat(behind).hasSize(127);
+  }
+
+  @Test
+  void clientsThatFillTheQueue_leaveRoomForAnother() {
+    work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
+    Room node = new InFlight(work, 4_096);
+    List<Call> greedy = Stream.generate(() -> CALL.with(new Named())).limit(8).toList();
+    for (int i = 0; i < 1_024; i++) {
+      greedy.forEach(call -> node.pass(GET, call));
+    }
+    assertThat(node.pass(GET, CALL.with(new Named())).toCompletableFuture()).isNotDone();
   }
 
   @Test
