@@ -19,17 +19,26 @@ final class Traits {
 
   private static final int MOST = 2;
 
+  /** Small loads that go with any other trait, each in a sixth of the runs that have one. */
+  private static final List<Trait> SMALL = List.of(Trait.LATE_APPENDS, Trait.RIVAL_IMPORTS);
+
   private Traits() {}
 
-  /** None, one or two. */
+  /** None, or one or two and perhaps small ones. */
   static Set<Trait> draw(long seed) {
     SplittableRandom random = Chance.of(seed, "traits");
     Set<Trait> drawn = EnumSet.noneOf(Trait.class);
     if (random.nextDouble() < SHARE) {
       int count = Chance.within(random, 1, MOST);
       List<Trait> left = new ArrayList<>(List.of(Trait.values()));
+      left.removeAll(SMALL);
       while (drawn.size() < count) {
         drawn.add(left.remove(random.nextInt(left.size())));
+      }
+      for (Trait small : SMALL) {
+        if (random.nextInt(6) == 0) {
+          drawn.add(small);
+        }
       }
     }
     if (drawn.contains(Trait.PAGERS)) {

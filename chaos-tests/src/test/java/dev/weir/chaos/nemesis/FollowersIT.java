@@ -38,9 +38,10 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Ten writers for a minute, through three nodes. One half of the messages takes 20 ms to the
- * database, the other half 700 ms, so many are stored behind others with greater ids. Programs that
- * follow the channel get each acknowledged message once.
+ * Ten writers append 30,000 messages, or {@code -Dweir.followers.messages}, through three nodes.
+ * One half of the messages takes 20 ms to the database, the other half 700 ms, so many are stored
+ * behind others with greater ids. Programs that follow the channel get each acknowledged message
+ * once.
  */
 @Tag("long")
 @Tag("longest")
@@ -53,10 +54,10 @@ class FollowersIT {
   private static final long CHANNEL = 42;
   private static final int NODES = 3;
   private static final int WRITERS = 10;
-  private static final int IN_FLIGHT_EACH = 20;
+  private static final int IN_FLIGHT_EACH = 100;
   private static final int FOLLOWERS_EACH = 2;
   private static final int PAGE = 1_000;
-  private static final Duration WRITING = Duration.ofSeconds(60);
+  private static final int MESSAGES = Integer.getInteger("weir.followers.messages", 30_000);
 
   /** A message that is two minutes late may take half a minute more. */
   private static final Duration LAST_ONES = Duration.ofSeconds(60);
@@ -126,7 +127,7 @@ class FollowersIT {
               "acknowledged", Integer.toString(acknowledged.size()),
               "failed", failed.toString(),
               "late", followers.stream().map(each -> each.late.toString()).toList().toString()));
-      assertThat(acknowledged).hasSizeGreaterThan(1_000);
+      assertThat(acknowledged).hasSizeGreaterThanOrEqualTo(MESSAGES);
       assertThat(followers)
           .allSatisfy(each -> {
             assertThat(each.late).hasPositiveValue();
@@ -182,8 +183,7 @@ class FollowersIT {
   /** As much as the nodes take; whether the last answer has come. */
   private boolean write(Channel channel, long author) throws InterruptedException {
     Semaphore room = new Semaphore(IN_FLIGHT_EACH);
-    long end = System.nanoTime() + WRITING.toNanos();
-    for (int i = 0; System.nanoTime() - end < 0; i++) {
+    for (int i = 0; acknowledged.size() < MESSAGES && i < MESSAGES; i++) {
       room.acquire();
       var _ =
           channel

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -21,32 +22,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * Which imports run, and which channels each of them has. Two imports that write into one channel
- * at once would give one id to two messages: an id is a time and a place in a file, and neither
- * import sees the other's messages yet. So at most one running import has a channel.
- *
- * <p>An import claims many channels with few statements, and without transactions. It does this, in
- * this order, each step at a quorum:
- *
- * <pre>
- *   1. writes that it runs
- *   2. reads whether another running import has one of the channels
- *   3. writes which channels it wants
- *   4. reads the same as in step 2 again
- * </pre>
- *
- * <p>Step 2 keeps an import that is refused from disturbing the one that has the channel. Of two
- * imports that want one channel at the same moment, whichever comes to step 4 last has the other's
- * step 3 before it, and is refused. If both are refused, the one with the lower number gives up at
- * once and the other one asks again.
- *
- * <p>An import in another region is noticed once its rows have arrived in this one.
- */
-final class ImportClaims {
+/** Which imports run, and which channels each of them has: the tables of {@link ClaimProtocol}. */
+final class ImportClaims implements ClaimProtocol.Table {
 
   private static final int PLACE = 0;
   private static final int CHANNELS_PER_STATEMENT = 100;
+
+  /** Imports at once, of which each is asked for what it has. */
+  private static final int MAX_RUNNING = 1_000;
 
   /** For an import that was killed: nobody else removes what it has claimed. */
   private static final int TTL_SECONDS = 90 * 24 * 3_600;
@@ -130,21 +113,24 @@ final class ImportClaims {
 
   /** Claims all channels or refuses; answers those in which something was deleted. */
   CompletionStage<ChannelPage> claim(ImportChannels request, Call call) {
-    List<List<Long>> parts = parts(request.channels());
-    List<Supplier<CompletionStage<?>>> writes = new ArrayList<>();
-    for (List<Long> part : parts) {
-      writes.add(() -> database.write(claims(request.importId(), part), call));
-    }
-    return refuseTaken(request.importId(), parts, call)
-        .thenCompose(done -> Writes.all(writes, concurrency))
-        .thenCompose(done -> refuseTaken(request.importId(), parts, call))
+    return new ClaimProtocol(this)
+        .claim(request, call)
         .thenCompose(done ->
-            channels(parts, part -> selectDeleted.bind().setList(0, part, Long.class), call))
+            channels(
+                parts(request.channels()),
+                part -> selectDeleted.bind().setList(0, part, Long.class),
+                call))
         .thenApply(deleted -> new ChannelPage(deleted, Optional.empty()));
   }
 
-  /** Imports at once, of which each is asked for what it has. */
-  private static final int MAX_RUNNING = 1_000;
+  @Override
+  public CompletionStage<?> insert(ImportChannels request, Call call) {
+    List<Supplier<CompletionStage<?>>> writes = new ArrayList<>();
+    for (List<Long> part : parts(request.channels())) {
+      writes.add(() -> database.write(claims(request.importId(), part), call));
+    }
+    return Writes.all(writes, concurrency);
+  }
 
   private BatchStatement claims(UUID importId, List<Long> channels) {
     BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
@@ -155,32 +141,21 @@ final class ImportClaims {
     return batch.build();
   }
 
-  private CompletionStage<Void> refuseTaken(UUID importId, List<List<Long>> parts, Call call) {
+  @Override
+  public CompletionStage<List<UUID>> runningImports(Call call) {
     return database
         .rows(selectRunning.bind().setInt(0, PLACE).setPageSize(MAX_RUNNING), call)
-        .thenCompose(running -> refuseTaken(importId, running, parts, call));
+        .thenApply(
+            rows -> rows.stream().map(row -> Objects.requireNonNull(row.getUuid(0))).toList());
   }
 
-  private CompletionStage<Void> refuseTaken(
-      UUID importId, List<Row> running, List<List<Long>> parts, Call call) {
-    CompletionStage<Void> free = CompletableFuture.completedStage(null);
-    for (Row row : running) {
-      UUID other = row.getUuid(0);
-      if (other != null && !other.equals(importId)) {
-        free =
-            free.thenCompose(done ->
-                    channels(
-                        parts,
-                        part -> selectClaimed.bind().setUuid(0, other).setList(1, part, Long.class),
-                        call))
-                .thenAccept(taken -> {
-                  if (!taken.isEmpty()) {
-                    throw Imports.underWay(taken.getFirst(), importId.compareTo(other) > 0);
-                  }
-                });
-      }
-    }
-    return free;
+  @Override
+  public CompletionStage<List<ChannelId>> claimed(
+      UUID importId, List<ChannelId> channels, Call call) {
+    return channels(
+        parts(channels),
+        part -> selectClaimed.bind().setUuid(0, importId).setList(1, part, Long.class),
+        call);
   }
 
   private CompletionStage<List<ChannelId>> channels(

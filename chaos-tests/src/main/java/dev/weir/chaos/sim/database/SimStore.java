@@ -16,10 +16,13 @@ import dev.weir.messages.Edit;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.History;
+import dev.weir.messages.ImportChannels;
+import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
 import dev.weir.node.store.Cells;
+import dev.weir.node.store.ClaimProtocol;
 import dev.weir.node.store.Doomstones;
 import dev.weir.node.store.Paging;
 import dev.weir.node.store.Store;
@@ -129,6 +132,18 @@ public final class SimStore implements Store {
           };
       return write(mutation, call).thenApply(done -> new BulkProgress(Optional.empty()));
     });
+  }
+
+  @Override
+  public CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
+    return new SimClaims(this).note(request, call);
+  }
+
+  @Override
+  public CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
+    return new ClaimProtocol(new SimClaims(this))
+        .claim(request, call)
+        .thenApply(_ -> new ChannelPage(List.of(), Optional.empty()));
   }
 
   /** Those of any one replica: tools ask so, and nothing is promised to them. */

@@ -47,6 +47,12 @@ public final class Probes {
     if (traits.contains(Trait.BULK) || traits.contains(Trait.PURGES)) {
       all.add(new BulkWriter(stage));
     }
+    if (exactClocks && traits.contains(Trait.LATE_APPENDS)) {
+      all.add(new LateAppends(stage));
+    }
+    if (traits.contains(Trait.RIVAL_IMPORTS)) {
+      all.add(new RivalImports(stage));
+    }
   }
 
   /**

@@ -15,5 +15,9 @@ public enum Trait {
   /** Messages of many weeks are imported and deleted, many at once. */
   BULK,
   /** Replicas drop tombstones once they are old and everybody has them. */
-  PURGES
+  PURGES,
+  /** Messages are stored behind greater ids in a channel that a program follows. */
+  LATE_APPENDS,
+  /** Imports claim the same channels side by side. */
+  RIVAL_IMPORTS
 }

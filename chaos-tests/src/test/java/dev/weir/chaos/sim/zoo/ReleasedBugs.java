@@ -47,6 +47,13 @@ final class ReleasedBugs {
             .in(GATHERINGS, "waitFor", fieldGives("Flight.turn", Value.of(0)))
             .in(GATHERINGS, "waitFor", callGives("Gatherings.isFarBack", Value.of(false))),
         Bug.of(
+                "late-messages-missed",
+                "A follower never reads below its cursor, where slow appends arrive.",
+                "I1")
+            .in(CLIENT + "Sweep", "isDue", returns(Value.of(false))),
+        Bug.of("imports-share-a-channel", "An import gets a channel that another one has.", "I11")
+            .in("dev.weir.node.store.ClaimProtocol", "requireNone", returns(Value.none())),
+        Bug.of(
                 "now-is-too-late",
                 "A deletion of everything before now is dated now, and refused.",
                 "I23")
