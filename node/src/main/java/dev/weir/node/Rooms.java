@@ -14,6 +14,8 @@ import dev.weir.node.coalesce.Visitors;
 import dev.weir.node.coalesce.Whereabouts;
 import dev.weir.node.durability.EveryRegion;
 import dev.weir.node.failover.AllRegions;
+import dev.weir.node.failover.BreakerState;
+import dev.weir.node.failover.CatchUpRepair;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.Failover;
 import dev.weir.node.failover.FailoverStatus;
@@ -114,9 +116,10 @@ final class Rooms implements AutoCloseable {
     OtherRegions everywhere = everywhere(alone ? database : home, config, parts);
     DatabaseWork limited = limited(everywhere, config, parts);
     Failover failover = failover(config, parts, limited, budget);
+    CatchUpRepair repair = repair(failover, parts);
     Room durable =
         new EveryRegion(
-            failover,
+            repair,
             region,
             parts.links().others(),
             parts.orders()::lost,
@@ -150,6 +153,7 @@ final class Rooms implements AutoCloseable {
         List.of(
             limited::keepTime,
             failover::keepTime,
+            repair::keepTime,
             parts.links()::keepTime,
             parts.membership()::keepTime,
             new HomeWatch(failover::home, parts.membership(), config.failover().slowCall(), ticker)
@@ -240,6 +244,15 @@ final class Rooms implements AutoCloseable {
             meter);
     meter.watch(failover);
     return failover;
+  }
+
+  private static CatchUpRepair repair(Failover failover, Parts parts) {
+    Store store = parts.store();
+    return new CatchUpRepair(
+        failover,
+        new CatchUpRepair.HomeDatabase(
+            store, () -> failover.home() == BreakerState.CLOSED, store::spansRegions),
+        new Clocks(parts.ticker(), parts.footing().wall()));
   }
 
   /** Which region serves, and why. */

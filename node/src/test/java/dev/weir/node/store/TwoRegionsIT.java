@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.weir.messages.Append;
+import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
@@ -17,11 +18,14 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
+import dev.weir.messages.Room;
 import dev.weir.messages.Slice;
 import dev.weir.node.database.DatabaseSpec;
 import dev.weir.node.database.DatabaseTuning;
 import dev.weir.node.database.EmbeddedCassandra;
 import dev.weir.node.database.Member;
+import dev.weir.node.failover.CatchUpRepair;
+import dev.weir.node.failover.Clocks;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -231,6 +236,48 @@ final class TwoRegionsIT {
     await()
         .atMost(Duration.ofSeconds(20))
         .untilAsserted(() -> assertThat(there.get(old)).isEmpty());
+  }
+
+  /** The hints are lost, and no reader has a token of the region that stood in. */
+  @Test
+  @Order(7)
+  @Tag("longest")
+  void regionThatReturns_isRepairedInTheBackground() {
+    StoreSubject there = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreSubject here = there.at(us);
+    AtomicBoolean well = new AtomicBoolean();
+    CatchUpRepair repair =
+        new CatchUpRepair(
+            Room.of(eu),
+            new CatchUpRepair.HomeDatabase(us, well::get, us::spansRegions),
+            new Clocks(System::nanoTime, WALL));
+    MessageId old = there.idAgo(Duration.ofDays(30), 0);
+    there.ask(there.appendOf(old), there.call().kept(Durability.EVERY_REGION));
+    database.kill("us-1");
+    repair.keepTime();
+    awaitKnownToBeAway();
+    List<MessageId> missed = new ArrayList<>();
+    for (int i = 0; i < 450; i++) {
+      missed.addFirst(there.append(there.idAgo(Duration.ofSeconds(1), i)));
+    }
+    repair
+        .pass(new Delete(there.channel(), old, WALL.micros()), there.call())
+        .toCompletableFuture()
+        .join();
+    database.restart("us-1");
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .ignoreExceptions()
+        .untilAsserted(() -> assertThat(here.ids(Slice.newest(), 500)).containsExactly(old));
+
+    well.set(true);
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> {
+          repair.keepTime();
+          assertThat(here.ids(Slice.newest(), 500)).isEqualTo(missed);
+        });
   }
 
   /**

@@ -1,0 +1,206 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Delete;
+import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.Edit;
+import dev.weir.messages.Get;
+import dev.weir.messages.History;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Messages;
+import dev.weir.messages.Page;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.messages.Slice;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings home what other regions stored while this region's database was away. The database's hints
+ * usually do that, but a database process that is killed loses those that it held in memory.
+ *
+ * <p>A read of all replicas repairs what it finds different. After an outage this stage makes such
+ * reads in the background, and no request waits for them:
+ *
+ * <ul>
+ *   <li>of each channel that is used during the outage or within {@link #LASTS} after it, from the
+ *       newest message back to the start of the outage;
+ *   <li>of each message that is edited or deleted through this node during the outage.
+ * </ul>
+ *
+ * <p>Any thread may pass; {@link #keepTime} is to be called every few milliseconds by one.
+ */
+public final class CatchUpRepair implements Room {
+
+  private static final Logger log = LoggerFactory.getLogger(CatchUpRepair.class);
+
+  /** How long after an outage channels are repaired. */
+  static final Duration LASTS = Duration.ofHours(1);
+
+  /** Before the first read, so that hints come first, and after a read that failed. */
+  static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /** Reads that wait, and channels that are remembered as repaired. */
+  static final int MAX_REMEMBERED = 65_536;
+
+  /** A message may be stored this long after the time in its id. */
+  private static final Duration LATEST_WRITE = Duration.ofMinutes(2);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final int PAGE = 200;
+
+  /**
+   * This region's database.
+   *
+   * @param isWell whether its breaker is closed
+   * @param spansRegions whether it has replicas in other regions
+   */
+  public record HomeDatabase(
+      Messages store, BooleanSupplier isWell, BooleanSupplier spansRegions) {}
+
+  private final Room next;
+  private final HomeDatabase database;
+  private final Clocks clocks;
+
+  /** From the start of an outage until the end of its repair. */
+  private volatile boolean active;
+
+  // The rest is guarded by this.
+  private final SequencedSet<Request<?>> waiting = new LinkedHashSet<>();
+  private final SequencedSet<ChannelId> planned = new LinkedHashSet<>();
+  private MessageId outageBegan = MessageId.MAX;
+  private boolean away;
+  private boolean reading;
+  private boolean overflowed;
+  private long awayNanos;
+  private long nextNanos;
+
+  /** A stage before {@code next}. */
+  public CatchUpRepair(Room next, HomeDatabase database, Clocks clocks) {
+    this.next = next;
+    this.database = database;
+    this.clocks = clocks;
+  }
+
+  @Override
+  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    if (active) {
+      request.routingKey().ifPresent(channel -> plan(channel, request));
+    }
+    return next.pass(request, call);
+  }
+
+  private synchronized void plan(ChannelId channel, Request<?> request) {
+    if (planned.contains(channel) || offer(new History(channel, Slice.newest(), PAGE))) {
+      planned.addLast(channel);
+      if (planned.size() > MAX_REMEMBERED) {
+        planned.removeFirst();
+      }
+    }
+    if (away) {
+      for (MessageId id : changedBy(request)) {
+        if (id.compareTo(outageBegan) < 0) {
+          offer(new Get(channel, id));
+        }
+      }
+    }
+  }
+
+  private static List<MessageId> changedBy(Request<?> request) {
+    return switch (request) {
+      case Edit edit -> List.of(edit.id());
+      case Delete delete -> List.of(delete.id());
+      case DeleteBulk(_, DeleteBulk.Ids(List<MessageId> ids), _) -> ids;
+      default -> List.of();
+    };
+  }
+
+  private boolean offer(Request<?> read) {
+    if (waiting.size() >= MAX_REMEMBERED) {
+      overflowed = true;
+      return false;
+    }
+    waiting.add(read);
+    return true;
+  }
+
+  /** Notices outages, and begins the next read when it is due. Does not block. */
+  public void keepTime() {
+    if (!database.isWell().getAsBoolean()) {
+      if (database.spansRegions().getAsBoolean()) {
+        noteOutage();
+      }
+    } else if (active) {
+      nextRead().ifPresent(this::repair);
+    }
+  }
+
+  private synchronized void noteOutage() {
+    if (!active) {
+      outageBegan = MessageId.floor(clocks.wall().millis() - LATEST_WRITE.toMillis());
+      active = true;
+    }
+    if (!away) {
+      away = true;
+      planned.clear();
+    }
+    awayNanos = clocks.ticker().nanos();
+    nextNanos = awayNanos + PAUSE.toNanos();
+  }
+
+  /** One read at a time: each holds a thread of the database until all regions have answered. */
+  private synchronized Optional<Request<?>> nextRead() {
+    long now = clocks.ticker().nanos();
+    away = false;
+    if (reading || now - nextNanos < 0) {
+      return Optional.empty();
+    }
+    if (now - awayNanos > LASTS.toNanos()) {
+      finish();
+    }
+    reading = !waiting.isEmpty();
+    return reading ? Optional.of(waiting.removeFirst()) : Optional.empty();
+  }
+
+  private void finish() {
+    if (overflowed || !waiting.isEmpty()) {
+      log.warn(
+          "some channels were not compared with other regions after the outage; if a database node"
+              + " was killed meanwhile, repair the keyspace: see docs/failover.md");
+    }
+    active = false;
+    overflowed = false;
+    waiting.clear();
+    planned.clear();
+  }
+
+  private void repair(Request<?> read) {
+    Call call = new Call(Deadline.in(TIMEOUT, clocks.ticker()), ReadLevel.STRONG);
+    var _ = read.ask(database.store(), call).whenComplete((answer, _) -> ended(read, answer));
+  }
+
+  private synchronized void ended(Request<?> read, @Nullable Answer answer) {
+    reading = false;
+    if (answer == null) {
+      waiting.add(read);
+      nextNanos = clocks.ticker().nanos() + PAUSE.toNanos();
+    } else if (read instanceof History history && answer instanceof Page page) {
+      page.older()
+          .filter(older -> older.id().compareTo(outageBegan) > 0)
+          .ifPresent(older -> waiting.add(new History(history.channel(), older, PAGE)));
+    }
+  }
+}
