@@ -2,12 +2,10 @@ package dev.weir.node;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.Get;
-import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.node.failover.BreakerState;
-import dev.weir.topology.ChannelId;
+import dev.weir.node.failover.Probe;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -25,9 +23,6 @@ final class HomeWatch {
 
   /** So many answers of other nodes, one a second, say that this one is alone with its trouble. */
   private static final int WITNESSES = 3;
-
-  /** A message that does not exist: the database has to say so. */
-  private static final Get NOTHING = new Get(new ChannelId(0), MessageId.of(1, 0, 0, 0));
 
   private final Supplier<BreakerState> database;
   private final Membership membership;
@@ -84,7 +79,7 @@ final class HomeWatch {
         .ifPresent(node -> {
           var _ =
               membership
-                  .ask(node, NOTHING, call)
+                  .ask(node, Probe.NOTHING, call)
                   .whenComplete((served, failure) -> {
                     if (failure == null) {
                       witnesses.incrementAndGet();

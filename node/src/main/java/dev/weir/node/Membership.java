@@ -10,6 +10,7 @@ import dev.weir.messages.Room;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.failover.Probe;
 import dev.weir.node.ownership.Ownership;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.Phase;
@@ -131,12 +132,18 @@ final class Membership implements AutoCloseable {
 
   /** The room that counts the reads that clients ask of this node. */
   Room countClients(Room next) {
-    return new Heat(next, count("clients", clientReads), call -> !call.forwarded());
+    return new Heat(
+        next, count("clients", clientReads), (read, call) -> !call.forwarded() && !isProbe(read));
   }
 
   /** The room that counts the reads that the database is asked. */
   Room countDatabase(Room next) {
-    return new Heat(next, count("database", databaseReads), call -> true);
+    return new Heat(next, count("database", databaseReads), (read, _) -> !isProbe(read));
+  }
+
+  /** Probes of other nodes would show as readers of channel 0. */
+  private static boolean isProbe(Request<?> read) {
+    return Probe.NOTHING.equals(read);
   }
 
   private Consumer<ChannelId> count(String at, TopChannels top) {

@@ -86,7 +86,7 @@ final class BoundsCheck {
   void judge(Refuge some) {
     if (some.answers() >= leastSamples) {
       findings.judged(Invariant.AMPLIFICATION, some.answers());
-      if (some.away() * 2 > some.answers()) {
+      if (some.away() * 10 > some.answers()) {
         findings.violated(
             Invariant.AMPLIFICATION,
             "%s: %d of %d answers came from another region, which was as slow"

@@ -231,7 +231,7 @@ public final class Simulation {
     }
     RecordedHistory history = load.closeBooks();
     if (isWithinPromise() && config().store().durability() == Durability.REGION) {
-      new SlowRegions(alone, history, config().failover().localLimit())
+      new SlowRegions(alone, history, config().failover().slowCall())
           .tell(plan.faults(), observations);
     }
     Verdict verdict = check(history, isWithinPromise() && areNear() ? alone.calm() : List.of());

@@ -22,17 +22,17 @@ final class SlowRegions {
 
   private final Alone alone;
   private final RecordedHistory history;
-  private final Duration localLimit;
+  private final Duration slowCall;
 
   /**
    * Of a run.
    *
-   * @param localLimit {@code failover.local-limit}: a region that takes longer is no refuge
+   * @param slowCall {@code failover.slow-call}: a region that takes longer is no refuge
    */
-  SlowRegions(Alone alone, RecordedHistory history, Duration localLimit) {
+  SlowRegions(Alone alone, RecordedHistory history, Duration slowCall) {
     this.alone = alone;
     this.history = history;
-    this.localLimit = localLimit;
+    this.slowCall = slowCall;
   }
 
   /** Tells how callers fared where such a fault was alone. */
@@ -55,7 +55,7 @@ final class SlowRegions {
               Stretch::needsOneRegion);
       observations.served(
           new Service(where, met.operations(), met.failed(), met.failures().toString()));
-      if (met.p50Millis() > localLimit.toMillis()) {
+      if (met.p50Millis() > slowCall.toMillis()) {
         observations.soughtRefuge(new Refuge(where, met.answered(), met.away()));
       }
     }

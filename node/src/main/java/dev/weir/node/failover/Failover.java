@@ -34,6 +34,7 @@ public final class Failover implements Room {
   private final Surroundings around;
   private final Regions regions;
   private final Timeline timeline;
+  private final RegionComparison comparison;
   private final AtomicInteger begun = new AtomicInteger();
 
   /**
@@ -63,6 +64,7 @@ public final class Failover implements Room {
             clocks.ticker(),
             events,
             ConcurrentHashMap.newKeySet());
+    this.comparison = new RegionComparison(around);
   }
 
   @Override
@@ -83,6 +85,7 @@ public final class Failover implements Room {
     long now = around.ticker().nanos();
     around.home().look(now);
     around.peers().forEach(Peer::look);
+    comparison.look(now);
     for (Journey<?> journey : around.underWay()) {
       journey.look(now);
     }
@@ -105,7 +108,7 @@ public final class Failover implements Room {
 
   /** How this node finds its own region's database. */
   public BreakerState home() {
-    return around.home().status().state();
+    return around.home().state();
   }
 
   /** Requests without an answer yet. */

@@ -24,8 +24,13 @@ final class Home implements Guarded {
   private final Bulkhead bulkhead;
   private final RegionBreaker breaker;
   private final ChannelBreakers channels;
+  private final TimedProbe probe;
   private final Prober prober;
   private final Latencies latencies = new Latencies();
+
+  /** Whether all other regions are as slow: the breaker then holds nothing back. */
+  private volatile boolean bestRegion;
+
   private boolean wasOpen;
   private long renewNanos;
 
@@ -43,7 +48,8 @@ final class Home implements Guarded {
     this.bulkhead = Bulkheads.of(target.region(), settings.localInFlight());
     this.breaker = new RegionBreaker(target.region(), settings, clocks, timeline);
     this.channels = new ChannelBreakers(settings.channels(), ticker);
-    this.prober = new Prober(regions.probe(), breaker, settings, ticker);
+    this.probe = new TimedProbe(regions.probe(), ticker);
+    this.prober = new Prober(probe, breaker, settings, ticker);
     this.renewNanos = ticker.nanos();
   }
 
@@ -64,12 +70,30 @@ final class Home implements Guarded {
 
   /** What is neither sent away on purpose, nor away still as the region was. */
   private int share() {
-    return alone ? ALL : Math.min(breaker.share(), ALL - Math.clamp(awayShare.getAsInt(), 0, ALL));
+    return alone ? ALL : admittedShare();
+  }
+
+  private int admittedShare() {
+    return Math.min(
+        bestRegion ? ALL : breaker.share(), ALL - Math.clamp(awayShare.getAsInt(), 0, ALL));
   }
 
   /** Whether it is left, and there is another region that could stand in. */
   boolean isLeft() {
-    return !alone && breaker.isOpen();
+    return !alone && !bestRegion && breaker.isOpen();
+  }
+
+  void setBestRegion(boolean best) {
+    bestRegion = best;
+  }
+
+  /** Whether the database still answers, however late. */
+  boolean answers(long nowNanos) {
+    return breaker.answers(nowNanos);
+  }
+
+  long slowestProbeNanos(long nowNanos) {
+    return probe.slowestNanos(nowNanos);
   }
 
   /** Whether it is left, and its database answers all the same: better late than not at all. */
@@ -173,6 +197,10 @@ final class Home implements Guarded {
     }
   }
 
+  BreakerState state() {
+    return breaker.state();
+  }
+
   ChannelBreakers channels() {
     return channels;
   }
@@ -183,7 +211,7 @@ final class Home implements Guarded {
         region(),
         true,
         breaker.state(),
-        Math.min(breaker.share(), ALL - Math.clamp(awayShare.getAsInt(), 0, ALL)),
+        admittedShare(),
         breaker.sinceMicros(),
         breaker.why(),
         Bulkheads.inFlight(bulkhead),

@@ -178,7 +178,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
   private Plan<A> firstAbroad(long now, boolean channelOpen) {
     boolean full = false;
     for (Peer peer : around.peers()) {
-      Admittance said = peer.enter(nature);
+      Admittance said = peer.isNoBetter() && !channelOpen ? Admittance.OPEN : peer.enter(nature);
       if (said == Admittance.ADMITTED) {
         return ask(peer, now, false, false);
       }

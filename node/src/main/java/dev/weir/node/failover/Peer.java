@@ -1,5 +1,6 @@
 package dev.weir.node.failover;
 
+import dev.weir.messages.Deadline;
 import dev.weir.messages.Room;
 import dev.weir.messages.Ticker;
 import dev.weir.topology.Region;
@@ -30,6 +31,8 @@ final class Peer implements Guarded {
   private final Timeline timeline;
   private final Bulkhead bulkhead;
   private final CircuitBreaker breaker;
+  private final TimedProbe probe;
+  private volatile boolean noBetter;
   private volatile BreakerState state = BreakerState.CLOSED;
   private volatile long openedNanos;
   private volatile long heardNanos;
@@ -47,6 +50,7 @@ final class Peer implements Guarded {
     this.timeline = timeline;
     this.bulkhead = Bulkheads.of(target.region(), settings.crossRegionInFlight());
     this.answeredNanos = ticker.nanos();
+    this.probe = new TimedProbe(target::probe, ticker);
     TickerClock clock = new TickerClock(ticker, 1);
     this.breaker =
         CircuitBreaker.of(
@@ -81,7 +85,26 @@ final class Peer implements Guarded {
 
   @Override
   public boolean isUsable() {
-    return target.isReachable() && Bulkheads.hasRoom(bulkhead) && mayPass();
+    return target.isReachable() && Bulkheads.hasRoom(bulkhead) && mayPass() && !noBetter;
+  }
+
+  /** Whether it is as slow as a slow home: it then gets only what home does not serve. */
+  boolean isNoBetter() {
+    return noBetter;
+  }
+
+  void setNoBetter(boolean asSlow) {
+    noBetter = asSlow;
+  }
+
+  void probe(Deadline deadline) {
+    if (target.isReachable()) {
+      var _ = probe.probe(deadline).thenRun(() -> answeredNanos = ticker.nanos());
+    }
+  }
+
+  long slowestProbeNanos(long nowNanos) {
+    return probe.slowestNanos(nowNanos);
   }
 
   private boolean mayPass() {

@@ -9,23 +9,23 @@ import dev.weir.messages.Room;
 import dev.weir.messages.Served;
 import dev.weir.topology.ChannelId;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Counts the reads that pass, channel by channel. */
 public final class Heat implements Room {
 
   private final Room next;
   private final Consumer<ChannelId> reads;
-  private final Predicate<Call> counts;
+  private final BiPredicate<Request<?>, Call> counts;
 
   /**
    * A room before {@code next}.
    *
    * @param reads told of each read's channel; must be quick
-   * @param counts which calls to count
+   * @param counts which reads to count
    */
-  public Heat(Room next, Consumer<ChannelId> reads, Predicate<Call> counts) {
+  public Heat(Room next, Consumer<ChannelId> reads, BiPredicate<Request<?>, Call> counts) {
     this.next = next;
     this.reads = reads;
     this.counts = counts;
@@ -33,7 +33,7 @@ public final class Heat implements Room {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    if ((request instanceof History || request instanceof Get) && counts.test(call)) {
+    if ((request instanceof History || request instanceof Get) && counts.test(request, call)) {
       request.routingKey().ifPresent(reads);
     }
     return next.pass(request, call);

@@ -12,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** No region is well: the better one serves, however late. */
@@ -73,6 +74,55 @@ class EverythingSlowTest {
     stage.pulse = Stage.Pulse.FAILING;
     stage.eu.failing(ErrorCode.UNAVAILABLE);
     assertThat(failed(askFor(30, stage.us()))).isZero();
+  }
+
+  /** Lets probes take so long, then asks once a second for a minute; how many reads went to us. */
+  private int sentAwayOfSixty(LongSupplier homeMillis, LongSupplier otherMillis) {
+    stage.pulse = Stage.Pulse.SLOW;
+    stage.slowMillis = homeMillis;
+    stage.eu.answering();
+    stage.us().answering().probe = _ -> stage.answeredAfter(otherMillis.getAsLong());
+    stage.pass(3_000);
+    for (int i = 0; i < 60; i++) {
+      assertThat(stage.readOf(i)).isCompleted();
+      stage.pass(1_000);
+    }
+    return stage.us().asked.size();
+  }
+
+  @Test
+  void regionThatIsAsSlow_getsNoRequestOfAQuietNode() {
+    assertThat(sentAwayOfSixty(() -> 500, () -> 520)).isZero();
+    assertThat(stage.home().state()).isEqualTo(BreakerState.OPEN);
+  }
+
+  @Test
+  void regionThatStallsAsOften_getsNoRequest() {
+    LongSupplier restOfStall = () -> Math.max(0, 600 - stage.nowNanos / 1_000_000 % 790);
+    assertThat(sentAwayOfSixty(restOfStall, restOfStall)).isZero();
+    assertThat(stage.moves).isNotEmpty();
+  }
+
+  @Test
+  void slowRegionThatIsTwiceAsFast_getsAllRequests() {
+    assertThat(sentAwayOfSixty(() -> 900, () -> 400)).isEqualTo(60);
+  }
+
+  @Test
+  void evacuation_goesToARegionThatIsAsSlow() {
+    stage.away = 100;
+    assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isEqualTo(60);
+  }
+
+  @Test
+  void slowHomeThatDies_isLeftForTheRegionThatWasNoBetter() {
+    sentAwayOfSixty(() -> 500, () -> 500);
+    stage.pulse = Stage.Pulse.SILENT;
+    stage.eu.silent();
+    var waiting = stage.write();
+    stage.pass(2_000);
+    assertThat(waiting).isCompleted();
+    assertThat(stage.read()).isCompleted();
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 
 /**
  * Failover between regions that the test plays by hand, on time that only the test passes: home is
@@ -64,6 +65,7 @@ final class Stage implements FailoverEvents {
     final Region region;
     final List<Asked> asked = new ArrayList<>();
     boolean reachable = true;
+    Probe probe = _ -> CompletableFuture.completedStage(true);
 
     /** Answers at once: with success, or this. */
     Optional<ErrorCode> failure = Optional.empty();
@@ -83,6 +85,11 @@ final class Stage implements FailoverEvents {
         failure.ifPresentOrElse(one::fail, one::succeed);
       }
       return (CompletionStage<Served<A>>) (CompletionStage<?>) one.outcome();
+    }
+
+    @Override
+    public CompletionStage<?> probe(Deadline deadline) {
+      return probe.probe(deadline);
     }
 
     Asked last() {
@@ -125,7 +132,7 @@ final class Stage implements FailoverEvents {
     GOOD,
     FAILING,
     SILENT,
-    /** After 900 ms. */
+    /** After {@link Stage#slowMillis}. */
     SLOW
   }
 
@@ -135,6 +142,7 @@ final class Stage implements FailoverEvents {
   final Failover failover;
   final List<Transition> moves = new ArrayList<>();
   Pulse pulse = Pulse.GOOD;
+  LongSupplier slowMillis = () -> 900;
   int away;
 
   /** Happens once, while the next request is on its way to its first region. */
@@ -178,7 +186,7 @@ final class Stage implements FailoverEvents {
       case FAILING ->
           CompletableFuture.failedStage(new WeirException(ErrorCode.UNAVAILABLE, "no node"));
       case SILENT -> new CompletableFuture<Boolean>();
-      case SLOW -> answeredLate();
+      case SLOW -> answeredAfter(slowMillis.getAsLong());
     };
   }
 
@@ -187,9 +195,9 @@ final class Stage implements FailoverEvents {
 
   private final List<Event> events = new ArrayList<>();
 
-  private CompletionStage<?> answeredLate() {
+  CompletionStage<?> answeredAfter(long millis) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    after(900, () -> answer.complete(true));
+    after(millis, () -> answer.complete(true));
     return answer;
   }
 

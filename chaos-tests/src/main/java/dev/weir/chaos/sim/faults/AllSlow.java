@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * F37: the databases of all regions take as long for each read and write, and as many at once as
  * ever. Regions would be left for it, if others were better, but each call can be answered.
- * Meanwhile readers come to each region, since nodes judge other regions by some calls a second.
+ * Meanwhile readers come to each region, so that there are enough answers to judge.
  */
 final class AllSlow extends Trouble {
 

@@ -1,0 +1,69 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Ticker;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A probe that remembers how long its latest calls took, so that regions can be compared. The
+ * slowest call counts: a database that stalls again and again is quick between its stalls. Any
+ * thread.
+ */
+final class TimedProbe implements Probe {
+
+  /** A call counts for this long after it began. */
+  private static final long MEMORY_NANOS = Duration.ofSeconds(3).toNanos();
+
+  private static final long UNDER_WAY = -1;
+
+  private static final class Timing {
+    final long beganNanos;
+    volatile long tookNanos = UNDER_WAY;
+
+    Timing(long beganNanos) {
+      this.beganNanos = beganNanos;
+    }
+  }
+
+  private final Probe probe;
+  private final Ticker ticker;
+
+  /** The oldest first. Guarded by this. */
+  private final Deque<Timing> timings = new ArrayDeque<>();
+
+  TimedProbe(Probe probe, Ticker ticker) {
+    this.probe = probe;
+    this.ticker = ticker;
+  }
+
+  @Override
+  public CompletionStage<?> probe(Deadline deadline) {
+    Timing timing = new Timing(ticker.nanos());
+    CompletionStage<?> answer = probe.probe(deadline);
+    synchronized (this) {
+      forgetOld(timing.beganNanos);
+      timings.addLast(timing);
+    }
+    return answer.whenComplete((_, _) -> timing.tookNanos = ticker.nanos() - timing.beganNanos);
+  }
+
+  /** The time of the slowest call, or 0 without any. A call under way counts with its age. */
+  synchronized long slowestNanos(long nowNanos) {
+    forgetOld(nowNanos);
+    long slowest = 0;
+    for (Timing timing : timings) {
+      long took = timing.tookNanos;
+      slowest = Math.max(slowest, took == UNDER_WAY ? nowNanos - timing.beganNanos : took);
+    }
+    return slowest;
+  }
+
+  private void forgetOld(long nowNanos) {
+    while (!timings.isEmpty() && nowNanos - timings.getFirst().beganNanos > MEMORY_NANOS) {
+      timings.removeFirst();
+    }
+  }
+}
