@@ -9,6 +9,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -20,6 +21,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +53,8 @@ class LostDatabaseTest {
   private boolean slow;
   private boolean allSlow;
   private int asked;
+  private boolean spansRegions;
+  private final Set<ChannelId> repaired = new HashSet<>();
 
   /** How requests failed. */
   private final Set<ErrorCode> codes = EnumSet.noneOf(ErrorCode.class);
@@ -62,6 +66,13 @@ class LostDatabaseTest {
             Store.class.getClassLoader(),
             new Class<?>[] {Store.class},
             (proxy, method, arguments) -> {
+              if (method.getName().equals("spansRegions")) {
+                return spansRegions;
+              }
+              if (method.getName().equals("history")
+                  && ((Call) arguments[1]).level() == ReadLevel.STRONG) {
+                repaired.add(((History) arguments[0]).channel());
+              }
               if (cut.getAsBoolean()
                   && CompletionStage.class.isAssignableFrom(method.getReturnType())) {
                 return CompletableFuture.failedStage(new WeirException(failure, "no way to it"));
@@ -173,6 +184,20 @@ class LostDatabaseTest {
     allLost = true;
     time.pass(Duration.ofSeconds(20));
     assertThat(owned(three, "eu-3")).isEqualTo(64);
+  }
+
+  @Test
+  void afterAnOutage_channelsInUseAreReadFromAllRegions() {
+    spansRegions = true;
+    time.pass(Duration.ofSeconds(15));
+    lost = true;
+    allLost = true;
+    time.pass(Duration.ofSeconds(5));
+    failures(one);
+    lost = false;
+    allLost = false;
+    time.pass(Duration.ofSeconds(30));
+    assertThat(repaired).hasSize(50);
   }
 
   @Test

@@ -18,6 +18,8 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +64,9 @@ public final class CatchUpRepair implements Room {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int PAGE = 200;
 
+  /** Failures in a row, about a minute of them, after which the log warns. */
+  private static final int WARN_AFTER = 12;
+
   /**
    * This region's database.
    *
@@ -70,6 +75,9 @@ public final class CatchUpRepair implements Room {
    */
   public record HomeDatabase(
       Messages store, BooleanSupplier isWell, BooleanSupplier spansRegions) {}
+
+  /** A time in which the database was away, with the lowest id that may be missing. */
+  private record Outage(MessageId from, long endedNanos) {}
 
   private final Room next;
   private final HomeDatabase database;
@@ -81,11 +89,12 @@ public final class CatchUpRepair implements Room {
   // The rest is guarded by this.
   private final SequencedSet<Request<?>> waiting = new LinkedHashSet<>();
   private final SequencedSet<ChannelId> planned = new LinkedHashSet<>();
-  private MessageId outageBegan = MessageId.MAX;
+  private final Deque<Outage> outages = new ArrayDeque<>();
+  private int failures;
   private boolean away;
   private boolean reading;
   private boolean overflowed;
-  private long awayNanos;
+
   private long nextNanos;
 
   /** A stage before {@code next}. */
@@ -112,11 +121,15 @@ public final class CatchUpRepair implements Room {
     }
     if (away) {
       for (MessageId id : changedBy(request)) {
-        if (id.compareTo(outageBegan) < 0) {
+        if (!isSinceOutage(id)) {
           offer(new Get(channel, id));
         }
       }
     }
+  }
+
+  private boolean isSinceOutage(MessageId id) {
+    return !outages.isEmpty() && id.compareTo(outages.getFirst().from()) > 0;
   }
 
   private static List<MessageId> changedBy(Request<?> request) {
@@ -149,26 +162,31 @@ public final class CatchUpRepair implements Room {
   }
 
   private synchronized void noteOutage() {
-    if (!active) {
-      outageBegan = MessageId.floor(clocks.wall().millis() - LATEST_WRITE.toMillis());
-      active = true;
-    }
-    if (!away) {
-      away = true;
+    long now = clocks.ticker().nanos();
+    MessageId from;
+    if (away) {
+      from = outages.removeLast().from();
+    } else {
+      from = MessageId.floor(clocks.wall().millis() - LATEST_WRITE.toMillis());
       planned.clear();
     }
-    awayNanos = clocks.ticker().nanos();
-    nextNanos = awayNanos + PAUSE.toNanos();
+    outages.addLast(new Outage(from, now));
+    away = true;
+    active = true;
+    nextNanos = now + PAUSE.toNanos();
   }
 
   /** One read at a time: each holds a thread of the database until all regions have answered. */
   private synchronized Optional<Request<?>> nextRead() {
     long now = clocks.ticker().nanos();
     away = false;
+    while (!outages.isEmpty() && now - outages.getFirst().endedNanos() > LASTS.toNanos()) {
+      outages.removeFirst();
+    }
     if (reading || now - nextNanos < 0) {
       return Optional.empty();
     }
-    if (now - awayNanos > LASTS.toNanos()) {
+    if (outages.isEmpty()) {
       finish();
     }
     reading = !waiting.isEmpty();
@@ -194,12 +212,16 @@ public final class CatchUpRepair implements Room {
 
   private synchronized void ended(Request<?> read, @Nullable Answer answer) {
     reading = false;
+    failures = answer == null ? failures + 1 : 0;
+    if (failures == WARN_AFTER) {
+      log.warn("the repair after the outage waits: reads of all replicas fail; is a replica down?");
+    }
     if (answer == null) {
       waiting.add(read);
       nextNanos = clocks.ticker().nanos() + PAUSE.toNanos();
     } else if (read instanceof History history && answer instanceof Page page) {
       page.older()
-          .filter(older -> older.id().compareTo(outageBegan) > 0)
+          .filter(older -> isSinceOutage(older.id()))
           .ifPresent(older -> waiting.add(new History(history.channel(), older, PAGE)));
     }
   }

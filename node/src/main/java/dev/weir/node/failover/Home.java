@@ -5,6 +5,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.topology.Region;
 import io.github.resilience4j.bulkhead.Bulkhead;
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.function.IntSupplier;
 
 /** This node's own region behind its guards: bulkhead, the region's breaker, the channel's. */
@@ -92,8 +93,8 @@ final class Home implements Guarded {
     return breaker.answers(nowNanos);
   }
 
-  long slowestProbeNanos(long nowNanos) {
-    return probe.slowestNanos(nowNanos);
+  LongSummaryStatistics probeTimes(long nowNanos) {
+    return probe.times(nowNanos);
   }
 
   /** Whether it is left, and its database answers all the same: better late than not at all. */
@@ -177,9 +178,16 @@ final class Home implements Guarded {
     }
   }
 
+  /** How long a request may take before it goes on to another region. */
+  long limitNanos() {
+    return (bestRegion ? settings.remoteLimit() : settings.localLimit()).toNanos();
+  }
+
   /** How long a read may take before it is hedged. */
   long hedgeAfterNanos() {
-    return Math.max(settings.hedgeAfter().toNanos(), 2 * latencies.p99Nanos());
+    return bestRegion
+        ? Long.MAX_VALUE
+        : Math.max(settings.hedgeAfter().toNanos(), 2 * latencies.p99Nanos());
   }
 
   /** Probes, looks for silence and takes steps back; one thread, every few milliseconds. */

@@ -178,7 +178,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
   private Plan<A> firstAbroad(long now, boolean channelOpen) {
     boolean full = false;
     for (Peer peer : around.peers()) {
-      Admittance said = peer.isNoBetter() && !channelOpen ? Admittance.OPEN : peer.enter(nature);
+      Admittance said = peer.isPassedOver() ? Admittance.OPEN : peer.enter(nature);
       if (said == Admittance.ADMITTED) {
         return ask(peer, now, false, false);
       }
@@ -248,7 +248,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     }
     if (attempt.isHome()) {
       boolean left = around.home().isLeft() && !attempt.last;
-      boolean late = attempt.isLate(now, around.settings().localLimit().toNanos());
+      boolean late = attempt.isLate(now, around.home().limitNanos());
       if ((left || (late && !nature.everywhere()))
           && (held != null || candidates.hasOther(attempt))) {
         attempt.awaited = false;

@@ -10,6 +10,7 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,7 +33,11 @@ final class Peer implements Guarded {
   private final Bulkhead bulkhead;
   private final CircuitBreaker breaker;
   private final TimedProbe probe;
-  private volatile boolean noBetter;
+  private volatile boolean probeFailed;
+
+  /** Whether it is as slow as a slow home, while a third region is better. */
+  private volatile boolean passedOver;
+
   private volatile BreakerState state = BreakerState.CLOSED;
   private volatile long openedNanos;
   private volatile long heardNanos;
@@ -85,26 +90,29 @@ final class Peer implements Guarded {
 
   @Override
   public boolean isUsable() {
-    return target.isReachable() && Bulkheads.hasRoom(bulkhead) && mayPass() && !noBetter;
+    return target.isReachable() && Bulkheads.hasRoom(bulkhead) && mayPass();
   }
 
-  /** Whether it is as slow as a slow home: it then gets only what home does not serve. */
-  boolean isNoBetter() {
-    return noBetter;
+  boolean isPassedOver() {
+    return passedOver;
   }
 
-  void setNoBetter(boolean asSlow) {
-    noBetter = asSlow;
+  void setPassedOver(boolean now) {
+    passedOver = now;
   }
 
   void probe(Deadline deadline) {
     if (target.isReachable()) {
-      var _ = probe.probe(deadline).thenRun(() -> answeredNanos = ticker.nanos());
+      var _ = probe.probe(deadline).whenComplete((_, failure) -> probeFailed = failure != null);
     }
   }
 
-  long slowestProbeNanos(long nowNanos) {
-    return probe.slowestNanos(nowNanos);
+  boolean answersProbes() {
+    return target.isReachable() && !probeFailed;
+  }
+
+  LongSummaryStatistics probeTimes(long nowNanos) {
+    return probe.times(nowNanos);
   }
 
   private boolean mayPass() {

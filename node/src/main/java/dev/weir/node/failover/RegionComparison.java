@@ -1,7 +1,9 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Deadline;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 /**
  * Finds the regions that are no better than a slow home. Requests sent there would wait as long,
@@ -34,17 +36,24 @@ final class RegionComparison {
     }
     nextNanos = nowNanos + settings.probeEvery().toNanos();
     long slow = settings.slowCall().toNanos();
-    long atHome = home.slowestProbeNanos(nowNanos);
-    boolean homeIsSlow = atHome >= slow && home.answers(nowNanos);
-    boolean noneIsBetter = homeIsSlow;
-    for (Peer peer : peers) {
-      if (homeIsSlow) {
+    // The slowest probe says what is slow: a database that stalls is quick between its stalls.
+    LongSummaryStatistics atHome = home.probeTimes(nowNanos);
+    List<Peer> asSlow = new ArrayList<>(0);
+    boolean anyBetter = false;
+    if (atHome.getMax() >= slow && home.answers(nowNanos)) {
+      for (Peer peer : peers) {
         peer.probe(Deadline.after(settings.remoteLimit(), nowNanos));
+        LongSummaryStatistics there = peer.probeTimes(nowNanos);
+        if (there.getMax() >= slow && BETTER * there.getAverage() > atHome.getAverage()) {
+          asSlow.add(peer);
+        } else {
+          anyBetter |= peer.answersProbes();
+        }
       }
-      long there = peer.slowestProbeNanos(nowNanos);
-      peer.setNoBetter(homeIsSlow && there >= slow && BETTER * there > atHome);
-      noneIsBetter &= peer.isNoBetter();
     }
-    home.setBestRegion(noneIsBetter);
+    home.setBestRegion(!anyBetter && !asSlow.isEmpty());
+    for (Peer peer : peers) {
+      peer.setPassedOver(anyBetter && asSlow.contains(peer));
+    }
   }
 }

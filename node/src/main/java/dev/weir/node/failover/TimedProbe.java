@@ -5,11 +5,11 @@ import dev.weir.messages.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A probe that remembers how long its latest calls took, so that regions can be compared. The
- * slowest call counts: a database that stalls again and again is quick between its stalls. Any
+ * A probe that remembers how long its latest calls took, so that regions can be compared. Any
  * thread.
  */
 final class TimedProbe implements Probe {
@@ -50,15 +50,15 @@ final class TimedProbe implements Probe {
     return answer.whenComplete((_, _) -> timing.tookNanos = ticker.nanos() - timing.beganNanos);
   }
 
-  /** The time of the slowest call, or 0 without any. A call under way counts with its age. */
-  synchronized long slowestNanos(long nowNanos) {
+  /** The times of the latest calls, in nanoseconds. A call under way counts with its age. */
+  synchronized LongSummaryStatistics times(long nowNanos) {
     forgetOld(nowNanos);
-    long slowest = 0;
+    LongSummaryStatistics times = new LongSummaryStatistics();
     for (Timing timing : timings) {
       long took = timing.tookNanos;
-      slowest = Math.max(slowest, took == UNDER_WAY ? nowNanos - timing.beganNanos : took);
+      times.accept(took == UNDER_WAY ? nowNanos - timing.beganNanos : took);
     }
-    return slowest;
+    return times;
   }
 
   private void forgetOld(long nowNanos) {

@@ -152,6 +152,19 @@ class CatchUpRepairTest {
   }
 
   @Test
+  void outagesThatFollowEachOther_doNotKeepTheFirstOneAlive() {
+    pass(false, 1);
+    List<MessageId> early = append(1_000, Duration.ZERO);
+    for (int i = 0; i < 2; i++) {
+      pass(true, CatchUpRepair.LASTS.toSeconds() * 2 / 3);
+      pass(false, 1);
+    }
+    ask(repair, READ);
+    pass(true, 10);
+    assertThat(repaired).contains(early.getLast()).doesNotContain(early.getFirst());
+  }
+
+  @Test
   void repair_isBoundedInChannelsAndInTime() {
     pass(false, 1);
     for (int i = 0; i < CatchUpRepair.MAX_REMEMBERED + 10; i++) {

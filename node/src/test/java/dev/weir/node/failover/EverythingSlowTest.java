@@ -12,13 +12,14 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** No region is well: the better one serves, however late. */
 class EverythingSlowTest {
 
-  private final Stage stage = new Stage("us");
+  private Stage stage = new Stage("us");
   private final Set<Stage.Asked> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** Asks 20 times a second; these regions answer after 900 ms what they were asked. */
@@ -106,6 +107,34 @@ class EverythingSlowTest {
   @Test
   void slowRegionThatIsTwiceAsFast_getsAllRequests() {
     assertThat(sentAwayOfSixty(() -> 900, () -> 400)).isEqualTo(60);
+  }
+
+  @Test
+  void regionWithARareSlowProbe_getsAllRequests() {
+    AtomicInteger probes = new AtomicInteger();
+    assertThat(sentAwayOfSixty(() -> 500, () -> probes.incrementAndGet() % 20 == 0 ? 400 : 80))
+        .isEqualTo(60);
+  }
+
+  @Test
+  void thirdRegionThatIsWell_getsAllRequests() {
+    stage = new Stage("us", "ap");
+    stage.ap().answering();
+    assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isZero();
+    assertThat(stage.ap().asked).hasSize(60);
+  }
+
+  @Test
+  void requestThatFailsOrHangsAtHome_goesToARegionThatIsAsSlow() {
+    stage = new Stage("us", "ap");
+    stage.ap().reachable = false;
+    assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isZero();
+    stage.eu.failing(ErrorCode.UNAVAILABLE);
+    assertThat(stage.write()).isCompleted();
+    stage.eu.silent();
+    var hanging = stage.write();
+    stage.pass(2_100);
+    assertThat(hanging).isCompleted();
   }
 
   @Test
