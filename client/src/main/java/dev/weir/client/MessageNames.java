@@ -3,8 +3,10 @@ package dev.weir.client;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
+import dev.weir.messages.WeirException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -88,10 +90,18 @@ final class MessageNames {
         asking
             .submit(new Query.NameMessage(seenMicros), deadline, callbacks)
             .whenComplete((reply, failure) -> {
-              if (failure == null) {
-                next.accept(((Reply.Named) reply).id());
-              } else {
+              if (failure != null) {
                 name.completeExceptionally(failure);
+                return;
+              }
+              MessageId id = ((Reply.Named) reply).id();
+              if (seen.isFarAhead(id.unixMicros())) {
+                name.completeExceptionally(
+                    new WeirException(
+                        ErrorCode.UNAVAILABLE,
+                        "a node dated the message %s: its clock is ahead".formatted(id.time())));
+              } else {
+                next.accept(id);
               }
             });
   }

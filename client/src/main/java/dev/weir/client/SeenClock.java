@@ -91,10 +91,15 @@ final class SeenClock {
    * @throws WeirException {@code UNAVAILABLE}: the clock of the node that gave it is wrong
    */
   WorkerGrant near(WorkerGrant grant) {
-    if (grant.lease().fromMicros() - clock.latestMicros() > FarClocks.NEAR_MICROS) {
+    if (isFarAhead(grant.lease().fromMicros())) {
       throw new WeirException(ErrorCode.UNAVAILABLE, "a lease that begins in the future");
     }
     return grant;
+  }
+
+  /** Whether a time lies further ahead of the client's than nodes accept from writers. */
+  boolean isFarAhead(long micros) {
+    return micros - clock.latestMicros() > FarClocks.NEAR_MICROS;
   }
 
   void observe(ResponseFrame frame) {

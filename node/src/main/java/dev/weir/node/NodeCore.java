@@ -2,14 +2,12 @@ package dev.weir.node;
 
 import dev.weir.messages.Deadline;
 import dev.weir.messages.HybridClock;
-import dev.weir.messages.MessageNamer;
 import dev.weir.messages.Room;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.access.Protection;
 import dev.weir.node.admin.Check;
 import dev.weir.node.admin.RequestTimes;
-import dev.weir.node.admission.Naming;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.orders.OrderBook;
@@ -29,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.ToLongFunction;
@@ -42,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * through that.
  *
  * <pre>
- *   start:  region ─► links ─► orders ─► rooms ─► door ─► worker's number asked for
+ *   start:  region ─► links ─► orders ─► rooms ─► worker's number asked for ─► door
  *   stop:   in reverse
  * </pre>
  *
@@ -67,8 +64,7 @@ public final class NodeCore implements AutoCloseable {
   private final RequestTimes times;
   private final Protection protection;
   private final Door door;
-  private final NodeLease lease;
-  private final CompletableFuture<WorkerLease> leased;
+  private final NodeNames names;
 
   private NodeCore(NodeConfig config, Footing footing) {
     this.config = config;
@@ -92,17 +88,19 @@ public final class NodeCore implements AutoCloseable {
       keep(scheduler::shutdownNow);
       WorkerLeases numbers = numbers();
       Leases leases = new Leases(numbers, scheduler, footing.ticker(), footing.registry());
-      // Not the clock that answers carry: what one client has seen must not date others' messages.
-      HybridClock names = new HybridClock(footing.wall());
-      MessageNamer namer = new MessageNamer(names, footing.ticker());
-      Naming naming = new Naming(names, namer, config.store().clockDrift());
+      this.names =
+          new NodeNames(
+              footing,
+              new OwnNumber(numbers, links, leases),
+              scheduler,
+              config.store().clockDrift());
       this.door =
           new Door(
               config.server(),
               config.identity(),
               new Services(
                   rooms.door(),
-                  clocks.naming(naming),
+                  clocks.naming(names),
                   clocks.leasing(leases),
                   membership::spread,
                   orders::awayShare,
@@ -111,15 +109,6 @@ public final class NodeCore implements AutoCloseable {
               clock,
               footing.ticker());
       door.bindTo(footing.registry());
-      this.lease =
-          new NodeLease(
-              new UUID(footing.random().nextLong(), footing.random().nextLong()),
-              namer,
-              new OwnNumber(numbers, links, leases),
-              scheduler,
-              footing.ticker(),
-              footing.random());
-      this.leased = lease.start();
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -206,7 +195,7 @@ public final class NodeCore implements AutoCloseable {
    * goes on.
    */
   public CompletionStage<WorkerLease> leased() {
-    return leased;
+    return names.firstLease();
   }
 
   /**
@@ -214,7 +203,7 @@ public final class NodeCore implements AutoCloseable {
    * more. To be called when no request can come.
    */
   public CompletionStage<Void> endLease() {
-    return lease.end();
+    return names.end();
   }
 
   /**
@@ -258,6 +247,7 @@ public final class NodeCore implements AutoCloseable {
     database.ifPresent(leads::add);
     clocks.compare(leads);
     membership.clock(!clocks.check().ok());
+    names.clockCompared(clocks.check().ok());
   }
 
   /** Whether the node's clock is right. */

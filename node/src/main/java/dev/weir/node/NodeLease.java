@@ -52,6 +52,8 @@ final class NodeLease {
   /** Whether the last question failed, though numbers may be free. */
   private volatile boolean unanswered;
 
+  private volatile boolean ended;
+
   /**
    * Nothing is asked for yet.
    *
@@ -79,12 +81,18 @@ final class NodeLease {
               long nanos = delay.toNanos();
               var _ =
                   scheduler.schedule(
-                      task,
+                      () -> runUnlessEnded(task),
                       unanswered ? Math.min(nanos, LONGEST_PAUSE.toNanos()) : nanos,
                       TimeUnit.NANOSECONDS);
             },
             ticker,
             random);
+  }
+
+  private void runUnlessEnded(Runnable task) {
+    if (!ended) {
+      task.run();
+    }
   }
 
   /**
@@ -97,6 +105,7 @@ final class NodeLease {
 
   /** Names nothing from here on, and gives the number back. */
   CompletionStage<Void> end() {
+    ended = true;
     return namer
         .retire()
         .map(rest -> source.end(holder, rest, Deadline.in(PATIENCE, ticker)))

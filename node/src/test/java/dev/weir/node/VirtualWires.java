@@ -35,7 +35,7 @@ final class VirtualWires implements Ground {
 
   private final VirtualTime time;
   private final RandomGenerator random;
-  private final Duration ahead;
+  private Duration ahead;
   private final Map<Integer, HandFedServer> servers;
 
   VirtualWires(VirtualTime time, long seed) {
@@ -56,6 +56,11 @@ final class VirtualWires implements Ground {
   /** The same network, on a machine whose wall clock is ahead. */
   VirtualWires ahead(Duration by) {
     return new VirtualWires(time, random, by, servers);
+  }
+
+  /** Sets the machine's clock so far ahead of the true time. */
+  void setClock(Duration by) {
+    ahead = by;
   }
 
   /** Whoever connects to this port meets this server. */

@@ -5,9 +5,13 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.access.Guard;
 import dev.weir.topology.RangeTable;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** What all connections of a server share. */
 final class Desk {
+
+  /** Clients take a clock that is further ahead for a wrong one. */
+  private static final long MAX_LEAD_MICROS = TimeUnit.MINUTES.toMicros(1);
 
   private final ServerConfig config;
   private final Identity identity;
@@ -54,8 +58,15 @@ final class Desk {
     return guard;
   }
 
-  HybridClock clock() {
-    return clock;
+  /**
+   * The time that answers carry. It never runs backwards, unless the machine's clock was far ahead
+   * and has been set right: clients and other nodes would else follow the wrong time until it
+   * comes.
+   */
+  long clockMicros() {
+    long wall = clock.wallMicros();
+    long lead = clock.lastMicros() - wall;
+    return lead > 0 && lead <= MAX_LEAD_MICROS ? wall + lead : wall;
   }
 
   Ticker ticker() {

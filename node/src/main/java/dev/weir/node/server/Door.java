@@ -82,8 +82,7 @@ public final class Door {
   /** All that is said over a connection that is not taken. */
   ByteBuf refusal(ByteBufAllocator allocator, ErrorCode code, String message) {
     ResponseFrame frame =
-        new ResponseFrame(
-            0, desk.clock().latestMicros(), new Reply.Refused(code, message, Duration.ZERO));
+        new ResponseFrame(0, desk.clockMicros(), new Reply.Refused(code, message, Duration.ZERO));
     int size = Codec.sizeOf(frame);
     ByteBuf bytes = allocator.buffer(size);
     Codec.encode(frame, bytes.internalNioBuffer(0, size));

@@ -109,7 +109,7 @@ final class Speaker {
         && channel.isActive()
         && channel.isWritable()) {
       known = Optional.of(table.get().table().epoch());
-      write(table.get().frame(channel.alloc(), 0, desk.clock().latestMicros()));
+      write(table.get().frame(channel.alloc(), 0, desk.clockMicros()));
     }
   }
 
@@ -337,7 +337,7 @@ final class Speaker {
     int away = away();
     return new ResponseFrame(
         id,
-        desk.clock().latestMicros(),
+        desk.clockMicros(),
         read.flatMap(desk.services().spreading()),
         away > 0 ? OptionalInt.of(away) : OptionalInt.empty(),
         reply);

@@ -1,5 +1,7 @@
 package dev.weir.chaos.sim.members;
 
+import dev.weir.node.ownership.NodeCard;
+import dev.weir.node.ownership.Phase;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
@@ -27,6 +29,12 @@ final class Usurpations {
     return List.copyOf(told);
   }
 
+  /** A node that drains may be gone for good, so it counts for no majority. */
+  private static boolean isDraining(Member planner, NodeId node) {
+    NodeCard card = planner.content().cards().get(node);
+    return card != null && card.phase() == Phase.DRAINING;
+  }
+
   /**
    * Judges a table of the planner's own once: what a node puts again is old.
    *
@@ -45,6 +53,7 @@ final class Usurpations {
             .map(other -> new NodeId(other.host().name()))
             .filter(node -> before.filter(old -> old.member(node).isPresent()).isPresent())
             .filter(node -> table.member(node).isEmpty())
+            .filter(node -> !isDraining(planner, node))
             .count();
     int seen = Math.max(planner.inSight(), table.members().size());
     if (lost > seen && told.size() < MOST_TOLD) {

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Appends leave 20 ms or 700 ms after their messages were named, so many are stored behind greater
- * ids. A follower of {@link Page#newer} gets each acknowledged message (I1), and once (I11).
+ * ids. A follower of {@code newer} gets each acknowledged message (I1), and once (I11).
  */
 final class LateAppends extends Probe {
 

@@ -1,0 +1,77 @@
+package dev.weir.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.MessageId;
+import dev.weir.node.store.InMemoryStore;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A node's clock is set five minutes ahead, and right again. On virtual time. */
+class SteppedClockTest {
+
+  private static final Duration AHEAD = Duration.ofMinutes(5);
+
+  private final VirtualTime time = new VirtualTime();
+  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualWires machine = wires.ahead(Duration.ZERO);
+  private final VirtualNode node =
+      new VirtualNode(
+          1,
+          time,
+          machine,
+          new VirtualRegion(),
+          new InMemoryStore(machine.wall(), time, Duration.ofSeconds(60)));
+
+  private WeirClient client() {
+    WeirClient client =
+        WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), wires);
+    time.pass(Duration.ofSeconds(1));
+    return client;
+  }
+
+  private CompletableFuture<MessageId> append(WeirClient client) {
+    CompletableFuture<MessageId> id = client.channel(1).appendAsync(7, "x").toCompletableFuture();
+    time.pass(Duration.ofSeconds(6));
+    return id;
+  }
+
+  /** A lone node knows the database's clock alone, and cannot tell which of the two is wrong. */
+  private void setAndCompare(Duration ahead) {
+    machine.setClock(ahead);
+    node.core().compareClocks(Optional.of(ahead.negated()));
+    time.pass(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void untilTheNextComparison_theNodeNamesNothing() {
+    time.pass(Duration.ofSeconds(1));
+    machine.setClock(AHEAD);
+    assertThat(append(client()).exceptionNow()).hasMessageContaining("clock was just set");
+  }
+
+  @Test
+  void clientThatKnowsTheTime_takesNoNameFromTheFuture() {
+    WeirClient client = client();
+    setAndCompare(AHEAD);
+    assertThat(append(client).exceptionNow()).hasMessageContaining("its clock is ahead");
+  }
+
+  @Test
+  void onceTheClockIsRight_namesAndAnswersHaveTheRightTime() {
+    time.pass(Duration.ofSeconds(1));
+    setAndCompare(AHEAD);
+    assertThat(append(client())).isCompleted();
+
+    setAndCompare(Duration.ZERO);
+
+    WeirClient client = client();
+    for (int i = 0; i < 3; i++) {
+      assertThat(append(client).resultNow().time()).isBefore(time.instant());
+    }
+  }
+}
