@@ -2,7 +2,9 @@
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder><pattern>%date{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{24} - %msg%n</pattern></encoder>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="dev.weir.node.logs.TextLayout"/>
+    </encoder>
   </appender>
   <root level="WARN"><appender-ref ref="console"/></root>
 </configuration>

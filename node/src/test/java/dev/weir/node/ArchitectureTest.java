@@ -32,6 +32,7 @@ class ArchitectureTest {
           "dev.weir.node.sharing",
           "dev.weir.node.budget",
           "dev.weir.node.orders",
+          "dev.weir.node.text",
           "dev.weir.node.sockets",
           "dev.weir.node.cluster");
 

@@ -3,6 +3,7 @@ package dev.weir.chaos.cluster;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.database.Bystander;
+import dev.weir.node.text.Multiline;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -119,8 +120,7 @@ final class NodeProcess {
   }
 
   private WeirException notReady(String reason, Exception cause) {
-    return new WeirException(
-        ErrorCode.UNAVAILABLE,
+    return new NotReady(
         "node %s did not become ready: %s; its log, %s, ends with:\n%s"
             .formatted(plan.id(), reason, log, lastLines()),
         cause);
@@ -167,5 +167,12 @@ final class NodeProcess {
         Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();
     all.forEach(ProcessHandle::destroyForcibly);
     all.forEach(each -> each.onExit().orTimeout(KILL_SECONDS, TimeUnit.SECONDS).join());
+  }
+
+  /** A failed start, with the last lines of the node's log. */
+  private static final class NotReady extends WeirException implements Multiline {
+    NotReady(String message, Exception cause) {
+      super(ErrorCode.UNAVAILABLE, message, cause);
+    }
   }
 }

@@ -204,7 +204,7 @@ public final class SimVerb implements Verb {
       output.note(
           "seed %d breaks %s: %s"
               .formatted(run.seed(), String.join(", ", run.broken()), replay.of(run.seed())));
-      output.note("  " + run.breaches().getFirst().told().indent(2).strip());
+      run.breaches().getFirst().told().strip().indent(2).lines().forEach(output::note);
     }
   }
 

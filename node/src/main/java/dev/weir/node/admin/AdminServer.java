@@ -7,6 +7,7 @@ import dev.weir.node.access.Guard;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.admin.http.HttpPort;
+import dev.weir.node.text.ControlCharacters;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -112,6 +113,22 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private HttpAnswer answer(HttpCall call) {
+    HttpAnswer answer = answerOrRefusal(call);
+    if (call.method().equals("POST") && changesNode(call.uri().getPath())) {
+      audit.info(
+          "POST {} from {}: {}",
+          call.uri().getRawPath(),
+          call.caller(),
+          answer.status() == OK ? "done" : "not done, status " + answer.status());
+    }
+    return answer;
+  }
+
+  private static boolean changesNode(String path) {
+    return path.equals("/drain") || RegionRequests.matches(path);
+  }
+
+  private HttpAnswer answerOrRefusal(HttpCall call) {
     try {
       return desk.map(open -> answer(call, open)).orElseGet(() -> answerEarly(call));
     } catch (WeirException e) {
@@ -133,8 +150,8 @@ public final class AdminServer implements AutoCloseable {
   private HttpAnswer answer(HttpCall call, Desk open) {
     Operations operations = open.operations();
     String path = call.uri().getPath();
-    String method = path.equals("/drain") || RegionRequests.matches(path) ? "POST" : "GET";
-    if (!call.method().equals(method)) {
+    String method = changesNode(path) ? "POST" : "GET";
+    if (!hasMethod(call, method)) {
       return otherMethod(method);
     }
     if (!path.equals("/livez") && !path.equals("/readyz")) {
@@ -156,12 +173,18 @@ public final class AdminServer implements AutoCloseable {
     };
   }
 
+  /** HEAD counts as GET; the HTTP codec leaves the answer's body out. */
+  private static boolean hasMethod(HttpCall call, String method) {
+    return method.equals(call.method().equals("HEAD") ? "GET" : call.method());
+  }
+
   private static HttpAnswer otherMethod(String method) {
-    return HttpAnswer.text(METHOD_NOT_ALLOWED, "only " + method + "\n").with("Allow", method);
+    return HttpAnswer.text(METHOD_NOT_ALLOWED, "only " + method + "\n")
+        .with("Allow", method.equals("GET") ? "GET, HEAD" : method);
   }
 
   private static HttpAnswer alive(HttpCall call) {
-    return call.method().equals("GET") ? HttpAnswer.text(OK, "alive\n") : otherMethod("GET");
+    return hasMethod(call, "GET") ? HttpAnswer.text(OK, "alive\n") : otherMethod("GET");
   }
 
   private static HttpAnswer readiness(HttpCall call, List<Check> results) {
@@ -175,7 +198,9 @@ public final class AdminServer implements AutoCloseable {
   private static String lines(List<Check> results) {
     return results.stream()
         .map(check ->
-            "[%s] %s: %s%n".formatted(check.ok() ? "+" : "-", check.name(), check.detail()))
+            "[%s] %s: %s%n"
+                .formatted(
+                    check.ok() ? "+" : "-", check.name(), ControlCharacters.escape(check.detail())))
         .collect(Collectors.joining());
   }
 

@@ -1,5 +1,8 @@
 package dev.weir.node.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.node.text.ControlCharacters;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
@@ -16,7 +19,7 @@ public final class Documents {
   private Documents() {}
 
   static byte[] write(Object document) {
-    return MAPPER.writeValueAsBytes(document);
+    return ControlCharacters.escapeJson(MAPPER.writeValueAsString(document)).getBytes(UTF_8);
   }
 
   /**

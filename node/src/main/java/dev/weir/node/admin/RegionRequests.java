@@ -56,11 +56,19 @@ final class RegionRequests {
       throw WeirException.invalid("no order: " + uri.getPath());
     }
     Map<String, String> values = values(uri.getRawQuery());
-    String by = values.getOrDefault(BY, "");
-    if (by.length() > MAX_BY || by.chars().anyMatch(c -> c < ' ')) {
-      throw WeirException.invalid("by: at most %d printable characters".formatted(MAX_BY));
+    // The name is a remark for the log: a long one must not stop an evacuation.
+    String by = shortened(values.getOrDefault(BY, ""));
+    if (by.chars().anyMatch(c -> c < ' ')) {
+      throw WeirException.invalid("by: use printable characters");
     }
     return new Asked(path.group(1), command(path.group(2), values), by);
+  }
+
+  private static String shortened(String name) {
+    if (name.length() <= MAX_BY) {
+      return name;
+    }
+    return name.substring(0, Character.isLowSurrogate(name.charAt(MAX_BY)) ? MAX_BY - 1 : MAX_BY);
   }
 
   private static RegionCommand command(String verb, Map<String, String> values) {

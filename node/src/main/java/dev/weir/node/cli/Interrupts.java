@@ -18,6 +18,9 @@ public final class Interrupts {
   private final Deque<Wish> wishes = new ConcurrentLinkedDeque<>();
   private final CountDownLatch ended = new CountDownLatch(1);
 
+  private volatile boolean keepsStatus;
+  private volatile boolean interrupted;
+
   Interrupts() {}
 
   /** What is to happen when the process is asked to stop, until the registration is closed. */
@@ -29,11 +32,12 @@ public final class Interrupts {
   Registration register(Runnable stop, Duration patience) {
     Wish wish = new Wish(stop, patience);
     wishes.add(wish);
-    return () -> wishes.remove(wish);
+    return new Registration(wish);
   }
 
   /** The process is asked to stop: tells all verbs, and waits for their end. */
   void stop(Duration patience) {
+    interrupted = true;
     if (wishes.isEmpty()) {
       return;
     }
@@ -54,9 +58,28 @@ public final class Interrupts {
     ended.countDown();
   }
 
+  /** Whether a signal came, and the process ends with the verb's status all the same. */
+  boolean overridesSignalStatus() {
+    return interrupted && keepsStatus;
+  }
+
   /** Ends a wish. */
-  public interface Registration extends AutoCloseable {
+  public final class Registration implements AutoCloseable {
+    private final Wish wish;
+
+    private Registration(Wish wish) {
+      this.wish = wish;
+    }
+
+    /** After a signal the process ends with the verb's status, in place of 130 or 143. */
+    public Registration keepingStatus() {
+      keepsStatus = true;
+      return this;
+    }
+
     @Override
-    void close();
+    public void close() {
+      wishes.remove(wish);
+    }
   }
 }

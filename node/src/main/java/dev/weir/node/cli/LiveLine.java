@@ -18,7 +18,7 @@ public final class LiveLine {
   /** Shows how far it is. */
   public void show(String text) {
     if (output.isWatched()) {
-      output.err().print("\r\u001b[K" + text);
+      output.err().print("\r\u001b[K" + Plain.text(text));
       output.err().flush();
     } else if (++lines % QUIET_LINES == 0) {
       output.note(text);

@@ -1,15 +1,20 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.text.Multiline;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Where a verb's words go. With {@code -o json}, standard output holds JSON alone, one value a
- * line, the result last; otherwise text. What is not the result goes to standard error.
+ * line, the result last; otherwise text. What is not the result goes to standard error. Control
+ * characters are escaped here, so one call prints one line.
  */
 public final class Output {
 
@@ -50,7 +55,7 @@ public final class Output {
   /** Prints a line of text; nothing with {@code -o json}. */
   public void line(String text) {
     if (!isJson()) {
-      print(text);
+      print(style.render(text));
     }
   }
 
@@ -66,7 +71,7 @@ public final class Output {
    *     and jq round them
    */
   public void json(Object value) {
-    print(Json.MAPPER.writeValueAsString(value));
+    print(ControlCharacters.escapeJson(Json.MAPPER.writeValueAsString(value)));
   }
 
   /** Makes room for a picture that replaces the one before; nothing with {@code -o json}. */
@@ -83,7 +88,7 @@ public final class Output {
 
   /** Says something that is not the result, on standard error. */
   public void note(String text) {
-    streams.err().println(text);
+    streams.err().println(style.render(text));
   }
 
   /** Standard error itself, for progress bars and traces. */
@@ -103,9 +108,13 @@ public final class Output {
 
   /** Tells a failure: for people on standard error, for programs as the last line of output. */
   void failure(String code, int number, String message, String advice) {
-    String plain = message.lines().map(Plain::text).collect(Collectors.joining("\n"));
+    failure(code, number, List.of(message), advice);
+  }
+
+  private void failure(String code, int number, List<String> lines, String advice) {
+    String plain = lines.stream().map(Plain::text).collect(Collectors.joining("\n"));
     streams.err().println("weir: " + code + ": " + plain);
-    streams.err().println("  what to do: " + advice);
+    note("  what to do: " + advice);
     if (isJson()) {
       Map<String, Object> error = new LinkedHashMap<>();
       error.put("code", code);
@@ -116,8 +125,11 @@ public final class Output {
     }
   }
 
-  void failure(ErrorCode code, String message) {
-    failure(code.name(), code.number(), message, code.advice());
+  void failure(WeirException failure) {
+    ErrorCode code = failure.code();
+    String message = String.valueOf(failure.getMessage());
+    List<String> lines = failure instanceof Multiline ? message.lines().toList() : List.of(message);
+    failure(code.name(), code.number(), lines, code.advice());
   }
 
   private void print(String text) {

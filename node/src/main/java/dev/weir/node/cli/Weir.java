@@ -3,12 +3,14 @@ package dev.weir.node.cli;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.logs.Logs;
+import dev.weir.node.text.ControlCharacters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -31,12 +33,23 @@ public final class Weir {
   public static void main(String[] arguments) {
     // Elsewhere numbers would be written with other digits, into addresses and files, too.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+    Thread main = Thread.currentThread();
+    Thread.setDefaultUncaughtExceptionHandler((thread, e) -> {
+      if (thread.equals(main)) { // The process ends before the log's thread could write.
+        System.err.print(ControlCharacters.stackTrace(e));
+      } else {
+        LoggerFactory.getLogger(Weir.class).error("thread {} failed", thread.getName(), e);
+      }
+    });
     Surroundings surroundings = Surroundings.ofProcess();
     Interrupts interrupts = surroundings.interrupts();
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> interrupts.stop(INTERRUPT_PATIENCE), "interrupts"));
     int status = new Weir(surroundings, allVerbs()).run(arguments);
     Logs.close();
+    if (interrupts.overridesSignalStatus()) {
+      Runtime.getRuntime().halt(status); // After a signal, exit() ends with the signal's status.
+    }
     interrupts.ended();
     System.exit(status);
   }
@@ -87,7 +100,7 @@ public final class Weir {
       status = misused(e, new Output(streams, wantedFormat(arguments), style));
     } catch (WeirException e) {
       trace(e, root, output);
-      output.failure(e.code(), String.valueOf(e.getMessage()));
+      output.failure(e);
       status = ExitStatus.of(e.code());
     } catch (Exception | LinkageError e) {
       if (e instanceof InterruptedException) {
@@ -172,7 +185,7 @@ public final class Weir {
 
   private static void trace(Throwable e, Root root, Output output) {
     if (root.isDebugging()) {
-      e.printStackTrace(output.err());
+      output.err().print(ControlCharacters.stackTrace(e));
     }
   }
 }

@@ -2,11 +2,13 @@ package dev.weir.node.config;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.text.Multiline;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Everything that is wrong with a configuration, at once. */
-public final class ConfigException extends WeirException {
+public final class ConfigException extends WeirException implements Multiline {
 
   private final transient List<Problem> problems;
 
@@ -14,7 +16,7 @@ public final class ConfigException extends WeirException {
     super(
         ErrorCode.CONFIG_INVALID,
         problems.stream()
-            .map(problem -> "\n  " + problem)
+            .map(problem -> "\n  " + ControlCharacters.escape(problem.toString()))
             .collect(
                 Collectors.joining(
                     "",

@@ -1,18 +1,20 @@
 package dev.weir.node.config;
 
+import dev.weir.node.text.Spelling;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import io.smallrye.config.source.yaml.YamlConfigSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.ConfigSource;
@@ -54,6 +56,15 @@ public final class Settings {
 
   private static final String ENVIRONMENT = "environment";
   private static final String FLAGS = "flags";
+
+  /**
+   * SnakeYAML would print a repeated key unescaped, past the log. {@link RepeatedKeys} reports it.
+   */
+  private static final Logger YAML_LOG = Logger.getLogger("org.yaml.snakeyaml");
+
+  static {
+    YAML_LOG.setLevel(Level.OFF);
+  }
 
   private final SmallRyeConfig config;
   private final List<Key<?>> keys;
@@ -208,29 +219,7 @@ public final class Settings {
   }
 
   private Problem unknown(String name, String source) {
-    String nearest =
-        keys.stream()
-            .map(Key::name)
-            .min(Comparator.comparingInt(key -> distance(key, name)))
-            .orElse("");
+    String nearest = Spelling.nearest(name, keys.stream().map(Key::name).toList()).orElse("");
     return new Problem(name, HIDDEN, source, "no such setting; did you mean " + nearest + "?");
-  }
-
-  /** Levenshtein's distance. */
-  private static int distance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int substituted = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(substituted, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[b.length()];
   }
 }

@@ -2,12 +2,13 @@ package dev.weir.node.database;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.text.Multiline;
 
 /**
  * The embedded database cannot do what was asked. The message says what is in the way and what to
  * do about it.
  */
-public final class DatabaseException extends WeirException {
+public final class DatabaseException extends WeirException implements Multiline {
 
   /** What went wrong, for programs. */
   public enum Reason {

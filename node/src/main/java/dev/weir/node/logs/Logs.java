@@ -1,26 +1,20 @@
 package dev.weir.node.logs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import dev.weir.node.text.ControlCharacters;
 import net.logstash.logback.encoder.LogstashEncoder;
 import org.slf4j.LoggerFactory;
 
 /** Sets the log up: one line an event, on standard error. */
 public final class Logs {
-
-  /** What could begin a line of its own, or tell a terminal to do something. */
-  private static final String CONTROL =
-      "[\\x00-\\x08\\x0a-\\x1f\\x7f-\\x9f\\u2028-\\u202e\\u2066-\\u2069]";
-
-  private static final String PATTERN =
-      "%date{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{24} - %replace(%msg){'"
-          + CONTROL
-          + "', '?'}%n";
 
   /** Libraries whose ordinary chatter hides what matters. */
   private static final String[] QUIET = {
@@ -74,15 +68,22 @@ public final class Logs {
 
   static Encoder<ILoggingEvent> encoder(LogFormat format, LoggerContext context) {
     if (format == LogFormat.JSON) {
-      LogstashEncoder encoder = new LogstashEncoder();
+      LogstashEncoder encoder = new JsonEncoder();
       encoder.setContext(context);
       encoder.start();
       return encoder;
     }
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(context);
-    encoder.setPattern(PATTERN);
+    encoder.setLayout(new TextLayout());
     encoder.start();
     return encoder;
+  }
+
+  private static final class JsonEncoder extends LogstashEncoder {
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+      return ControlCharacters.escapeJson(new String(super.encode(event), UTF_8)).getBytes(UTF_8);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.node.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,9 +12,11 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.WeirException;
 import dev.weir.node.access.Protection;
+import dev.weir.node.text.Hostile;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -200,15 +203,20 @@ class AdminServerTest {
     try {
       assertThat(JSON.readTree(post("/drain").body()).get("node").asString()).isEqualTo("eu-1");
       assertThat(post("/drain?undo").statusCode()).isEqualTo(200);
+      assertThat(post("/drain?typo").statusCode()).isEqualTo(400);
     } finally {
       audit.detachAppender(lines);
       audit.setLevel(null);
     }
     assertThat(operations.asked).containsExactly("drain", "undo");
     assertThat(lines.list)
-        .extracting(line -> line.getFormattedMessage().replaceFirst("[0-9]+$", "PORT"))
+        .extracting(line -> line.getFormattedMessage().replaceFirst(":[0-9]+", ":PORT"))
         .containsExactly(
-            "drain asked by /127.0.0.1:PORT", "undo of drain asked by /127.0.0.1:PORT");
+            "drain asked by /127.0.0.1:PORT",
+            "POST /drain from /127.0.0.1:PORT: done",
+            "undo of drain asked by /127.0.0.1:PORT",
+            "POST /drain from /127.0.0.1:PORT: done",
+            "POST /drain from /127.0.0.1:PORT: not done, status 400");
   }
 
   @Test
@@ -279,7 +287,7 @@ class AdminServerTest {
     assertThat(got.headers().firstValue("Allow")).hasValue("POST");
     HttpResponse<String> posted = post("/status");
     assertThat(posted.statusCode()).isEqualTo(405);
-    assertThat(posted.headers().firstValue("Allow")).hasValue("GET");
+    assertThat(posted.headers().firstValue("Allow")).hasValue("GET, HEAD");
     assertThat(operations.asked).isEmpty();
   }
 
@@ -290,5 +298,35 @@ class AdminServerTest {
           throw new IllegalStateException("broken on purpose");
         };
     assertThat(post("/drain").statusCode()).isEqualTo(500);
+  }
+
+  @Test
+  void head_isAnsweredLikeGet_withoutABody() throws Exception {
+    for (String path : List.of("/livez", "/readyz", "/metrics", "/status")) {
+      assertThat(send(request(path).HEAD()).statusCode()).as(path).isEqualTo(200);
+    }
+    assertThat(send(request("/drain").HEAD()).statusCode()).isEqualTo(405);
+    operations.checks = List.of(new Check("database", false, "gone"));
+    try (Socket socket = new Socket("127.0.0.1", server.port())) {
+      socket
+          .getOutputStream()
+          .write("HEAD /readyz HTTP/1.1\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 503")
+          .endsWith("\r\n\r\n");
+    }
+  }
+
+  @Test
+  void longNameOfTheOperator_isShortened() throws Exception {
+    assertThat(post("/regions/eu/restore?by=" + "n".repeat(100)).statusCode()).isEqualTo(200);
+    assertThat(operations.asked.getFirst()).contains("n".repeat(64)).doesNotContain("n".repeat(65));
+  }
+
+  @Test
+  void answers_holdNoControlCharacters() throws Exception {
+    operations.checks = List.of(new Check("database", false, Hostile.TEXT));
+    Hostile.assertDefused(get("/readyz").body());
+    Hostile.assertDefused(get("/status").body());
   }
 }

@@ -28,4 +28,14 @@ final class InterruptsTest {
     interrupts.register(() -> {});
     interrupts.stop(Duration.ofMillis(1));
   }
+
+  @Test
+  void statusOfTheVerb_countsAfterASignal_onlyOnRequest() {
+    Interrupts interrupts = new Interrupts();
+    Interrupts.Registration registration = interrupts.register(() -> {});
+    interrupts.stop(Duration.ZERO);
+    assertThat(interrupts.overridesSignalStatus()).isFalse();
+    registration.keepingStatus().close();
+    assertThat(interrupts.overridesSignalStatus()).isTrue();
+  }
 }

@@ -1,0 +1,8 @@
+/**
+ * Text for people: {@link dev.weir.node.text.ControlCharacters} makes it safe to print, and {@link
+ * dev.weir.node.text.Spelling} suggests corrections. Stateless, for any thread.
+ */
+@NullMarked
+package dev.weir.node.text;
+
+import org.jspecify.annotations.NullMarked;
