@@ -112,7 +112,10 @@ final class SecurityKeys {
   }
 
   static Optional<Path> path(Settings settings, Key<String> key) {
-    return Optional.of(settings.get(key)).filter(name -> !name.isEmpty()).map(Path::of);
+    return Optional.of(settings.get(key))
+        .filter(name -> !name.isEmpty())
+        .map(Path::of)
+        .map(Path::toAbsolutePath);
   }
 
   static void check(Settings settings, Key<String> key, Runnable reading) {

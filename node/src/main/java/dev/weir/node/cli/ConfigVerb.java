@@ -1,6 +1,7 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.ConfigWarnings;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeKeys;
 import dev.weir.node.config.ConfigException;
@@ -8,6 +9,7 @@ import dev.weir.node.config.ConfigFile;
 import dev.weir.node.config.Example;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -52,6 +54,10 @@ final class ConfigVerb implements Verb {
   @Command(
       name = "check",
       header = "Checks a configuration, with the environment, and lists all mistakes.",
+      description = {
+        "Warns of certificates that are out of date, and of secrets that every user can read.",
+        "Relative paths in the file start at the working directory."
+      },
       footer = "  weir config check node.yaml")
   static final class CheckVerb implements Verb {
 
@@ -60,20 +66,26 @@ final class ConfigVerb implements Verb {
 
     @Override
     public int run(Shell shell) throws ConfigException {
-      NodeConfig config =
-          NodeConfig.read(Optional.of(ConfigFile.read(file)), shell.environment(), Map.of());
+      ConfigFile yaml = ConfigFile.read(file);
+      NodeConfig config = NodeConfig.read(Optional.of(yaml), shell.environment(), Map.of());
+      List<String> warnings = ConfigWarnings.of(yaml, shell.environment(), shell.clock().instant());
+      warnings.forEach(warning -> shell.output().note("warning: " + warning));
       if (shell.output().isJson()) {
         Map<String, Object> verdict = new LinkedHashMap<>();
         verdict.put("file", file.toString());
         verdict.put("ok", true);
+        if (!warnings.isEmpty()) {
+          verdict.put("warnings", warnings);
+        }
         shell.output().json(verdict);
       }
       shell
           .output()
           .line(
-              "%s: good: node %s of region %s would listen at %s"
+              "%s: %s: node %s of region %s would listen at %s"
                   .formatted(
                       file,
+                      warnings.isEmpty() ? "good" : "valid, with warnings",
                       config.identity().node(),
                       config.identity().region(),
                       config.server().listen()));
