@@ -1,49 +1,94 @@
 package dev.weir.chaos.cluster;
 
+import dev.weir.client.ClientConfig;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.RefusalView;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Optional;
 import tools.jackson.core.JacksonException;
 
 /** Asks nodes' ports for operators; the first to answer decides. Blocks, seconds at most. */
 public final class AdminPort {
 
   private static final Duration PATIENCE = Duration.ofSeconds(3);
-  private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+
   private static final int OK = 200;
 
-  private AdminPort() {}
+  private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
+
+  /** For nodes without TLS, such as those that this process starts. */
+  public static final AdminPort PLAIN = new AdminPort(ClientConfig.Security.NONE);
+
+  private final ClientConfig.Security security;
+  private final HttpClient http;
+
+  /** Reads the files of TLS and the access token, so that a mistake shows at once. */
+  public AdminPort(ClientConfig.Security security) {
+    this.security = security;
+    var _ = security.credentials().get();
+    HttpClient.Builder builder =
+        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(PATIENCE);
+    security
+        .tls()
+        .ifPresent(tls -> {
+          tls.refresh();
+          builder.sslContext(tls.context());
+        });
+    this.http = builder.build();
+  }
+
+  /** The same nodes ask this of their clients. */
+  public ClientConfig.Security security() {
+    return security;
+  }
+
+  /** The body of a node's answer; empty if the node refuses, or does not answer in time. */
+  public Optional<byte[]> poll(NodeAddress node, String path, Duration timeout) {
+    try {
+      return Optional.of(send(node, "GET", path, timeout))
+          .filter(answer -> answer.statusCode() == OK)
+          .map(HttpResponse::body);
+    } catch (WeirException _) {
+      return Optional.empty();
+    }
+  }
 
   /**
    * Asks for a document.
    *
-   * @throws WeirException {@code UNAVAILABLE} if nobody answers, or with what was said instead
+   * @throws WeirException {@code UNAVAILABLE} if no node gives it; {@code UNAUTHENTICATED} or
+   *     {@code FORBIDDEN} if a node refuses the credentials
    */
-  public static <T> T get(List<NodeAddress> nodes, String path, Class<T> type) {
-    return ask(nodes, path, false, type);
+  public <T> T get(List<NodeAddress> nodes, String path, Class<T> type) {
+    return ask(nodes, "GET", path, type);
   }
 
   /** Asks to do something; the same otherwise. */
-  public static <T> T post(List<NodeAddress> nodes, String path, Class<T> type) {
-    return ask(nodes, path, true, type);
+  public <T> T post(List<NodeAddress> nodes, String path, Class<T> type) {
+    return ask(nodes, "POST", path, type);
   }
 
   /** What time it is for a node, to the second. */
-  public static Instant clock(NodeAddress node) {
+  public Instant clock(NodeAddress node) {
     String there =
-        look(node, "/livez")
+        send(node, "GET", "/livez", PATIENCE)
             .headers()
             .firstValue("Date")
             .orElseThrow(
@@ -52,44 +97,62 @@ public final class AdminPort {
   }
 
   /** Whether a node calls itself ready to get requests. */
-  public static boolean isReady(NodeAddress node) {
-    return look(node, "/readyz").statusCode() == OK;
+  public boolean isReady(NodeAddress node) {
+    return send(node, "GET", "/readyz", PATIENCE).statusCode() == OK;
   }
 
-  private static HttpResponse<Void> look(NodeAddress node, String path) {
+  private <T> T ask(List<NodeAddress> nodes, String method, String path, Class<T> type) {
+    String last = "no node is known";
+    for (NodeAddress node : nodes) {
+      try {
+        return document(node, send(node, method, path, PATIENCE), type);
+      } catch (WeirException e) {
+        if (e.code() != ErrorCode.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        last = String.valueOf(e.getMessage());
+      } catch (JacksonException e) {
+        last = "%s: %s".formatted(node, e.getOriginalMessage());
+      }
+    }
+    throw new WeirException(ErrorCode.UNAVAILABLE, "%s: %s".formatted(path, last));
+  }
+
+  private static <T> T document(NodeAddress node, HttpResponse<byte[]> answer, Class<T> type) {
+    return switch (answer.statusCode()) {
+      case OK -> Documents.read(answer.body(), type);
+      case UNAUTHORIZED, FORBIDDEN ->
+          throw new WeirException(
+              answer.statusCode() == FORBIDDEN ? ErrorCode.FORBIDDEN : ErrorCode.UNAUTHENTICATED,
+              node + ": " + Documents.read(answer.body(), RefusalView.class).message());
+      default ->
+          throw new WeirException(
+              ErrorCode.UNAVAILABLE,
+              node + ": " + new String(answer.body(), StandardCharsets.UTF_8).strip());
+    };
+  }
+
+  private HttpResponse<byte[]> send(
+      NodeAddress node, String method, String path, Duration timeout) {
+    URI uri = URI.create((security.tls().isPresent() ? "https://" : "http://") + node + path);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(uri)
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .timeout(timeout);
+    Payload token = security.credentials().get();
+    if (token.size() > 0) {
+      request.header("Authorization", "Bearer " + StandardCharsets.ISO_8859_1.decode(token.view()));
+    }
     try {
-      return HTTP.send(
-          HttpRequest.newBuilder(URI.create("http://" + node + path)).timeout(PATIENCE).build(),
-          HttpResponse.BodyHandlers.discarding());
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    } catch (ConnectException | HttpTimeoutException e) {
+      throw new WeirException(ErrorCode.UNAVAILABLE, node + " does not answer", e);
     } catch (IOException e) {
-      throw new WeirException(ErrorCode.UNAVAILABLE, "%s: %s".formatted(node, e), e);
+      String hint = security.tls().isPresent() ? "" : "; a node with TLS needs --tls-ca";
+      throw new WeirException(ErrorCode.UNAVAILABLE, node + ": " + e.getMessage() + hint, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new WeirException(ErrorCode.UNAVAILABLE, "interrupted while asking " + node, e);
     }
-  }
-
-  private static <T> T ask(List<NodeAddress> nodes, String path, boolean post, Class<T> type) {
-    String last = "no node is known";
-    for (NodeAddress node : nodes) {
-      try {
-        HttpRequest.Builder request =
-            HttpRequest.newBuilder(URI.create("http://" + node + path)).timeout(PATIENCE);
-        HttpResponse<byte[]> answer =
-            HTTP.send(
-                post ? request.POST(HttpRequest.BodyPublishers.noBody()).build() : request.build(),
-                HttpResponse.BodyHandlers.ofByteArray());
-        if (answer.statusCode() == OK) {
-          return Documents.read(answer.body(), type);
-        }
-        last = node + ": " + new String(answer.body(), StandardCharsets.UTF_8).strip();
-      } catch (IOException | JacksonException e) {
-        last = "%s: %s".formatted(node, e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new WeirException(ErrorCode.UNAVAILABLE, "interrupted while asking " + node, e);
-      }
-    }
-    throw new WeirException(ErrorCode.UNAVAILABLE, "%s: %s".formatted(path, last));
   }
 }

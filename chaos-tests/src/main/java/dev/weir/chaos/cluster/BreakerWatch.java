@@ -18,6 +18,7 @@ public final class BreakerWatch implements AutoCloseable {
   private static final long PAUSE_MILLIS = 250;
 
   private final List<NodePlan> nodes;
+  private final AdminPort port;
   private final Set<NodeBreakers.Move> moves = new LinkedHashSet<>();
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(
@@ -25,13 +26,19 @@ public final class BreakerWatch implements AutoCloseable {
 
   /** Begins to watch. */
   public BreakerWatch(List<NodePlan> nodes) {
+    this(nodes, AdminPort.PLAIN);
+  }
+
+  /** Begins to watch nodes that may be protected. */
+  public BreakerWatch(List<NodePlan> nodes, AdminPort port) {
+    this.port = port;
     this.nodes = List.copyOf(nodes);
     var _ = scheduler.scheduleWithFixedDelay(this::look, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void look() {
     for (NodePlan node : nodes) {
-      List<NodeBreakers.Move> told = NodeBreakers.of(node);
+      List<NodeBreakers.Move> told = NodeBreakers.of(node, port);
       synchronized (moves) {
         moves.addAll(told);
       }

@@ -2,6 +2,7 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.database.CacheFile;
 import dev.weir.node.database.DatabaseSpec;
 import dev.weir.node.database.EmbeddedCassandra;
 import dev.weir.node.database.Member;
@@ -106,14 +107,21 @@ public final class Cluster implements AutoCloseable {
             java.training(unfinished, arguments),
             Map.of(),
             file("logs", pupil.id() + ".log"));
+    boolean started = false;
     try {
       process.awaitReady(READY_LIMIT);
+      started = true;
       process.askToStop();
       process.awaitEnd(READY_LIMIT);
       Files.createDirectories(cache.getParent());
       Files.move(unfinished, cache, StandardCopyOption.REPLACE_EXISTING);
+      new CacheFile(cache).deleteOlderGenerations();
     } catch (IOException | WeirException e) {
-      progress.accept("no start-up cache: " + e.getMessage());
+      progress.accept("no start-up cache");
+      // A node that ends at its start, at a taken port for one, says nothing about training.
+      if (started || process.isAlive()) {
+        new CacheFile(cache).trainingFailed(e);
+      }
     } finally {
       process.kill();
     }

@@ -1,11 +1,6 @@
 package dev.weir.chaos.cluster;
 
 import dev.weir.node.admin.Documents;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,8 +18,7 @@ import tools.jackson.core.JacksonException;
 public final class NodeBreakers {
 
   private static final Duration PATIENCE = Duration.ofMillis(500);
-  private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
-  private static final int OK = 200;
+
   private static final String TIMELINE = "timeline";
 
   /**
@@ -46,18 +40,12 @@ public final class NodeBreakers {
   private NodeBreakers() {}
 
   /** The last moves of a node's breakers, oldest first; blocks, for half a second at most. */
-  public static List<Move> of(NodePlan node) {
-    URI uri = URI.create("http://" + node.admin() + "/regions");
-    HttpRequest request = HttpRequest.newBuilder(uri).timeout(PATIENCE).build();
+  public static List<Move> of(NodePlan node, AdminPort port) {
     try {
-      HttpResponse<byte[]> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray());
-      return answer.statusCode() == OK
-          ? moves(node.id().toString(), Documents.read(answer.body(), Map.class))
-          : List.of();
-    } catch (IOException | JacksonException _) {
-      return List.of();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return port.poll(node.admin(), "/regions", PATIENCE)
+          .map(body -> moves(node.id().toString(), Documents.read(body, Map.class)))
+          .orElse(List.of());
+    } catch (JacksonException _) {
       return List.of();
     }
   }

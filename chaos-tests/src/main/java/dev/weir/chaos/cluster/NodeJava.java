@@ -2,6 +2,8 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.database.CacheFile;
+import dev.weir.node.database.WorkDirectories;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +85,7 @@ final class NodeJava {
 
   /** Whether a cache can be trained and was not. */
   boolean isUntrained() {
-    return onlyJars && !Files.exists(cache());
+    return onlyJars && new CacheFile(cache()).needsTraining();
   }
 
   private List<String> java(List<String> more, List<String> arguments) {
@@ -97,10 +99,9 @@ final class NodeJava {
 
   /** Where the cache of these jars, options and this JVM is, or would be. */
   Path cache() {
-    return Path.of(System.getProperty("weir.home", "."))
-        .toAbsolutePath()
-        .normalize()
-        .resolve(Path.of("chaos-tests", "target", "start-up", "node-" + key() + ".aot"));
+    return WorkDirectories.writable(
+            Path.of(System.getProperty("weir.home", "."), "chaos-tests", "target", "start-up"))
+        .resolve("node-" + key() + ".aot");
   }
 
   private String key() {

@@ -1,10 +1,7 @@
 package dev.weir.chaos.cluster;
 
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,7 +10,6 @@ import java.util.stream.Collectors;
 public final class NodeMetrics {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
-  private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
 
   private final Map<String, Double> values;
 
@@ -23,24 +19,23 @@ public final class NodeMetrics {
 
   /** Asks a node; blocks, for two seconds at most. */
   public static NodeMetrics of(NodePlan node) {
-    URI uri = URI.create("http://" + node.admin() + "/metrics");
-    HttpRequest request = HttpRequest.newBuilder(uri).timeout(PATIENCE).build();
-    try {
-      String body = HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
-      return new NodeMetrics(
-          body.lines()
-              .filter(line -> line.startsWith("weir_") || line.startsWith("jvm_memory_"))
-              .collect(
-                  Collectors.toMap(
-                      line -> line.substring(0, line.lastIndexOf(' ')),
-                      line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)),
-                      (one, other) -> one)));
-    } catch (IOException _) {
-      return new NodeMetrics(Map.of());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new NodeMetrics(Map.of());
-    }
+    return of(node, AdminPort.PLAIN);
+  }
+
+  /** The same for a node that may be protected. */
+  public static NodeMetrics of(NodePlan node, AdminPort port) {
+    String body =
+        port.poll(node.admin(), "/metrics", PATIENCE)
+            .map(bytes -> new String(bytes, UTF_8))
+            .orElse("");
+    return new NodeMetrics(
+        body.lines()
+            .filter(line -> line.startsWith("weir_") || line.startsWith("jvm_memory_"))
+            .collect(
+                Collectors.toMap(
+                    line -> line.substring(0, line.lastIndexOf(' ')),
+                    line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)),
+                    (one, other) -> one)));
   }
 
   /** A value, 0 if there is none. */

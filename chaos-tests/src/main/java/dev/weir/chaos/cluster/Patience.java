@@ -1,10 +1,13 @@
 package dev.weir.chaos.cluster;
 
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Waits for what processes of this machine come to. Blocks; for any thread. */
 public final class Patience {
@@ -39,5 +42,22 @@ public final class Patience {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
     return true;
+  }
+
+  /**
+   * Repeats a call while it fails with {@code UNAVAILABLE}. After the limit that failure is thrown.
+   */
+  public static <T> T untilAvailable(Duration limit, Supplier<T> call, Ticker ticker) {
+    long end = ticker.nanos() + limit.toNanos();
+    while (true) {
+      try {
+        return call.get();
+      } catch (WeirException e) {
+        if (e.code() != ErrorCode.UNAVAILABLE || ticker.nanos() - end >= 0) {
+          throw e;
+        }
+      }
+      LockSupport.parkNanos(PAUSE_NANOS);
+    }
   }
 }

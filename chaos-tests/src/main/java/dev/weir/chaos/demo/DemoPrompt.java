@@ -96,7 +96,7 @@ final class DemoPrompt {
       Optional<DemoCommand> command = DemoCommand.parse(line, demo.regions());
       return command.isEmpty() || obey(command.get());
     } catch (WeirException e) {
-      output.note(e.getMessage());
+      String.valueOf(e.getMessage()).lines().forEach(output::note);
       return true;
     }
   }

@@ -7,6 +7,7 @@ import dev.weir.node.cli.LiveLine;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.Shell;
 import dev.weir.node.cli.Verb;
+import dev.weir.node.database.WorkDirectories;
 import dev.weir.node.logs.LogFormat;
 import dev.weir.node.logs.LogLevel;
 import dev.weir.node.logs.Logs;
@@ -103,8 +104,7 @@ public final class DemoVerb implements Verb {
   @Override
   public int run(Shell shell) throws IOException, InterruptedException {
     Logs.configure(LogFormat.TEXT, LogLevel.WARN);
-    Path directory =
-        data != null ? data : shell.home().resolve("chaos-tests").resolve("target").resolve("demo");
+    Path directory = data != null ? data : defaultDirectory(shell);
     Output output = shell.output();
     output.line("weir demo: two regions on this machine, each with its own database and two nodes");
     Thread main = Thread.currentThread();
@@ -131,6 +131,11 @@ public final class DemoVerb implements Verb {
       // Whoever kills what he likes may well see errors.
       return prompts || result.isGood() ? ExitStatus.OK : ExitStatus.FAILED;
     }
+  }
+
+  /** Where the demo keeps its data without {@code --data}. */
+  public static Path defaultDirectory(Shell shell) {
+    return WorkDirectories.writable(shell.home().resolve("chaos-tests/target/demo"));
   }
 
   private DemoSites sites(Ticker ticker) {

@@ -1,10 +1,10 @@
 package dev.weir.chaos.demo;
 
+import dev.weir.node.text.ControlCharacters;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -23,21 +23,24 @@ final class Happenings {
 
     /** For people, in a time zone. */
     String line(ZoneId zone) {
-      return "%s  %-6s %s".formatted(TIME.format(at.atZone(zone)), who, what);
+      return "%s  %-6s %s"
+          .formatted(TIME.format(at.atZone(zone)), who, ControlCharacters.escape(what));
     }
   }
 
   private final Deque<Happening> past = new ArrayDeque<>();
-  private final List<Happening> unseen = new ArrayList<>();
+  private final Deque<Happening> unseen = new ArrayDeque<>();
 
   synchronized void tell(Happening happening) {
-    if (past.size() == MOST) {
-      past.removeFirst();
+    add(past, happening);
+    add(unseen, happening);
+  }
+
+  private static void add(Deque<Happening> latest, Happening happening) {
+    if (latest.size() == MOST) {
+      latest.removeFirst();
     }
-    past.addLast(happening);
-    if (unseen.size() < MOST) {
-      unseen.add(happening);
-    }
+    latest.addLast(happening);
   }
 
   /** Those that were told since the last call. */

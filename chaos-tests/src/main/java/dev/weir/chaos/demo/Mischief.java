@@ -1,5 +1,6 @@
 package dev.weir.chaos.demo;
 
+import dev.weir.chaos.cluster.Blocking;
 import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.NodePlan;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** What is done to a demo's cluster, and undone. Blocks; for any thread, one after the other. */
@@ -198,10 +198,8 @@ final class Mischief implements AutoCloseable {
   synchronized void heal() {
     close();
     // A node that starts waits for its database.
-    CompletableFuture<Void> databases =
-        CompletableFuture.runAsync(() -> regions.forEach(cluster::startDatabase));
-    regions.forEach(cluster::startNodes);
-    databases.join();
+    Blocking.both(
+        () -> regions.forEach(cluster::startDatabase), () -> regions.forEach(cluster::startNodes));
   }
 
   /** What is not as it should be, as it is looked at now, for people; "all is well" if nothing. */

@@ -83,4 +83,14 @@ final class Brake {
   private static double errors(Stretch stretch) {
     return stretch.operations() < LEAST ? 0 : PERCENT * stretch.failed() / stretch.operations();
   }
+
+  /** Whether the drill has been asked to stop. */
+  boolean isPulled() {
+    try {
+      look();
+      return false;
+    } catch (Aborted _) {
+      return true;
+    }
+  }
 }

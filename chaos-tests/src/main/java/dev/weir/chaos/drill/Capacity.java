@@ -1,18 +1,17 @@
 package dev.weir.chaos.drill;
 
-import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.chaos.drill.spec.Target;
 import dev.weir.messages.Ticker;
+import dev.weir.node.admin.OrderView;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
-import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Whether the other regions can carry what a region's callers ask, by live numbers: they need a
@@ -23,7 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 record Capacity(String explained, Optional<String> refusal) {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration PAUSE = Duration.ofMillis(200);
   private static final double MARGIN = 1.2;
   private static final double MILLIS = 1_000;
 
@@ -31,27 +30,24 @@ record Capacity(String explained, Optional<String> refusal) {
   private static final double ANSWER_MILLIS = 5;
 
   /**
-   * Looks, and looks again while the numbers refuse it: regions that have just started have not
-   * heard of each other yet. Blocks, for a quarter of a minute at most.
+   * Asks until the cluster answers and its numbers allow the drill, for the drill's {@code
+   * patience} at most. Regions that have just started are slow, and have not heard of each other.
+   *
+   * @param enough whether any answer ends the wait
    */
-  static Capacity awaited(DrillSpec spec, List<Target> targets, Ticker ticker) {
-    AtomicReference<Capacity> last = new AtomicReference<>(of(spec, targets));
-    var _ =
-        Patience.holdsWithin(
-            PATIENCE,
-            () -> {
-              last.set(of(spec, targets));
-              return last.get().refusal().isEmpty();
-            },
-            ticker);
-    return last.get();
-  }
-
-  /** Looks; blocks shortly. */
-  static Capacity of(DrillSpec spec, List<Target> targets) {
-    List<NodeAddress> operators = new ArrayList<>();
-    targets.forEach(target -> operators.addAll(target.admin()));
-    return of(spec, AdminPort.get(operators, "/regions", RegionsView.class));
+  static Capacity awaited(
+      DrillSpec spec, Supplier<RegionsView> regions, BooleanSupplier enough, Ticker ticker) {
+    long end = ticker.nanos() + spec.timing().patience().toNanos();
+    while (true) {
+      Capacity capacity =
+          of(
+              spec,
+              Patience.untilAvailable(Duration.ofNanos(end - ticker.nanos()), regions, ticker));
+      if (capacity.refusal().isEmpty() || enough.getAsBoolean() || ticker.nanos() - end >= 0) {
+        return capacity;
+      }
+      Patience.pass(PAUSE, ticker);
+    }
   }
 
   static Capacity of(DrillSpec spec, RegionsView view) {
@@ -61,15 +57,16 @@ record Capacity(String explained, Optional<String> refusal) {
     List<String> survivors = new ArrayList<>();
     for (RegionView region : view.regions()) {
       long has = region.load().map(RegionView.Load::requestsPerSecond).orElse(0L);
+      Optional<String> obstacle = obstacle(region);
       if (region.region().equals(spec.scope().region())) {
         load = has;
-      } else if (mayServe(region)) {
+      } else if (obstacle.isEmpty()) {
         long carries = region.load().map(RegionView.Load::carries).orElse(0L);
         spare += Math.max(0, carries - has);
         survivors.add(region.region());
         told.add("%s carries %d/s, has %d/s".formatted(region.region(), carries, has));
       } else {
-        told.add("%s takes none: %s".formatted(region.region(), region.state()));
+        told.add("%s takes none: %s".formatted(region.region(), obstacle.get()));
       }
     }
     long drill = (long) callers(spec, view.regions().size());
@@ -90,14 +87,21 @@ record Capacity(String explained, Optional<String> refusal) {
             : Optional.of("the other regions have too little to spare"));
   }
 
-  private static boolean mayServe(RegionView region) {
-    boolean isHeard =
-        region.state().equals(RegionView.HERE) || region.state().equals(RegionView.FRESH);
-    boolean isAway = region.order().filter(order -> order.inForce()).isPresent();
-    return isHeard
-        && !isAway
-        && region.ready() > 0
-        && region.database().map(RegionView.Database::well).orElse(false);
+  /** Why a region cannot stand in; empty if it can. */
+  private static Optional<String> obstacle(RegionView region) {
+    if (!region.state().equals(RegionView.HERE) && !region.state().equals(RegionView.FRESH)) {
+      return Optional.of("it has not been heard from lately");
+    }
+    Optional<OrderView> order = region.order().filter(OrderView::inForce);
+    if (order.isPresent()) {
+      return Optional.of("the order '%s' is in force".formatted(order.get().kind()));
+    }
+    if (!region.database().map(RegionView.Database::well).orElse(false)) {
+      return Optional.of(
+          "its database is not well: "
+              + region.database().map(RegionView.Database::detail).orElse("no report"));
+    }
+    return region.ready() > 0 ? Optional.empty() : Optional.of("none of its nodes is ready");
   }
 
   /** Requests a second that the drill's callers of one region send, about. */

@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.drill.report.Event;
@@ -45,6 +46,7 @@ final class Counters implements AutoCloseable {
   /** Something that changed, on the ticker. */
   record Change(long nanos, String kind, String who, String what) {}
 
+  private final AdminPort port;
   private final Ticker ticker;
   private final ScheduledExecutorService scheduler;
   private final Map<String, Map<Count, Double>> last = new HashMap<>();
@@ -56,7 +58,8 @@ final class Counters implements AutoCloseable {
   private String part;
 
   /** Begins to look. */
-  Counters(List<NodePlan> nodes, String part, Ticker ticker) {
+  Counters(List<NodePlan> nodes, AdminPort port, String part, Ticker ticker) {
+    this.port = port;
     this.ticker = ticker;
     this.part = part;
     this.scheduler =
@@ -71,7 +74,7 @@ final class Counters implements AutoCloseable {
   }
 
   private void take(NodePlan node) {
-    NodeMetrics metrics = NodeMetrics.of(node);
+    NodeMetrics metrics = NodeMetrics.of(node, port);
     if (metrics.sum("weir_") > 0) {
       take(node.id().toString(), metrics);
     }

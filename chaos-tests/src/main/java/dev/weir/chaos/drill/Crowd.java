@@ -43,6 +43,7 @@ final class Crowd implements AutoCloseable {
 
   private final DrillSpec spec;
   private final List<Target> targets;
+  private final ClientConfig.Security security;
   private final long firstChannel;
   private final Ticker ticker;
   private final List<WeirClient> clients = new ArrayList<>();
@@ -65,7 +66,13 @@ final class Crowd implements AutoCloseable {
    *
    * @param firstChannel of those that the drill has for itself
    */
-  Crowd(DrillSpec spec, List<Target> targets, long firstChannel, Ticker ticker) {
+  Crowd(
+      DrillSpec spec,
+      List<Target> targets,
+      ClientConfig.Security security,
+      long firstChannel,
+      Ticker ticker) {
+    this.security = security;
     this.spec = spec;
     this.targets = targets;
     this.firstChannel = firstChannel;
@@ -100,7 +107,8 @@ final class Crowd implements AutoCloseable {
   }
 
   private ClientConfig config(Target home) {
-    ClientConfig config = ClientConfig.of(home.clients()).withTimeout(TIMEOUT);
+    ClientConfig config =
+        ClientConfig.of(home.clients()).withTimeout(TIMEOUT).withSecurity(security);
     int place = targets.indexOf(home);
     for (int i = 1; i < targets.size(); i++) {
       Target other = targets.get((place + i) % targets.size());
@@ -111,7 +119,8 @@ final class Crowd implements AutoCloseable {
 
   /** A client of one region that knows no other. */
   WeirClient direct(Target only) {
-    return WeirClient.connect(ClientConfig.of(only.clients()).withTimeout(TIMEOUT));
+    return WeirClient.connect(
+        ClientConfig.of(only.clients()).withTimeout(TIMEOUT).withSecurity(security));
   }
 
   void start() {

@@ -1,7 +1,11 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.cluster.AdminPort;
+import dev.weir.chaos.demo.DemoVerb;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShippedDrills;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cli.Secured;
 import dev.weir.node.cli.Shell;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,6 +49,21 @@ final class DrillOptions {
       description = "Of a demo that is started (default: 127.0.1).")
   private @Nullable String network;
 
+  @Mixin private Secured secured = new Secured();
+
+  /** The demo is unprotected: credentials in the shell's environment are another cluster's. */
+  AdminPort port(Shell shell, DrillSpec spec) {
+    if (!spec.isOfDemo()) {
+      return new AdminPort(secured.chosen(shell));
+    }
+    if (!secured.asGiven().isEmpty()) {
+      throw WeirException.invalid(
+          "the demo takes no%s; name your cluster with cluster.regions"
+              .formatted(secured.asGiven()));
+    }
+    return AdminPort.PLAIN;
+  }
+
   DrillSpec spec() {
     return DrillSpec.read(ShippedDrills.file(drill), set);
   }
@@ -53,7 +73,7 @@ final class DrillOptions {
   }
 
   Path demo(Shell shell) {
-    return demo != null ? demo : shell.home().resolve(Path.of("chaos-tests", "target", "demo"));
+    return demo != null ? demo : DemoVerb.defaultDirectory(shell);
   }
 
   /** Of a demo that has to be started. */
@@ -69,13 +89,14 @@ final class DrillOptions {
   }
 
   /** As it was said, to say it again. */
-  String command(Path report) {
+  String command(Path report, boolean force) {
     StringBuilder command = new StringBuilder("./weir drill run " + quoted(drill));
     set.forEach((key, value) -> command.append(" --set ").append(quoted(key + "=" + value)));
     if (demo != null) {
       command.append(" --demo ").append(quoted(demo.toString()));
     }
     demoOptions().forEach(option -> command.append(' ').append(option));
+    command.append(secured.asGiven()).append(force ? " --force" : "");
     return command.append(" --report ").append(quoted(report.toString())).toString();
   }
 

@@ -64,9 +64,10 @@ final class DrillRun {
     this.brake = brake;
     this.log = log;
     this.phase = phase;
-    this.crowd = new Crowd(spec, scene.targets(), scene.firstChannel(), ticker);
-    this.counters = new Counters(scene.nodes(), "", ticker);
-    this.breakers = new BreakerWatch(scene.nodes());
+    this.crowd =
+        new Crowd(spec, scene.targets(), scene.port().security(), scene.firstChannel(), ticker);
+    this.counters = new Counters(scene.nodes(), scene.port(), "", ticker);
+    this.breakers = new BreakerWatch(scene.nodes(), scene.port());
     this.tape = new TapeMaker(scene, crowd, counters, breakers, ticker);
   }
 

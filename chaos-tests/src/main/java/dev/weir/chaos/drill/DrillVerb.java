@@ -6,6 +6,7 @@ import dev.weir.chaos.drill.report.ReportFiles;
 import dev.weir.chaos.drill.report.ReportText;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShippedDrills;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
@@ -105,7 +106,17 @@ public final class DrillVerb implements Verb {
     public int run(Shell shell) {
       DrillSpec spec = options.spec();
       PlanText plan = new PlanText(spec);
-      Optional<Capacity> capacity = capacity(shell, spec);
+      Optional<Capacity> capacity = Optional.empty();
+      String unknown = "no demo runs; looked at when it does";
+      try {
+        capacity = capacity(shell, spec);
+      } catch (WeirException e) {
+        if (e.code() != ErrorCode.UNAVAILABLE) {
+          throw e;
+        }
+        unknown = "unknown, because the cluster is out of reach";
+        shell.output().note("warning: " + e.getMessage());
+      }
       Output output = shell.output();
       if (output.isJson()) {
         Map<String, Object> json = new LinkedHashMap<>(facts(spec));
@@ -129,19 +140,19 @@ public final class DrillVerb implements Verb {
               .map(found ->
                   found.refusal().map(why -> "refused: " + why + ": ").orElse("capacity: ")
                       + found.explained())
-              .orElse("capacity: no demo runs; looked at when it does"));
+              .orElse("capacity: " + unknown));
       output.line("takes %s at least".formatted(PlanText.text(plan.takes())));
       return ExitStatus.OK;
     }
 
     private Optional<Capacity> capacity(Shell shell, DrillSpec spec) {
-      Optional<Stage> there = Stage.ifThere(spec, options.demo(shell));
+      Optional<Stage> there = Stage.ifThere(spec, options.port(shell, spec), options.demo(shell));
       if (there.isEmpty()) {
         return Optional.empty();
       }
       try (Stage stage = there.get()) {
         stage.requireRegion();
-        return Optional.of(Capacity.of(spec, stage.targets()));
+        return Optional.of(Capacity.of(spec, stage.regions()));
       }
     }
   }
@@ -177,13 +188,14 @@ public final class DrillVerb implements Verb {
     @Override
     public int run(Shell shell) {
       Path directory = RunningDrill.directory(shell.home());
-      Optional<RunningDrill> running = RunningDrill.in(directory).filter(RunningDrill::isAlive);
+      Optional<RunningDrill> running = RunningDrill.in(directory);
       if (running.isEmpty()) {
         throw WeirException.invalid("no drill runs");
       }
       RunningDrill.askToStop(directory);
       shell.output().note("stopping %s ...".formatted(running.get().drill()));
-      boolean isOver = Patience.holdsWithin(LIMIT, () -> !running.get().isAlive(), shell.ticker());
+      boolean isOver =
+          Patience.holdsWithin(LIMIT, () -> RunningDrill.in(directory).isEmpty(), shell.ticker());
       if (shell.output().isJson()) {
         shell.output().json(Map.of("drill", running.get().drill(), "stopped", isOver));
       }

@@ -60,11 +60,22 @@ final class Recent {
     return Stretch.of(begun);
   }
 
-  /** Whether all but all of a home's answers of the last second came from there. */
+  /**
+   * Whether a home's answers of the last second came from there. With few callers it looks further
+   * back.
+   */
   boolean isAtHome(int home, long nowNanos) {
-    long middle = nowNanos - WINDOW.toNanos();
-    return isAtHome(stretch(home, middle, nowNanos))
-        && isAtHome(stretch(home, middle - WINDOW.toNanos(), middle));
+    for (long window = WINDOW.toNanos(); 2 * window <= keptNanos; window += WINDOW.toNanos()) {
+      Stretch later = stretch(home, nowNanos - window, nowNanos);
+      Stretch earlier = stretch(home, nowNanos - 2 * window, nowNanos - window);
+      if (later.operations() == 0) {
+        return false;
+      }
+      if (later.operations() >= LEAST_ANSWERS && earlier.operations() >= LEAST_ANSWERS) {
+        return isAtHome(later) && isAtHome(earlier);
+      }
+    }
+    return false;
   }
 
   private static boolean isAtHome(Stretch window) {

@@ -77,24 +77,14 @@ final class RunVerb implements Verb {
     Path state = RunningDrill.directory(shell.home());
     Path directory = report != null ? report : state.resolve(spec.name());
     Brake brake = new Brake(spec.stop(), RunningDrill.stopFile(state));
-    forgetTheDead(state);
-    try (var _ = shell.onInterrupt(() -> brake.pull("interrupted"), LONGEST_STOP)) {
+    try (var _ = RunningDrill.claim(state);
+        var _ = shell.onInterrupt(() -> brake.pull("interrupted"), LONGEST_STOP).keepingStatus()) {
       keep(state, spec, "start");
       DrillReport written = ReportFiles.write(directory, report(shell, spec, state, brake));
       ReportText.tell(shell.output(), written);
       shell.output().note("report: " + directory.resolve(ReportFiles.PAGE).toAbsolutePath());
       return written.outcome().status();
-    } finally {
-      RunningDrill.in(state)
-          .filter(running -> running.pid() == ProcessHandle.current().pid())
-          .ifPresent(_ -> RunningDrill.forget(state));
     }
-  }
-
-  private static void forgetTheDead(Path state) {
-    RunningDrill.in(state)
-        .filter(running -> !running.isAlive())
-        .ifPresent(_ -> RunningDrill.forget(state));
   }
 
   private static void keep(Path state, DrillSpec spec, String phase) {
@@ -110,6 +100,7 @@ final class RunVerb implements Verb {
     try (Stage stage =
         Stage.set(
             spec,
+            options.port(shell, spec),
             options.demo(shell),
             options.demoOptions(),
             shell.ticker(),
@@ -119,7 +110,7 @@ final class RunVerb implements Verb {
       Scene scene = stage.scene(channel, force, state, shell.ticker());
       Tape tape;
       try (var _ = scene.hands()) {
-        requireCapacity(spec, stage, log, shell.ticker());
+        requireCapacity(spec, stage, brake, log, shell.ticker());
         tape =
             new DrillRun(scene, shell.ticker(), brake, log, phase -> keep(state, spec, phase))
                 .run();
@@ -129,10 +120,11 @@ final class RunVerb implements Verb {
     }
   }
 
-  private void requireCapacity(DrillSpec spec, Stage stage, Log log, Ticker ticker) {
-    Capacity capacity = Capacity.awaited(spec, stage.targets(), ticker);
+  private void requireCapacity(DrillSpec spec, Stage stage, Brake brake, Log log, Ticker ticker) {
+    Capacity capacity =
+        Capacity.awaited(spec, stage::regions, () -> force || brake.isPulled(), ticker);
     log.tell("pre-flight", capacity.explained());
-    if (!force && capacity.refusal().isPresent()) {
+    if (!force && !brake.isPulled() && capacity.refusal().isPresent()) {
       throw new WeirException(
           ErrorCode.EVACUATION_REFUSED,
           "%s: %s; --force goes all the same"
@@ -152,7 +144,7 @@ final class RunVerb implements Verb {
         versions,
         spec.hash(),
         spec.load().seed(),
-        options.command(report == null ? Path.of("report") : report));
+        options.command(report == null ? Path.of("report") : report, force));
   }
 
   private static String version() throws IOException {

@@ -3,17 +3,22 @@ package dev.weir.chaos.drill;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.Documents;
+import dev.weir.node.database.WorkDirectories;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What is kept of a drill that runs, for whoever wants to stop it: one at a time on a machine.
+ * What is kept of a drill that runs, for whoever wants to stop it: one at a time on a machine. A
+ * file lock shows that the drill runs, because process ids are used again.
  *
  * @param pid of its process
  * @param drill its name
@@ -22,12 +27,13 @@ import tools.jackson.databind.json.JsonMapper;
 record RunningDrill(long pid, String drill, String phase) {
 
   private static final String STATE = "running.json";
+  private static final String LOCK = "lock";
   private static final String STOP = "stop";
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   /** Where it is kept, below Weir's home. */
   static Path directory(Path home) {
-    return home.resolve(Path.of("chaos-tests", "target", "drill"));
+    return WorkDirectories.writable(home.resolve("chaos-tests/target/drill"));
   }
 
   /** The file that stops it. */
@@ -35,9 +41,12 @@ record RunningDrill(long pid, String drill, String phase) {
     return directory.resolve(STOP);
   }
 
-  /** The one that runs, or was killed in the middle of it: that is told by its process. */
+  /** The drill that runs in another process. */
   static Optional<RunningDrill> in(Path directory) {
-    try {
+    try (FileChannel lock = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.WRITE)) {
+      if (lock.tryLock() != null) {
+        return Optional.empty();
+      }
       byte[] json = Files.readAllBytes(directory.resolve(STATE));
       return Optional.of(Documents.read(json, RunningDrill.class));
     } catch (IOException | JacksonException e) {
@@ -45,26 +54,41 @@ record RunningDrill(long pid, String drill, String phase) {
     }
   }
 
-  boolean isAlive() {
-    return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent();
-  }
-
   /**
-   * Keeps it.
+   * Makes this process the one that runs a drill, until the result is closed or the process ends.
    *
-   * @throws WeirException {@code UNAVAILABLE} if another one runs
+   * @throws WeirException {@code UNAVAILABLE} if another drill runs
    */
-  void keep(Path directory) {
-    in(directory)
-        .filter(other -> other.pid() != pid && other.isAlive())
-        .ifPresent(other -> {
-          throw new WeirException(
-              ErrorCode.UNAVAILABLE,
-              "drill %s runs (process %d, %s); weir drill stop ends it"
-                  .formatted(other.drill(), other.pid(), other.phase()));
-        });
+  static Closeable claim(Path directory) {
     try {
       Files.createDirectories(directory);
+      FileChannel lock =
+          FileChannel.open(
+              directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      if (lock.tryLock() == null) {
+        lock.close();
+        String running =
+            in(directory)
+                .map(other ->
+                    "drill %s runs (process %d, %s)"
+                        .formatted(other.drill(), other.pid(), other.phase()))
+                .orElse("another drill runs");
+        throw new WeirException(ErrorCode.UNAVAILABLE, running + "; weir drill stop ends it");
+      }
+      forget(directory);
+      return () -> {
+        try (lock) {
+          forget(directory);
+        }
+      };
+    } catch (IOException e) {
+      throw unwritable(directory, e);
+    }
+  }
+
+  /** Writes the state; the caller holds the {@linkplain #claim claim}. */
+  void keep(Path directory) {
+    try {
       Path next = directory.resolve(STATE + ".next");
       Files.writeString(next, MAPPER.writeValueAsString(this), StandardCharsets.UTF_8);
       Files.move(
@@ -73,19 +97,17 @@ record RunningDrill(long pid, String drill, String phase) {
           StandardCopyOption.REPLACE_EXISTING,
           StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      throw new WeirException(
-          ErrorCode.FILE_UNREADABLE, "cannot write below %s: %s".formatted(directory, e), e);
+      throw unwritable(directory, e);
     }
   }
 
   /** Forgets it, and any wish to stop it. */
-  static void forget(Path directory) {
+  private static void forget(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(STATE));
       Files.deleteIfExists(stopFile(directory));
     } catch (IOException e) {
-      throw new WeirException(
-          ErrorCode.FILE_UNREADABLE, "cannot write below %s: %s".formatted(directory, e), e);
+      throw unwritable(directory, e);
     }
   }
 
@@ -94,8 +116,12 @@ record RunningDrill(long pid, String drill, String phase) {
     try {
       Files.writeString(stopFile(directory), "");
     } catch (IOException e) {
-      throw new WeirException(
-          ErrorCode.FILE_UNREADABLE, "cannot write below %s: %s".formatted(directory, e), e);
+      throw unwritable(directory, e);
     }
+  }
+
+  private static WeirException unwritable(Path directory, IOException e) {
+    return new WeirException(
+        ErrorCode.FILE_UNREADABLE, "cannot write below %s: %s".formatted(directory, e), e);
   }
 }

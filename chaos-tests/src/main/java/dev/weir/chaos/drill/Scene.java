@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.drill.hands.Hands;
 import dev.weir.chaos.drill.spec.DrillSpec;
@@ -12,7 +13,7 @@ import java.util.List;
  * @param sites every region, in the order of failover
  * @param firstChannel of the drill's own
  */
-record Scene(DrillSpec spec, List<Site> sites, Hands hands, long firstChannel) {
+record Scene(DrillSpec spec, List<Site> sites, AdminPort port, Hands hands, long firstChannel) {
 
   Scene {
     sites = List.copyOf(sites);

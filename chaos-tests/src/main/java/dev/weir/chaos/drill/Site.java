@@ -4,7 +4,6 @@ import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.drill.spec.Target;
-import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.NodeView;
@@ -38,37 +37,21 @@ record Site(Target target, List<NodePlan> nodes) {
    *
    * @throws WeirException {@code UNAVAILABLE} if one does not answer
    */
-  static List<Site> of(List<Target> targets, Ticker ticker) {
-    return targets.stream().map(target -> of(target, ticker)).toList();
+  static List<Site> of(List<Target> targets, AdminPort port, Ticker ticker) {
+    return targets.stream().map(target -> of(target, port, ticker)).toList();
   }
 
-  private static Site of(Target target, Ticker ticker) {
+  private static Site of(Target target, AdminPort port, Ticker ticker) {
     List<NodePlan> nodes = new ArrayList<>();
     for (NodeAddress admin : target.admin()) {
-      Holder name = new Holder();
-      if (!Patience.holdsWithin(LIMIT, () -> name.ask(admin), ticker)) {
-        throw new WeirException(
-            ErrorCode.UNAVAILABLE, "node %s of %s: %s".formatted(admin, target.region(), name.why));
-      }
+      String name =
+          Patience.untilAvailable(
+                  LIMIT, () -> port.get(List.of(admin), "/status", NodeView.class), ticker)
+              .node();
       NodeAddress any = target.clients().getFirst();
-      nodes.add(new NodePlan(new NodeId(name.name), any, admin, any, any, Optional.empty()));
+      nodes.add(new NodePlan(new NodeId(name), any, admin, any, any, Optional.empty()));
     }
     return new Site(target, nodes);
-  }
-
-  private static final class Holder {
-    private String name = "";
-    private String why = "nobody answers";
-
-    boolean ask(NodeAddress admin) {
-      try {
-        name = AdminPort.get(List.of(admin), "/status", NodeView.class).node();
-        return true;
-      } catch (WeirException e) {
-        why = String.valueOf(e.getMessage());
-        return false;
-      }
-    }
   }
 
   String name() {
@@ -80,9 +63,9 @@ record Site(Target target, List<NodePlan> nodes) {
   }
 
   /** The node that owns most of some channels; the first one where nobody says who owns what. */
-  String ownerOfMost(long firstChannel, int channels) {
+  String ownerOfMost(AdminPort port, long firstChannel, int channels) {
     try {
-      RangesView ranges = AdminPort.get(target.admin(), "/ranges", RangesView.class);
+      RangesView ranges = port.get(target.admin(), "/ranges", RangesView.class);
       Map<String, Integer> counts = new HashMap<>();
       for (int i = 0; i < channels; i++) {
         ChannelId channel = new ChannelId(firstChannel + i);

@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.demo.DemoLink;
 import dev.weir.chaos.demo.DemoProcess;
 import dev.weir.chaos.drill.hands.DemoHands;
@@ -13,6 +14,7 @@ import dev.weir.chaos.drill.spec.Mode;
 import dev.weir.chaos.drill.spec.Target;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.RegionsView;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,37 +28,41 @@ final class Stage implements AutoCloseable {
 
   private final DrillSpec spec;
   private final List<Target> targets;
+  private final AdminPort port;
   private final @Nullable DemoProcess process;
   private final @Nullable DemoLink demo;
 
   private Stage(
       DrillSpec spec,
       List<Target> targets,
+      AdminPort port,
       @Nullable DemoProcess process,
       @Nullable DemoLink demo) {
     this.spec = spec;
     this.targets = targets;
+    this.port = port;
     this.process = process;
     this.demo = demo;
   }
 
   /** The cluster if it is there; a demo is not started for this. */
-  static Optional<Stage> ifThere(DrillSpec spec, Path demoDirectory) {
+  static Optional<Stage> ifThere(DrillSpec spec, AdminPort port, Path demoDirectory) {
     if (!spec.isOfDemo()) {
-      return Optional.of(new Stage(spec, spec.targets(), null, null));
+      return Optional.of(new Stage(spec, spec.targets(), port, null, null));
     }
     return DemoLink.to(demoDirectory)
-        .map(link -> new Stage(spec, DemoSitesText.targets(link.ask("sites")), null, link));
+        .map(link -> new Stage(spec, DemoSitesText.targets(link.ask("sites")), port, null, link));
   }
 
   /** The cluster; a demo that is not there is started, and ends with this process. */
   static Stage set(
       DrillSpec spec,
+      AdminPort port,
       Path demoDirectory,
       List<String> demoOptions,
       Ticker ticker,
       Consumer<String> progress) {
-    Optional<Stage> there = ifThere(spec, demoDirectory);
+    Optional<Stage> there = ifThere(spec, port, demoDirectory);
     if (there.isPresent()) {
       return there.get();
     }
@@ -66,7 +72,7 @@ final class Stage implements AutoCloseable {
     DemoProcess process = DemoProcess.start(options, demoDirectory, progress);
     try {
       DemoLink link = process.await(demoDirectory, ticker);
-      return new Stage(spec, DemoSitesText.targets(link.ask("sites")), process, link);
+      return new Stage(spec, DemoSitesText.targets(link.ask("sites")), port, process, link);
     } catch (RuntimeException e) {
       process.close();
       throw e;
@@ -81,8 +87,13 @@ final class Stage implements AutoCloseable {
     };
   }
 
-  List<Target> targets() {
-    return targets;
+  /** Asks the cluster how its regions are; blocks, for seconds at most. */
+  RegionsView regions() {
+    return port.get(operators(), "/regions", RegionsView.class);
+  }
+
+  private List<NodeAddress> operators() {
+    return targets.stream().flatMap(target -> target.admin().stream()).toList();
   }
 
   /** Ends with a mistake if the drill's region is not among the cluster's. */
@@ -101,9 +112,9 @@ final class Stage implements AutoCloseable {
    * @param directory keeps what guardians say
    */
   Scene scene(long firstChannel, boolean force, Path directory, Ticker ticker) {
-    List<Site> sites = Site.of(targets, ticker);
+    List<Site> sites = Site.of(targets, port, ticker);
     return new Scene(
-        spec, sites, hands(sites, firstChannel, force, directory, ticker), firstChannel);
+        spec, sites, port, hands(sites, firstChannel, force, directory, ticker), firstChannel);
   }
 
   private Hands hands(
@@ -112,9 +123,7 @@ final class Stage implements AutoCloseable {
       return new IdleHands();
     }
     if (spec.mode() == Mode.PRACTICE) {
-      List<NodeAddress> operators = new ArrayList<>();
-      targets.forEach(target -> operators.addAll(target.admin()));
-      return new ShiftHands(spec, operators, force);
+      return new ShiftHands(spec, operators(), port, force);
     }
     if (demo == null) {
       return new HookHands(spec, directory);
@@ -130,7 +139,7 @@ final class Stage implements AutoCloseable {
             spec,
             harmed.nodeNames(),
             sites.stream().map(Site::name).filter(name -> !name.equals(harmed.name())).toList(),
-            harmed.ownerOfMost(firstChannel, spec.load().channels())),
+            harmed.ownerOfMost(port, firstChannel, spec.load().channels())),
         ticker);
   }
 

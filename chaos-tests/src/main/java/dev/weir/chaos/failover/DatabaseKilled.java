@@ -1,5 +1,6 @@
 package dev.weir.chaos.failover;
 
+import dev.weir.chaos.cluster.Blocking;
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.NodeBreakers;
 import dev.weir.chaos.cluster.NodePlan;
@@ -47,7 +48,8 @@ final class DatabaseKilled implements Drill {
   /** Returns when it answers CQL, which is before all members see each other. */
   private static long start(TwoRegions regions, Trial trial) {
     CompletableFuture<Void> started =
-        CompletableFuture.runAsync(() -> regions.cluster().startDatabase(regions.eu()));
+        CompletableFuture.runAsync(
+            () -> regions.cluster().startDatabase(regions.eu()), Blocking.THREADS);
     Patience.await(
         "the database to answer",
         () -> started.isCompletedExceptionally() || CqlPing.answers(regions.eu()),

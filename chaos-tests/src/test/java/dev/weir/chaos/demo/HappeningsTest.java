@@ -37,12 +37,18 @@ class HappeningsTest {
         .hasSize(200)
         .contains(at(999, "tick"))
         .doesNotContain(at(0, "tick"));
+    assertThat(happenings.news()).hasSize(200).endsWith(at(999, "tick"));
   }
 
   @Test
   void line_isReadable() {
     assertThat(at(1, "kill eu-db").line(ZoneOffset.UTC))
         .isEqualTo("12:00:01.000  you    kill eu-db");
+  }
+
+  @Test
+  void line_holdsNoControlCharacters() {
+    assertThat(at(1, "a\nb\u001b").line(ZoneOffset.UTC)).doesNotContain("\n", "\u001b");
   }
 
   private static Happening at(int second, String what) {

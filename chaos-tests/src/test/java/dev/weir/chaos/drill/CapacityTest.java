@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShippedDrills;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
 import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.RegionsView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class CapacityTest {
@@ -36,6 +41,31 @@ class CapacityTest {
   @Test
   void whatTakesNothingAway_needsNobodyToStandIn() {
     assertThat(Capacity.of(spec("link-cut"), view(500, "stale", true, 0, 0)).refusal()).isEmpty();
+  }
+
+  @Test
+  void refusal_namesItsReason() {
+    assertThat(Capacity.of(LOSS, view(10, "fresh", false, 9_000, 0)).explained())
+        .contains("us takes none: its database is not well");
+    assertThat(Capacity.of(LOSS, view(10, "stale", true, 9_000, 0)).explained())
+        .contains("not been heard from");
+  }
+
+  @Test
+  void startingCluster_isWaitedFor() {
+    AtomicInteger calls = new AtomicInteger();
+    Supplier<RegionsView> starting =
+        () ->
+            switch (calls.incrementAndGet()) {
+              case 1, 3 -> throw new WeirException(ErrorCode.UNAVAILABLE, "timed out");
+              case 2 -> view(10, "unknown", true, 9_000, 0);
+              default -> view(10, "fresh", true, 9_000, 0);
+            };
+    AtomicLong nanos = new AtomicLong();
+    assertThat(
+            Capacity.awaited(LOSS, starting, () -> false, () -> nanos.addAndGet(1_000_000_000))
+                .refusal())
+        .isEmpty();
   }
 
   private static DrillSpec spec(String name) {

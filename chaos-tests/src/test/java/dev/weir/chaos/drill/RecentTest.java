@@ -35,6 +35,12 @@ class RecentTest {
   }
 
   @Test
+  void fewCallers_areBackToo() {
+    ask(0, 4_000, 0, 250);
+    assertThat(isAtHome(4_000)).isTrue();
+  }
+
+  @Test
   void whatIsOld_isForgotten() {
     ask(0, 20_000, 0);
     assertThat(recent.stretch(0, 0, nanos(5_000)).operations()).isZero();
@@ -48,7 +54,11 @@ class RecentTest {
 
   /** Each 50 ms, answered by a region. */
   private void ask(long fromMillis, long toMillis, int by) {
-    for (long at = fromMillis; at < toMillis; at += 50) {
+    ask(fromMillis, toMillis, by, 50);
+  }
+
+  private void ask(long fromMillis, long toMillis, int by, long everyMillis) {
+    for (long at = fromMillis; at < toMillis; at += everyMillis) {
       recent.add(
           new Operation(
               1,

@@ -11,12 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /**
  * Two regions of one node each, before one database, in the process of the test: made by {@code
  * weir node} as operators do it, on loopback addresses of their own.
  */
-final class Deployment implements AutoCloseable {
+public final class Deployment implements AutoCloseable {
 
   private static final Duration START = Duration.ofMinutes(2);
 
@@ -27,8 +28,20 @@ final class Deployment implements AutoCloseable {
               ThreadLocalRandom.current().nextInt(256));
   private final List<CommandsInProcess> nodes = new ArrayList<>();
 
+  private final Map<String, String> shared;
+
+  private Deployment(Function<List<String>, Map<String, String>> settings) {
+    shared = settings.apply(List.of(host(0), host(1)));
+  }
+
   static Deployment start(Path directory) {
-    Deployment deployment = new Deployment();
+    return start(directory, _ -> Map.of());
+  }
+
+  /** Starts both nodes with more settings, which may depend on their hosts. */
+  public static Deployment start(
+      Path directory, Function<List<String>, Map<String, String>> settings) {
+    Deployment deployment = new Deployment(settings);
     try {
       deployment.node("eu", 0, "us/1", "--embedded", "--data", directory.toString());
       deployment.node("us", 1, "eu/0");
@@ -41,12 +54,12 @@ final class Deployment implements AutoCloseable {
   }
 
   /** Where clients reach a region's node. */
-  String contact(int region) {
+  public String contact(int region) {
     return host(region) + ":7400";
   }
 
   /** Where operators reach it. */
-  String admin(int region) {
+  public String admin(int region) {
     return host(region) + ":7480";
   }
 
@@ -78,6 +91,7 @@ final class Deployment implements AutoCloseable {
             Map.entry("log.level", "error"));
     List<String> command = new ArrayList<>(List.of("node", "-o", "json"));
     settings.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
+    shared.forEach((key, value) -> command.addAll(List.of("--set", key + "=" + value)));
     command.addAll(Arrays.asList(more));
     CommandsInProcess node = new CommandsInProcess(Map.of());
     nodes.add(node);

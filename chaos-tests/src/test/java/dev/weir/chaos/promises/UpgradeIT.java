@@ -78,7 +78,8 @@ class UpgradeIT {
         .atMost(ONE_REGION)
         .until(
             () ->
-                AdminPort.get(List.of(node.adminAddress()), "/status", NodeView.class)
+                AdminPort.PLAIN
+                    .get(List.of(node.adminAddress()), "/status", NodeView.class)
                     .members()
                     .stream()
                     .filter(MemberView::present)

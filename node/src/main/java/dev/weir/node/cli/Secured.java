@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
  * The options of how nodes, and the user, prove who they are: {@code @Mixin} it. Each can be in the
  * environment; help shows those that most need.
  */
-final class Secured {
+public final class Secured {
 
   private static final String AUTHORITIES = "WEIR_TLS_CA";
   private static final String CERTIFICATE = "WEIR_TLS_CERTIFICATE";
@@ -49,7 +49,7 @@ final class Secured {
   private @Nullable Path token;
 
   /** How the ends prove who they are; checks what belongs together, and reads nothing. */
-  ClientConfig.Security chosen(Shell shell) {
+  public ClientConfig.Security chosen(Shell shell) {
     Optional<Path> trusted = path(shell, authorities, AUTHORITIES);
     Optional<Path> shown = path(shell, certificate, CERTIFICATE);
     Optional<Path> secret = path(shell, key, KEY);
@@ -81,7 +81,7 @@ final class Secured {
   }
 
   /** The options as they were given, to repeat them in advice; begins with a space, or is empty. */
-  String asGiven() {
+  public String asGiven() {
     return said("--tls-ca", authorities)
         + said("--tls-certificate", certificate)
         + said("--tls-key", key)
@@ -89,6 +89,6 @@ final class Secured {
   }
 
   private static String said(String option, @Nullable Path value) {
-    return value == null ? "" : " %s %s".formatted(option, value);
+    return value == null ? "" : " %s %s".formatted(option, ShellWord.quoted(value.toString()));
   }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -36,27 +35,9 @@ public record Installation(Path jars, Path cache) {
               + " with ./weir, or give -Dweir.home=<project root>");
     }
     Path target = Path.of(home).resolve("node/target");
-    String cache = "cassandra-launcher";
-    List<Path> caches =
-        List.of(
-            target.resolve(cache),
-            Path.of(System.getProperty("user.home"), ".cache", "weir", cache),
-            Path.of(
-                System.getProperty("java.io.tmpdir"), "weir-" + System.getProperty("user.name")));
-    return new Installation(target.resolve("cassandra"), first(caches, Files::isWritable));
-  }
-
-  /** The first directory that can be written to, or made: others may have built Weir. */
-  static Path first(List<Path> directories, Predicate<Path> isWritable) {
-    return directories.stream()
-        .filter(directory -> isWritable.test(existing(directory.toAbsolutePath())))
-        .findFirst()
-        .orElse(directories.getFirst());
-  }
-
-  private static Path existing(Path directory) {
-    Path parent = directory.getParent();
-    return Files.exists(directory) || parent == null ? directory : existing(parent);
+    return new Installation(
+        target.resolve("cassandra"),
+        WorkDirectories.writable(target.resolve("cassandra-launcher")));
   }
 
   /** Cassandra's jars, sorted: their order is part of what the start-up cache is valid for. */

@@ -48,8 +48,7 @@ final class MemberProcess {
         new ProcessBuilder(Bystander.of(member.inside(command)))
             .directory(directory.root().toFile());
     builder.redirectError(Redirect.to(directory.errors().toFile()));
-    // Options meant for this JVM would print into the pipe and spoil the start-up cache.
-    builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"));
+
     try {
       var launched = new MemberProcess(member, directory, builder.start());
       launched.listen();

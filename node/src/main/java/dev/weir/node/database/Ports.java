@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Makes sure that a member's ports are free before its process starts, since Cassandra itself finds
@@ -21,11 +22,24 @@ final class Ports {
    * own, where this process cannot listen, nobody is asked.
    */
   static void requireFree(Member member) {
+    requireFree(member, Ports::isFree);
+  }
+
+  static void requireFree(Member member, BiPredicate<String, Integer> canBind) {
     if (member.namespace().isPresent()) {
       return;
     }
+    // Port 0 is any free port, so only the address can be at fault.
+    if (!canBind.test(member.address(), 0)) {
+      throw new DatabaseException(
+          Reason.SYSTEM_REFUSED,
+          "member '%s' cannot listen on %s: this machine lacks the address."
+                  .formatted(member.name(), member.address())
+              + " On macOS add it with: sudo ifconfig lo0 alias "
+              + member.address());
+    }
     for (int port : new int[] {member.cqlPort(), member.storagePort()}) {
-      if (!isFree(member.address(), port)) {
+      if (!canBind.test(member.address(), port)) {
         throw taken(member, port, Listener.find(member.address(), port));
       }
     }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StartupCache {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCache.class);
-  private static final int GENERATIONS = 3;
+
   private static final String SUFFIX = ".aot";
   private static final String WORKSHOP = "training";
   private static final Duration TRAINING_LIMIT = Duration.ofSeconds(90);
@@ -64,8 +64,9 @@ final class StartupCache {
 
   private static Optional<Path> trained(Path directory, LauncherJar jar) {
     Path cache = directory.resolve("cassandra-" + jar.key() + SUFFIX);
-    if (Files.exists(cache)) {
-      return Optional.of(cache);
+    CacheFile file = new CacheFile(cache);
+    if (!file.needsTraining()) {
+      return Optional.of(cache).filter(Files::exists);
     }
     LOG.info("training the database's start-up cache once, {}", cache);
     try {
@@ -75,13 +76,13 @@ final class StartupCache {
         Path unfinished = workshop.resolve("cache.aot");
         train(jar, workshop, unfinished);
         Files.move(unfinished, cache, StandardCopyOption.ATOMIC_MOVE);
-        deleteOldest(directory);
+        file.deleteOlderGenerations();
         return Optional.of(cache);
       } finally {
         delete(workshop);
       }
     } catch (IOException | UncheckedIOException | DatabaseException e) {
-      LOG.warn("no start-up cache, so databases start slowly: {}", e.toString());
+      file.trainingFailed(e);
       return Optional.empty();
     }
   }
@@ -104,27 +105,6 @@ final class StartupCache {
     } finally {
       process.kill();
     }
-  }
-
-  /** A few generations stay, since databases that run may be restarted with theirs. */
-  private static void deleteOldest(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      List<Path> newestFirst =
-          files
-              .filter(file -> file.toString().endsWith(SUFFIX))
-              .sorted(Comparator.comparing(StartupCache::age))
-              .toList();
-      for (Path old : newestFirst.stream().skip(GENERATIONS).toList()) {
-        String name = old.getFileName().toString();
-        Files.delete(old);
-        Files.deleteIfExists(old.resolveSibling(name.replace(SUFFIX, ".jar")));
-      }
-    }
-  }
-
-  /** Smaller is newer. */
-  private static long age(Path file) {
-    return -file.toFile().lastModified();
   }
 
   private static void deleteWorkshops(Path directory) throws IOException {

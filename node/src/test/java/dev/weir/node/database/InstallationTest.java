@@ -1,12 +1,10 @@
 package dev.weir.node.database;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.weir.node.database.DatabaseException.Reason;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,16 +19,6 @@ final class InstallationTest {
         .withMessageContaining(home.resolve("jars").toString())
         .withMessageContaining("mvn -q -pl node -am")
         .matches(e -> e.reason() == Reason.JARS_MISSING);
-  }
-
-  /** Another user has built Weir, or the checkout cannot be written to. */
-  @Test
-  void cache_isWhereThisUserMayWrite(@TempDir Path home) throws Exception {
-    Path built = Files.createDirectories(home.resolve("target/cache"));
-    Path own = home.resolve("user/.cache/weir");
-    assertThat(Installation.first(List.of(built, own), directory -> true)).isEqualTo(built);
-    assertThat(Installation.first(List.of(built, own), home::equals)).isEqualTo(own);
-    assertThat(Installation.first(List.of(built, own), directory -> false)).isEqualTo(built);
   }
 
   @Test

@@ -51,6 +51,14 @@ final class PortsTest {
     }
   }
 
+  @Test
+  void addressOnWhichNoPortCanBeBound_isMissing_notTaken() {
+    assertThatExceptionOfType(DatabaseException.class)
+        .isThrownBy(
+            () -> Ports.requireFree(new Member("eu-1", address, "eu", "r1"), (_, _) -> false))
+        .withMessageContaining("ifconfig lo0 alias " + address);
+  }
+
   private static void require(Member member) {
     Ports.requireFree(member);
   }

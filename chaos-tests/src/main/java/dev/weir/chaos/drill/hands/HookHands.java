@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill.hands;
 
+import dev.weir.chaos.cluster.Blocking;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.Hooks;
 import dev.weir.chaos.nemesis.Guardian;
@@ -84,7 +85,8 @@ public final class HookHands implements Hands {
               .redirectErrorStream(true)
               .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .start();
-      CompletableFuture<String> said = CompletableFuture.supplyAsync(() -> read(process));
+      CompletableFuture<String> said =
+          CompletableFuture.supplyAsync(() -> read(process), Blocking.THREADS);
       if (!process.waitFor(spec.hooks().timeout())) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();

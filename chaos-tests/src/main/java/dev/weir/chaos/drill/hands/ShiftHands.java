@@ -18,6 +18,7 @@ public final class ShiftHands implements Hands {
 
   private final DrillSpec spec;
   private final List<NodeAddress> operators;
+  private final AdminPort port;
   private final boolean force;
   private boolean ordered;
 
@@ -27,7 +28,8 @@ public final class ShiftHands implements Hands {
    * @param operators ports of nodes that live meanwhile
    * @param force whatever the other regions can carry
    */
-  public ShiftHands(DrillSpec spec, List<NodeAddress> operators, boolean force) {
+  public ShiftHands(DrillSpec spec, List<NodeAddress> operators, AdminPort port, boolean force) {
+    this.port = port;
     this.spec = spec;
     this.operators = List.copyOf(operators);
     this.force = force;
@@ -51,13 +53,13 @@ public final class ShiftHands implements Hands {
   }
 
   private OrderedView order(String what) {
-    return AdminPort.post(
+    return port.post(
         operators, "/regions/%s/%s".formatted(spec.scope().region(), what), OrderedView.class);
   }
 
   @Override
   public Evidence check() {
-    RegionsView view = AdminPort.get(operators, "/regions", RegionsView.class);
+    RegionsView view = port.get(operators, "/regions", RegionsView.class);
     int away =
         view.regions().stream()
             .filter(each -> each.region().equals(spec.scope().region()))

@@ -1,6 +1,7 @@
 package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.failover.Bar;
+import dev.weir.node.text.ControlCharacters;
 import java.io.StringWriter;
 import java.util.List;
 import javax.xml.stream.XMLOutputFactory;
@@ -28,7 +29,8 @@ final class JUnitXml {
     } catch (XMLStreamException e) {
       throw new IllegalStateException("a string can be written", e);
     }
-    return text.toString() + "\n";
+    // XML has no place for control characters, and hooks may print any.
+    return ControlCharacters.escape(text.toString()) + "\n";
   }
 
   private static void suite(XMLStreamWriter xml, DrillReport report) throws XMLStreamException {
@@ -49,7 +51,7 @@ final class JUnitXml {
           xml,
           isDeviated ? "failure" : "error",
           report.outcome().name(),
-          String.join("\n", report.reasons()));
+          String.join("; ", report.reasons()));
     }
     xml.writeEndElement();
     for (Bar bar : bars) {
@@ -77,12 +79,7 @@ final class JUnitXml {
       throws XMLStreamException {
     xml.writeStartElement(kind);
     xml.writeAttribute("type", type);
-    xml.writeAttribute("message", printable(text));
+    xml.writeAttribute("message", text);
     xml.writeEndElement();
-  }
-
-  /** XML has no place for other control characters, and hooks may print any. */
-  private static String printable(String text) {
-    return text.replaceAll("[\\p{Cntrl}&&[^\\n\\t]]", "?");
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill.report;
 
+import dev.weir.node.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,18 +11,28 @@ import java.util.Properties;
 final class Page {
 
   private static final String WEBJAR = "/META-INF/maven/org.webjars.npm/uplot/pom.properties";
-  private static final String DIST = "/META-INF/resources/webjars/uplot/%s/dist/%s";
+  private static final String DIST = "/META-INF/resources/webjars/uplot/%s/%s";
 
   private Page() {}
 
   static String of(DrillReport report, String json) {
     return text("report.html")
-        .replace("{{title}}", "%s: %s".formatted(report.drill(), report.outcome()))
-        .replace("/*{{uplot.css}}*/", uplot("uPlot.min.css"))
+        .replace("{{title}}", "%s: %s".formatted(html(report.drill()), report.outcome()))
+        .replace("/*{{uplot.css}}*/", uplot("dist/uPlot.min.css"))
         .replace("/*{{report.css}}*/", text("report.css"))
-        .replace("/*{{uplot.js}}*/", uplot("uPlot.iife.min.js"))
+        .replace(
+            "/*{{uplot.js}}*/",
+            "/*\n%s*/\n%s".formatted(uplot("LICENSE"), uplot("dist/uPlot.iife.min.js")))
         .replace("/*{{report.js}}*/", text("report.js"))
         .replace("{{data}}", embedded(json));
+  }
+
+  /** Text that opens neither a tag nor a placeholder. */
+  private static String html(String text) {
+    return ControlCharacters.escape(text)
+        .replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace("{", "&#123;");
   }
 
   /** Nothing in it may end the script that holds it. */

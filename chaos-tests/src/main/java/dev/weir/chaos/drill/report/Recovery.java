@@ -76,26 +76,44 @@ public record Recovery(
         asked.add(each);
       }
     }
+    asked.sort(Comparator.comparingLong(each -> each.span().startedNanos() - moments.fault()));
     return asked;
   }
 
   private static OptionalLong wellFrom(
       List<Operation> operations, Moments moments, double limitMillis) {
     for (long at = moments.fault(); at + 2 * WINDOW - moments.heal() <= 0; at += STEP) {
-      if (isWell(operations, at, limitMillis) && isWell(operations, at + WINDOW, limitMillis)) {
+      OptionalLong next = goodWindowEnd(operations, at, limitMillis);
+      if (next.isPresent()
+          && goodWindowEnd(operations, next.getAsLong(), limitMillis).isPresent()) {
         return OptionalLong.of(at);
       }
     }
     return OptionalLong.empty();
   }
 
-  private static boolean isWell(List<Operation> operations, long from, double limitMillis) {
-    List<Operation> begun =
-        operations.stream()
-            .filter(each -> each.span().startedNanos() - from >= 0)
-            .filter(each -> each.span().startedNanos() - from - WINDOW < 0)
-            .toList();
-    return begun.size() >= LEAST && begun.stream().noneMatch(each -> isBad(each, limitMillis));
+  /**
+   * The end of the window that begins at {@code from}; empty if a request in it was bad. With few
+   * callers the window grows until it holds {@value #LEAST} requests.
+   */
+  private static OptionalLong goodWindowEnd(
+      List<Operation> operations, long from, double limitMillis) {
+    long length = WINDOW;
+    int requests = 0;
+    for (Operation each : operations) {
+      long offset = each.span().startedNanos() - from;
+      if (offset >= length && requests >= LEAST) {
+        break;
+      }
+      if (offset >= 0) {
+        if (isBad(each, limitMillis)) {
+          return OptionalLong.empty();
+        }
+        requests++;
+        length = Math.max(length, offset + 1);
+      }
+    }
+    return requests >= LEAST ? OptionalLong.of(from + length) : OptionalLong.empty();
   }
 
   private static boolean isBad(Operation operation, double limitMillis) {

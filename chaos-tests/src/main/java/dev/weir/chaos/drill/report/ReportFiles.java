@@ -2,6 +2,7 @@ package dev.weir.chaos.drill.report;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.text.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ public final class ReportFiles {
 
   /** A report as one line of JSON. */
   static String json(DrillReport report) {
-    return MAPPER.writeValueAsString(report);
+    return ControlCharacters.escapeJson(MAPPER.writeValueAsString(report));
   }
 
   private static Optional<DrillReport> last(Path directory) {

@@ -2,6 +2,7 @@ package dev.weir.chaos.drill.spec;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.ConfigFile;
+import dev.weir.node.text.Spelling;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -46,8 +47,13 @@ public final class ShippedDrills {
     }
     Path path = Path.of(nameOrFile);
     if (!Files.isRegularFile(path)) {
+      String hint =
+          Spelling.suggestion(nameOrFile, NAMES)
+              .map(name -> "did you mean " + name + "? ")
+              .orElse("");
       throw WeirException.invalid(
-          "'%s' is neither a file nor a drill; weir drill ls lists them".formatted(nameOrFile));
+          "'%s' is neither a file nor a drill; %sweir drill ls lists them"
+              .formatted(nameOrFile, hint));
     }
     return ConfigFile.read(path);
   }

@@ -54,7 +54,7 @@ final class Insides {
       saw("stop threads of " + victim.id(), !stopped.isEmpty(), stopped.toString());
       if (fault() == Fault.BLOCKED_THREADS
           && !Patience.holdsWithin(
-              NOTICED, () -> !AdminPort.isReady(victim.admin()), scene.ticker())) {
+              NOTICED, () -> !AdminPort.PLAIN.isReady(victim.admin()), scene.ticker())) {
         broke("F29", victim.id() + " calls itself ready, and serves nobody");
       }
     }

@@ -99,7 +99,7 @@ final class Kills {
     @Override
     void inject() {
       NodeView view =
-          AdminPort.get(
+          AdminPort.PLAIN.get(
               scene.nodes().stream().map(NodePlan::admin).toList(), "/status", NodeView.class);
       String coordinator =
           view.members().stream()

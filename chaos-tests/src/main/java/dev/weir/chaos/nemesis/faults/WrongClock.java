@@ -60,8 +60,8 @@ final class WrongClock extends Harm {
   }
 
   private long aheadMillis() {
-    Instant right = AdminPort.clock(scene.debuggable().admin());
-    return Duration.between(right, AdminPort.clock(victim.admin())).toMillis();
+    Instant right = AdminPort.PLAIN.clock(scene.debuggable().admin());
+    return Duration.between(right, AdminPort.PLAIN.clock(victim.admin())).toMillis();
   }
 
   @Override

@@ -64,7 +64,7 @@ function tables() {
     ['', b => b.what], ['measured', b => b.measured], ['asked', b => b.bound],
     ['', b => b.met ? 'met' : 'MISSED', b => b.met ? 'met' : 'missed']]);
   table('callers', report.callers, [
-    ['region', c => c.region], ['', c => c.part], ['answered', c => c.answered, 'number'],
+    ['region', c => c.region, 'word'], ['', c => c.part, 'word'], ['answered', c => c.answered, 'number'],
     ['failed', c => c.failed + (c.failures ? ' ' + c.failures : ''), 'number'], ['elsewhere', c => c.away, 'number'],
     ['p50', c => ms(c.p50_millis), 'number'], ['p99', c => ms(c.p99_millis), 'number'], ['slowest', c => ms(c.slowest_millis), 'number']]);
   table('channels', Object.entries(report.recovery.channels).sort((a, b) => a[1] - b[1]),

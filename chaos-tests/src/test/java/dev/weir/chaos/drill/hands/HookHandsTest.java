@@ -9,11 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The harm is a file that is there. */
+@Isolated("occupies the common pool")
 class HookHandsTest {
 
   @TempDir private Path directory;
@@ -26,6 +30,23 @@ class HookHandsTest {
       assertThat(hands.check().seen()).isTrue();
       assertThat(hands.heal().seen()).isTrue();
       assertThat(hands.check().seen()).isFalse();
+    }
+  }
+
+  @Test
+  void hook_needsNoThreadOfTheCallersPool() {
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    Semaphore gate = new Semaphore(0);
+    Hands hands = hands("echo", "rm -f", "60s");
+    try {
+      for (int i = 0; i < threads; i++) {
+        ForkJoinPool.commonPool().execute(gate::acquireUninterruptibly);
+      }
+      Awaitility.await().until(() -> gate.getQueueLength() == threads);
+      assertThat(hands.inject().told()).isEqualTo("status 0: " + harm());
+    } finally {
+      gate.release(threads);
+      hands.close();
     }
   }
 

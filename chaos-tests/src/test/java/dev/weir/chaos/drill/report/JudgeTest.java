@@ -134,4 +134,11 @@ class JudgeTest {
     assertThat(report.outcome()).isEqualTo(Outcome.DEVIATED);
     return report.bars().stream().filter(bar -> !bar.met()).map(Bar::what).toList();
   }
+
+  @Test
+  void fewCallers_recoverToo() {
+    assertThat(Tapes.recoveringAfter(0, 450).report().recovery().total()).contains(10.0);
+    assertThat(Tapes.recoveringAfter(1_000, 450).report().recovery().total()).contains(1_300.0);
+    assertThat(Tapes.recoveringAfter(10_000, 450).report().recovery().total()).isEmpty();
+  }
 }

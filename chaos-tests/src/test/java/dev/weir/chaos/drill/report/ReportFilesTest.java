@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CommandsInProcess;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,5 +84,29 @@ class ReportFilesTest {
     assertThatThrownBy(() -> ReportFiles.read(directory))
         .isInstanceOf(WeirException.class)
         .hasMessageContaining("is no report");
+  }
+
+  @Test
+  void page_carriesTheLicenceOfItsPlots() {
+    assertThat(Page.of(Tapes.recoveringAfter(0).report(), "{}"))
+        .contains("Leon Sorokin", "Permission is hereby granted");
+  }
+
+  @Test
+  void outputOfHooks_startsNoLine_andCommandsNoTerminal(@TempDir Path reports) throws Exception {
+    ReportFiles.write(
+        reports, Tapes.recoveringAfter(0).provingNothing("a\nFORGED\u001b\u009b\u202e").report());
+    CommandsInProcess weir = new CommandsInProcess(Map.of());
+    weir.run("drill", "report", reports.toString());
+    weir.run("drill", "report", reports.toString(), "-o", "json");
+    List<String> outputs = new ArrayList<>(List.of(weir.out()));
+    for (String file : List.of(ReportFiles.JSON, ReportFiles.JUNIT, ReportFiles.PAGE)) {
+      outputs.add(Files.readString(reports.resolve(file)));
+    }
+    assertThat(outputs)
+        .allSatisfy(text ->
+            assertThat(text)
+                .contains("FORGED")
+                .doesNotContain("\nFORGED", "\u001b", "\u009b", "\u202e"));
   }
 }

@@ -70,8 +70,13 @@ final class Tapes {
    * @param awayMillis requests of eu that begin so long after the fault are slow until then
    */
   static Tapes recoveringAfter(long awayMillis) {
+    return recoveringAfter(awayMillis, 50);
+  }
+
+  /** The same with another time between two requests. */
+  static Tapes recoveringAfter(long awayMillis, long everyMillis) {
     Tapes tapes = new Tapes();
-    for (long at = -5_000; at < 20_000; at += 50) {
+    for (long at = -5_000; at < 20_000; at += everyMillis) {
       int channel = (int) (Math.floorMod(at / 50, 10));
       boolean isAway = at >= 0 && at < 10_000;
       boolean isSlow = at >= 0 && at < awayMillis;

@@ -1,0 +1,79 @@
+package dev.weir.chaos.demo;
+
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The faults that one connection has ordered. They are healed when they expire, and on close. */
+final class ExpiringFaults implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(ExpiringFaults.class);
+
+  private final Consumer<DemoCommand> demo;
+  private final ScheduledExecutorService timer;
+  private final AtomicBoolean harmed = new AtomicBoolean();
+  private Optional<Future<?>> expiring = Optional.empty();
+
+  ExpiringFaults(Consumer<DemoCommand> demo, ScheduledExecutorService timer) {
+    this.demo = demo;
+    this.timer = timer;
+  }
+
+  /** Runs a command, and blocks meanwhile. Each fault starts the expiry anew. */
+  void apply(DemoCommand command, Duration expiry) {
+    switch (command) {
+      case DemoCommand.Heal _ -> heal();
+      case DemoCommand.Restart _ -> restore(command);
+      default -> {
+        harmed.set(true);
+        expiring.ifPresent(earlier -> earlier.cancel(false));
+        expiring =
+            Optional.of(
+                timer.schedule(
+                    () -> healIfHarmed("the fault has expired"),
+                    expiry.toMillis(),
+                    TimeUnit.MILLISECONDS));
+        demo.accept(command);
+      }
+    }
+  }
+
+  private void healIfHarmed(String reason) {
+    if (harmed.get()) {
+      log.warn("{}: healing", reason);
+      try {
+        heal();
+      } catch (WeirException e) {
+        log.error("healing failed: {}", e.getMessage());
+      }
+    }
+  }
+
+  private void heal() {
+    harmed.set(false);
+    restore(new DemoCommand.Heal());
+  }
+
+  /** A heal or a restart leaves something to heal only if it fails. */
+  private void restore(DemoCommand command) {
+    try {
+      demo.accept(command);
+    } catch (RuntimeException e) {
+      harmed.set(true);
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    healIfHarmed("the connection that ordered the fault is closed");
+  }
+}
