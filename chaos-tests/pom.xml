@@ -8,6 +8,8 @@
   </parent>
   <artifactId>weir-chaos-tests</artifactId>
   <properties>
+    <!-- JMH, gRPC and what they bring: only weir bench has them on its class path. -->
+    <bench.libraries>jmh-core,jopt-simple,commons-math3,grpc-api,grpc-context,grpc-core,grpc-netty-shaded,grpc-stub,grpc-util,perfmark-api,gson,guava,failureaccess,listenablefuture,j2objc-annotations,animal-sniffer-annotations,annotations</bench.libraries>
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/..</test.jvm.arguments>
@@ -91,6 +93,29 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Copying overwrites a jar in place, which breaks the nodes that run from it. A deleted
+              jar stays whole for them. The module's own jar goes first: it says that lib is whole. -->
+            <id>unlink-last-build</id>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <target>
+                <delete>
+                  <fileset dir="${project.build.directory}" includes="*.jar .weir-built"/>
+                </delete>
+                <delete dir="${project.build.directory}/lib"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
@@ -104,6 +129,19 @@
             <configuration>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <includeScope>runtime</includeScope>
+              <excludeArtifactIds>${bench.libraries}</excludeArtifactIds>
+            </configuration>
+          </execution>
+          <execution>
+            <id>bench-lib</id>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <outputDirectory>${project.build.directory}/lib/bench</outputDirectory>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>${bench.libraries}</includeArtifactIds>
             </configuration>
           </execution>
         </executions>

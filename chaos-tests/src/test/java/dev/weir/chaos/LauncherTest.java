@@ -1,28 +1,34 @@
 package dev.weir.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script {@code ./weir}, in a checkout that is built, with a JDK that prints its arguments. */
 class LauncherTest {
 
   private static final List<String> NAMED_BY_USERS =
-      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "WEIR_JAVA_OPTS");
+      List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "WEIR_JAVA_OPTS");
 
   @TempDir private Path directory;
   private Path checkout;
   private Path jdk;
+  private List<String> asUser = List.of();
 
   @BeforeEach
   void build() throws IOException {
@@ -31,7 +37,7 @@ class LauncherTest {
     Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
     program(jdk.resolve("bin/javac"), "exit 0");
     program(jdk.resolve("bin/java"), "echo \"LC_ALL=$LC_ALL\"; printf '%s\\n' \"$@\"");
-    checkout = directory.resolve("open-sources").resolve("weir here");
+    checkout = directory.resolve("open-sources").resolve("long".repeat(50)).resolve("weir here");
     Path target = Files.createDirectories(checkout.resolve("chaos-tests/target"));
     Files.createDirectories(checkout.resolve("chaos-tests/src/main"));
     Files.writeString(checkout.resolve("pom.xml"), "");
@@ -45,20 +51,30 @@ class LauncherTest {
 
   private static void program(Path file, String script) throws IOException {
     Files.writeString(file, script.startsWith("#!") ? script : "#!/bin/sh\n" + script + "\n");
-    assertThat(file.toFile().setExecutable(true)).isTrue();
+    assertThat(file.toFile().setExecutable(true, false)).isTrue();
   }
 
   private List<String> run(Map<String, String> environment, String... arguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(checkout.resolve("weir").toString()));
+    return output(start(environment, arguments), 0);
+  }
+
+  private Process start(Map<String, String> environment, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(asUser);
+    command.add(checkout.resolve("weir").toString());
     command.addAll(Arrays.asList(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     NAMED_BY_USERS.forEach(builder.environment()::remove);
     builder.environment().put("JAVA_HOME", jdk.toString());
+    builder.environment().put("PATH", jdk.resolve("bin") + ":" + System.getenv("PATH"));
     builder.environment().putAll(environment);
-    Process process = builder.start();
+    return builder.start();
+  }
+
+  private static List<String> output(Process process, int status)
+      throws IOException, InterruptedException {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    assertThat(process.waitFor()).as(output).isEqualTo(status);
     return output.lines().toList();
   }
 
@@ -93,5 +109,69 @@ class LauncherTest {
   void localeThatIsNotInstalled_isReplaced() throws Exception {
     assertThat(run(Map.of("LC_ALL", "xx_XX.UTF-8"), "status")).contains("LC_ALL=C.UTF-8");
     assertThat(run(Map.of("LC_ALL", "C.UTF-8"), "status")).contains("LC_ALL=C.UTF-8");
+  }
+
+  @Test
+  void otherOptionsOfTheUser_nameNoCollector() throws Exception {
+    assertThat(
+            run(
+                Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseContainerSupport -XX:+DisableExplicitGC"),
+                "node"))
+        .contains("-XX:+UseG1GC");
+  }
+
+  @Test
+  void librariesOfBenchmarks_areForBenchmarksAlone() throws Exception {
+    assertThat(run(Map.of(), "bench", "ls")).anyMatch(word -> word.endsWith("/lib/bench/*"));
+    assertThat(run(Map.of(), "node")).noneMatch(word -> word.contains("/lib/bench"));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void twoFirstCommands_buildOnce() throws Exception {
+    Files.delete(jar());
+    program(jdk.resolve("bin/mvn"), "echo build >>builds; read -r _; : >'%s'".formatted(jar()));
+    Process first = start(Map.of(), "status");
+    await().until(() -> Files.exists(checkout.resolve("builds")));
+    Process second = start(Map.of(), "status");
+    second.getOutputStream().close();
+    await()
+        .until(() ->
+            !second.isAlive()
+                || second
+                    .children()
+                    .anyMatch(child -> child.info().command().orElse("").endsWith("flock")));
+    first.getOutputStream().close();
+    assertThat(output(first, 0)).endsWith("status");
+    assertThat(output(second, 0)).endsWith("status");
+    assertThat(checkout.resolve("builds")).hasContent("build");
+  }
+
+  @Test
+  void readOnlyCheckout_runsItsLastBuild() throws Exception {
+    Files.setLastModifiedTime(jar(), FileTime.fromMillis(0));
+    makeReadOnly();
+    assertThat(run(Map.of(), "status"))
+        .anyMatch(line -> line.contains("running the last build"))
+        .endsWith("status");
+  }
+
+  @Test
+  void readOnlyCheckout_withoutABuild_saysSo() throws Exception {
+    Files.delete(jar());
+    makeReadOnly();
+    assertThat(output(start(Map.of(), "status"), 69).getFirst()).contains("is not built");
+  }
+
+  private void makeReadOnly() throws IOException {
+    Files.setPosixFilePermissions(jar().getParent(), PosixFilePermissions.fromString("r-xr-xr-x"));
+    if (Files.isWritable(jar().getParent())) { // Root writes anywhere.
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+      asUser = List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
+    }
+  }
+
+  private Path jar() {
+    return checkout.resolve("chaos-tests/target/weir-chaos-tests-1.jar");
   }
 }
