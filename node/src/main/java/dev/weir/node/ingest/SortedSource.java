@@ -50,7 +50,9 @@ final class SortedSource implements Source.Sink, AutoCloseable {
     } catch (IOException e) {
       String where = lastLine == 0 ? "" : " behind line %,d".formatted(lastLine);
       String text = "cannot read %s%s: %s".formatted(source.name(), where, e.getMessage());
-      failure = Optional.of(new WeirException(ErrorCode.FILE_UNREADABLE, text, e));
+      ErrorCode code =
+          e instanceof Source.Malformed ? ErrorCode.FILE_FORMAT_UNKNOWN : ErrorCode.FILE_UNREADABLE;
+      failure = Optional.of(new WeirException(code, text, e));
     }
     if (hasReplies && sourceIds > 0) {
       indexSourceIds();

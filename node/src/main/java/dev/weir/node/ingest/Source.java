@@ -14,6 +14,13 @@ public interface Source {
     Remarks remarks();
   }
 
+  /** The source can be read, but its syntax is broken from some place on. */
+  final class Malformed extends IOException {
+    public Malformed(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
   /** The name that errors use. */
   String name();
 

@@ -45,6 +45,9 @@ final class StoredMessages {
   /** Compares a batch with the history. Blocks. Called for one batch of a channel at a time. */
   Difference compare(Batch batch) {
     List<Pending> all = batch.messages();
+    if (!all.isEmpty() && batch.channel().isUnseen()) {
+      findEnd(batch.channel());
+    }
     if (all.isEmpty() || batch.channel().isClear(all.getFirst().id(), all.getLast().id())) {
       return new Difference(all, List.of(), List.of());
     }
@@ -63,6 +66,16 @@ final class StoredMessages {
       limit = Math.clamp(4L * (before - merge.left()), MIN_PAGE, History.MAX_LIMIT);
     }
     return new Difference(merge.missing, merge.outdated, merge.conflicts);
+  }
+
+  /** In an empty channel the newest page costs one database read, and any other page two. */
+  private void findEnd(TrackedChannel channel) {
+    Page newest = requests.ask(new History(channel.id(), Slice.newest(), 1));
+    if (!newest.messages().isEmpty()) {
+      channel.clearBetween(newest.messages().getFirst().id().value(), Long.MAX_VALUE);
+    } else if (!newest.partial()) {
+      channel.clearBetween(Long.MIN_VALUE, Long.MAX_VALUE);
+    }
   }
 
   /** Whether this message is stored, and no other one under its id. Blocks. */

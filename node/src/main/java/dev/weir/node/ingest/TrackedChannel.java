@@ -36,6 +36,11 @@ final class TrackedChannel {
     named = true;
   }
 
+  /** Whether nothing is known of the stored history. */
+  boolean isUnseen() {
+    return clearBelow == Long.MIN_VALUE;
+  }
+
   /** Whether the ids from {@code first} to {@code last} are known to be free. */
   boolean isClear(long first, long last) {
     return first > clearAbove && last < clearBelow;

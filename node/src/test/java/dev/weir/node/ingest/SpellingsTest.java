@@ -131,6 +131,11 @@ class SpellingsTest {
   }
 
   @Test
+  void author_hasOneNumberInBothUnicodeForms() {
+    assertThat(only(line("author", "'e\\u0301'")).author()).isEqualTo(ChannelId.stableId("é"));
+  }
+
+  @Test
   void sizes_areBounded() {
     fixture.run(
         line("content", "'" + "x".repeat(600_000) + "'"),
@@ -157,6 +162,7 @@ class SpellingsTest {
           author      | 'jo','payload':{'n':1}     | {'author':'jo','n':1}
           author      | 'jo','payload':{'author':1}| {'author':'jo','payload':{'author':1}}
           attachments | ['http://a']               | {'attachments':[{'url':'http://a'}]}
+          user_id     | 9                          | {'extra':{'user_id':9}}
           mood        | {'a':[1]},'none':null      | {'extra':{'mood':{'a':[1]}}}
           """)
   void payload(String field, String value, String payload) {
@@ -172,6 +178,7 @@ class SpellingsTest {
       textBlock =
           """
           Title¶¶Channel ID;AT;Author;Text¶¶42;1700000000;7;'a;''b''¶c'   | a;'b'¶c
+          channel, at, author, text¶42, 1700000000, 7, 'a, b'             | a, b
           channel,at,author,content¶42,1700000000,7,C:\\new               | C:\\new
           bucket,channel,at,author,text¶1,42,1700000000,7,\\'a\\\\nb\\\\\\\\n\\\\x1f. | 'a¶b\\n\037.
           bucket,channel,at,author,text¶1,42,1700000000,7,'\\'a\\nb\\\\n' | 'a¶b\\n
@@ -218,6 +225,7 @@ class SpellingsTest {
           {'rid':'a','msg':'b'}              | Rocket.Chat
           [{'type':'m','ts':'1','text':'x'}] | one day of a Slack export
           {'room':1,'at':1,'user':2,'txt':3} | --map channel=COLUMN,content=COLUMN
+          id,channel,author,txt,attachments  | --map content=COLUMN
           1,2,3,x¶4,5,6,y                    | CSV without a known header
           """)
   void unknownFile_getsOneLine(String file, String told) {

@@ -118,9 +118,7 @@ final class Columns {
       case CHANNEL -> options.channel().isEmpty() && !found.contains(Field.CHANNEL_NAME);
       case AT -> !found.contains(Field.ID);
       case AUTHOR -> !found.contains(Field.AUTHOR_ID);
-      case CONTENT ->
-          Collections.disjoint(
-              found, Set.of(Field.ATTACHMENTS, Field.PAYLOAD, Field.PAYLOAD_BASE64));
+      case CONTENT -> Collections.disjoint(found, Set.of(Field.PAYLOAD, Field.PAYLOAD_BASE64));
       case ID,
           CHANNEL_NAME,
           EDITED_AT,
@@ -159,7 +157,9 @@ final class Columns {
     draft.attachments = row.list(Field.ATTACHMENTS);
     draft.reactions = row.list(Field.REACTIONS);
     if (!layout.containsKey(Field.CONTENT)) {
-      if (draft.id.isEmpty() && isNeeded(Field.CONTENT, layout.keySet())) {
+      if (draft.id.isEmpty()
+          && draft.attachments.isMissingNode()
+          && isNeeded(Field.CONTENT, layout.keySet())) {
         throw new BadRecord("field \"content\" is missing");
       }
       remarks.assume("a message without the field content has no text");
@@ -186,6 +186,8 @@ final class Columns {
   private Map<Field, String> match(Collection<String> keys) {
     List<String> unmapped = new ArrayList<>(keys);
     options.columns().values().forEach(column -> find(column, keys).ifPresent(unmapped::remove));
+    // Beside Weir's own names, a key such as user_id means something else.
+    boolean isOwn = keys.containsAll(List.of("channel", "at", "author", "content"));
     Map<Field, String> layout = new EnumMap<>(Field.class);
     for (Field field : Field.values()) {
       String mapped = options.columns().get(field.toString());
@@ -193,6 +195,7 @@ final class Columns {
           mapped != null
               ? find(mapped, keys)
               : Arrays.stream((field + " " + field.aliases).strip().split(" ", -1))
+                  .limit(isOwn ? 1 : Long.MAX_VALUE)
                   .flatMap(name -> find(name, unmapped).stream())
                   .findFirst();
       key.ifPresent(found -> layout.put(field, found));

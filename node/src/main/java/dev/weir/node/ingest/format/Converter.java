@@ -9,6 +9,7 @@ import dev.weir.node.ingest.Remarks;
 import dev.weir.node.ingest.Source;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -147,19 +148,23 @@ final class Converter {
         return number.getAsLong();
       }
       fields.put("source_author_id", id);
-      return cached(authors, id, NumberOrName::parse).id();
+      return cached(authors, id, Converter::composed).id();
     }
     if (draft.author.isEmpty()) {
       throw new BadRecord("field \"author\" is missing");
     }
-    NumberOrName author = cached(authors, draft.author, NumberOrName::parse);
+    NumberOrName author = cached(authors, draft.author, Converter::composed);
     if (author.isName()) {
-      fields.put("author", author.text());
+      fields.put("author", draft.author);
       if (NumberOrName.isAlmostANumber(author.text())) {
         remarks().assume("an author that is almost a number, such as +42, is a name");
       }
     }
     return author.id();
+  }
+
+  private static NumberOrName composed(String author) {
+    return NumberOrName.parse(Normalizer.normalize(author, Normalizer.Form.NFC));
   }
 
   private long millis(Draft draft, OptionalLong id) throws BadRecord {

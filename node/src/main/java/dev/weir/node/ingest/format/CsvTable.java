@@ -9,9 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.csv.CsvFactory;
 import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
 import tools.jackson.dataformat.csv.CsvSchema;
 
 /** Reads a table: finds its header and delimiter, and undoes the escapes of its dialect. */
@@ -31,8 +33,9 @@ final class CsvTable {
    * The row that has the most fields of Weir, or else the most cells.
    *
    * @param linesAbove titles and empty lines
+   * @param isPadded whether a space follows each delimiter
    */
-  record Header(int linesAbove, char delimiter, int cells, int fields) {}
+  record Header(int linesAbove, char delimiter, int cells, int fields, boolean isPadded) {}
 
   /** Receives rows as objects. */
   interface Rows extends Converter.RecordReader<ObjectNode> {
@@ -53,7 +56,7 @@ final class CsvTable {
   static Header header(String head, ReadOptions options) {
     Columns columns = new Columns(options);
     List<String> lines = head.lines().limit(MAX_TITLE_LINES).toList();
-    Header best = new Header(0, ',', 0, 0);
+    Header best = new Header(0, ',', 0, 0, false);
     for (int above = 0; above < lines.size(); above++) {
       for (char delimiter : DELIMITERS.toCharArray()) {
         List<String> cells =
@@ -61,7 +64,8 @@ final class CsvTable {
         int fields = isNumbered(options) ? 0 : columns.recognised(cells);
         if (fields > Math.max(1, best.fields)
             || (above == 0 && best.fields < 2 && cells.size() > best.cells)) {
-          best = new Header(above, delimiter, cells.size(), fields);
+          boolean isPadded = cells.stream().skip(1).allMatch(cell -> cell.startsWith(" "));
+          best = new Header(above, delimiter, cells.size(), fields, isPadded);
         }
       }
     }
@@ -135,7 +139,9 @@ final class CsvTable {
     }
     CsvSchema plain = CsvSchema.emptySchema().withColumnSeparator(header.delimiter);
     CsvSchema schema = dialect == Format.CSV ? plain : plain.withEscapeChar('\\');
-    try (JsonParser parser = CSV.reader(schema).createParser(file)) {
+    ObjectReader reader =
+        header.isPadded ? CSV.reader(schema).with(CsvReadFeature.TRIM_SPACES) : CSV.reader(schema);
+    try (JsonParser parser = reader.createParser(file)) {
       List<String> headerCells = List.of();
       while (parser.nextToken() == JsonToken.START_ARRAY) {
         Location location = file.location(parser.currentLocation().getLineNr());

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.JacksonIOException;
 
 /** A file, a folder, a zip archive or a stream, in any {@link Format}. */
 public final class ImportSource implements Source {
@@ -104,9 +105,11 @@ public final class ImportSource implements Source {
       }
     } catch (UnknownFormat e) {
       throw new WeirException(ErrorCode.FILE_FORMAT_UNKNOWN, name + " " + e.getMessage(), e);
+    } catch (JacksonIOException e) {
+      throw new IOException(reason(e.getCause()), e);
     } catch (JacksonException e) {
       String line = e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-      throw new IOException(Json.problem(e) + line, e);
+      throw new Malformed(Json.problem(e) + line, e);
     } catch (IOException e) {
       throw new IOException(reason(e), e);
     }
