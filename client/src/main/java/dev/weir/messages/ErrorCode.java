@@ -172,7 +172,7 @@ public enum ErrorCode {
       507,
       false,
       "A file is in no format that import reads.",
-      "See the formats and options in: weir help import");
+      "Convert or repair the file; weir help import lists the formats and options.");
 
   private final int number;
   private final boolean retryable;

@@ -49,7 +49,8 @@ class ErrorCodeTest {
             "503 DATABASE_FAILED",
             "504 FILE_UNREADABLE",
             "505 SCHEMA_TOO_NEW",
-            "506 CLUSTER_UNREACHABLE retryable");
+            "506 CLUSTER_UNREACHABLE retryable",
+            "507 FILE_FORMAT_UNKNOWN");
   }
 
   @ParameterizedTest

@@ -34,7 +34,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25",
               970,
-              "55964859a54e8c559b21e4cf4784e5260389f87d6f9a08f748cfd314cd7819ba"));
+              "55964859a54e8c559b21e4cf4784e5260389f87d6f9a08f748cfd314cd7819ba"),
+          new Seal(
+              "2026-12-25, formats",
+              971,
+              "055d667c373b062dc043bb8e3afd8ebf2b847f5d41c60ee487f2d5f37d17b805"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -33,6 +34,7 @@ final class Converter {
   private static final long NOTED_SKEW_MILLIS = Duration.ofMinutes(1).toMillis();
   private static final int CACHED_NAMES = 30_000;
   private static final int CACHED_LENGTH = 256;
+  private static final Set<String> NEVER_EDITED = Set.of("0", "0.0");
 
   /** Reads one record, which may hold any number of messages. */
   interface RecordReader<T> {
@@ -214,7 +216,7 @@ final class Converter {
   }
 
   private OptionalLong editedMicros(Draft draft) throws BadRecord {
-    if (draft.editedAt.isBlank() || draft.editedAt.equals("0")) {
+    if (draft.editedAt.isBlank() || NEVER_EDITED.contains(draft.editedAt)) {
       return OptionalLong.empty();
     }
     try {
