@@ -86,6 +86,20 @@ class ProtocolDocumentTest {
   }
 
   @Test
+  void refusalsThatKeepNothing_areAllNamed() {
+    String sentence = document.replaceFirst("(?s).*A write was kept nowhere([^.]*).*", "$1");
+    assertThat(
+            Pattern.compile("[A-Z_]{2,}")
+                .matcher(sentence)
+                .results()
+                .map(name -> ErrorCode.valueOf(name.group())))
+        .containsExactlyElementsOf(
+            Arrays.stream(ErrorCode.values())
+                .filter(code -> code.isUndone() && code.number() < 400)
+                .toList());
+  }
+
+  @Test
   void limits_areTheConstants() {
     Map<String, Integer> limits = new LinkedHashMap<>();
     limits.put("bytes that follow a length", Codec.MAX_FRAME);
