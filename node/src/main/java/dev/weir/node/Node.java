@@ -6,6 +6,7 @@ import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.Check;
+import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.bridge.Bridge;
 import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.failover.BreakerState;
@@ -149,7 +150,13 @@ public final class Node implements AutoCloseable {
             () -> Optional.of(FailoverViews.of(core.failover())),
             ground.wall());
     admin.serve(
-        new NodeOperations(config.identity(), core.membership(), regions, checks, ground.ticker()),
+        new NodeOperations(
+            config.identity(),
+            core.membership(),
+            regions,
+            checks,
+            monitor(core, store),
+            ground.ticker()),
         core.doors().guard());
     new WarmUp(core.room(), loops, ground.ticker()).read(config.warmUp());
     core.announce(config.advertise().orElse(address), adminAddress);
@@ -244,6 +251,11 @@ public final class Node implements AutoCloseable {
                 registry));
     core.await(bridge::awaited);
     return Optional.of(bridge);
+  }
+
+  private NodeMonitor monitor(NodeCore core, CqlStore store) {
+    RecentRequests requests = new RecentRequests(registry, ground.ticker());
+    return keep(new NodeMonitor(store, () -> health(core.failover()), requests));
   }
 
   private static DatabaseHealth health(FailoverStatus failover) {

@@ -43,6 +43,7 @@ final class NodeOperations implements Operations {
   private final Membership membership;
   private final RegionDesk regions;
   private final Supplier<List<Check>> checks;
+  private final NodeMonitor monitor;
   private final Ticker ticker;
 
   NodeOperations(
@@ -50,11 +51,13 @@ final class NodeOperations implements Operations {
       Membership membership,
       RegionDesk regions,
       Supplier<List<Check>> checks,
+      NodeMonitor monitor,
       Ticker ticker) {
     this.identity = identity;
     this.membership = membership;
     this.regions = regions;
     this.checks = checks;
+    this.monitor = monitor;
     this.ticker = ticker;
   }
 
@@ -75,7 +78,9 @@ final class NodeOperations implements Operations {
         status.degraded(),
         status.table().map(table -> view(table.epoch())),
         status.table().map(RangeTable::ranges).orElse(0),
-        status.members().stream().map(member -> view(member, status)).toList());
+        status.members().stream().map(member -> view(member, status)).toList(),
+        Optional.of(monitor.database()),
+        Optional.of(monitor.traffic()));
   }
 
   private static EpochView view(Epoch epoch) {

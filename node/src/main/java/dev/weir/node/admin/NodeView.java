@@ -11,6 +11,8 @@ import java.util.Optional;
  * @param epoch of the table that it serves by; empty before it has one
  * @param ranges how many ranges the table has
  * @param members those that it knows, by name
+ * @param database how the node finds its own region's database; empty from an older node
+ * @param traffic empty from an older node
  */
 public record NodeView(
     String node,
@@ -20,7 +22,9 @@ public record NodeView(
     boolean degraded,
     Optional<EpochView> epoch,
     int ranges,
-    List<MemberView> members) {
+    List<MemberView> members,
+    Optional<RegionView.Database> database,
+    Optional<TrafficView> traffic) {
 
   public NodeView {
     checks = List.copyOf(checks);

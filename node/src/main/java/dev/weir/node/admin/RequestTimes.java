@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** Exports every request that was answered: how many, how long, with what outcome. Any thread. */
 public final class RequestTimes {
 
-  private static final String OK = "ok";
+  static final String METRIC = "weir.requests";
+  static final String OUTCOME = "outcome";
+  static final String OK = "ok";
 
   private final MeterRegistry registry;
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();
@@ -59,10 +61,10 @@ public final class RequestTimes {
     }
 
     private Timer register(String outcome) {
-      return Timer.builder("weir.requests")
+      return Timer.builder(METRIC)
           .description("Requests by operation and outcome")
           .tag("operation", name)
-          .tag("outcome", outcome)
+          .tag(OUTCOME, outcome)
           .publishPercentileHistogram()
           .minimumExpectedValue(Duration.ofNanos(100_000))
           .maximumExpectedValue(Duration.ofSeconds(10))

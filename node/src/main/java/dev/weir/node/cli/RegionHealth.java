@@ -52,7 +52,7 @@ final class RegionHealth implements Watching.Picture {
     };
   }
 
-  /** Whether every member that is there is ready, and none is cut off. */
+  /** Whether every member that is there is ready and has its database, and none is cut off. */
   boolean isHealthy() {
     return seen.ready()
         && !seen.degraded()
@@ -78,6 +78,9 @@ final class RegionHealth implements Watching.Picture {
   private static String health(NodeView view) {
     if (view.degraded()) {
       return "DEGRADED";
+    }
+    if (view.ready() && ServiceSummary.hasDatabaseProblem(view)) {
+      return "DATABASE NOT WELL";
     }
     return view.ready()
         ? READY
@@ -161,6 +164,14 @@ final class RegionHealth implements Watching.Picture {
     return isHealthy() ? ExitStatus.OK : ExitStatus.FAILED;
   }
 
+  private ServiceSummary summary() {
+    return new ServiceSummary(
+        seen.members().stream()
+            .filter(MemberView::present)
+            .flatMap(member -> view(member).stream())
+            .toList());
+  }
+
   private void print(Output output) {
     long present = seen.members().stream().filter(MemberView::present).count();
     long healthy =
@@ -178,6 +189,7 @@ final class RegionHealth implements Watching.Picture {
                     healthy,
                     present));
     output.line(isHealthy() ? output.style().green(head) : output.style().red(head));
+    summary().print(output);
     TextTable table =
         TextTable.of("NODE", "ADDRESS", "STATE", "HEALTH", "OWNED", "STANDBY", "WEIGHT", "ROLE");
     for (MemberView member : seen.members()) {
@@ -206,6 +218,7 @@ final class RegionHealth implements Watching.Picture {
     json.put("region", seen.region());
     json.put("seen_by", seen.node());
     json.put("healthy", isHealthy());
+    summary().addTo(json);
     seen.epoch().ifPresent(epoch -> json.put("epoch", epoch));
     json.put("ranges", seen.ranges());
     json.put("members", seen.members().stream().map(this::json).toList());
@@ -227,6 +240,12 @@ final class RegionHealth implements Watching.Picture {
           json.put("ready", view.ready());
           json.put("degraded", view.degraded());
           json.put("checks", view.checks());
+          view.database().ifPresent(database -> json.put("database", database));
+          view.traffic()
+              .ifPresent(traffic -> {
+                json.put("p99_us", traffic.p99Micros());
+                json.put("errors", traffic.errorCount());
+              });
           view.epoch().ifPresent(epoch -> json.put("epoch", epoch));
         });
     json.put("owned", member.owned());

@@ -13,6 +13,9 @@ import picocli.CommandLine.Mixin;
     name = "status",
     header = "Shows a region: its members, what they own, how they are.",
     description = {
+      "The first lines show the region's own database, and the requests, the worst member's p99 and"
+          + " the errors of the last ten seconds.",
+      "",
       "One node tells who is in its region; then each member is asked itself how it is. STATE is"
           + " up, DRAINING (it gives its ranges away), RESTARTING (it is back in a moment), or"
           + " gone; HEALTH is what the member says of itself.",
@@ -23,7 +26,7 @@ import picocli.CommandLine.Mixin;
     },
     exitCodeList = {
       " 0:every member is ready",
-      " 1:a member is not ready, out of reach, or DEGRADED: cut off from most of its region",
+      " 1:a member is not ready, out of reach, cut off from its region, or without its database",
       " 2:a mistake in the command line",
       "69:no node answered",
     },

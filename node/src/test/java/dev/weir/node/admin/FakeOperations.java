@@ -22,6 +22,8 @@ public final class FakeOperations implements Operations {
   public volatile RangesView ranges =
       new RangesView(Optional.empty(), List.of(), List.of(), List.of());
   public volatile List<HotChannel> top = List.of();
+  public volatile Optional<RegionView.Database> database = Optional.empty();
+  public volatile Optional<TrafficView> traffic = Optional.empty();
 
   /** All regions, its own first. */
   public volatile List<RegionView> regions = List.of();
@@ -80,7 +82,9 @@ public final class FakeOperations implements Operations {
         degraded,
         epoch,
         epoch.isPresent() ? 4096 : 0,
-        members);
+        members,
+        database,
+        traffic);
   }
 
   @Override

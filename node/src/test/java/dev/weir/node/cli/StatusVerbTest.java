@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.weir.node.admin.Check;
 import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.MemberView;
+import dev.weir.node.admin.RegionView;
+import dev.weir.node.admin.TrafficView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,6 +54,35 @@ class StatusVerbTest {
             eu-3  eu-3:7400  up     ready   100    50       1
             """);
     assertThat(fixture.err()).isEmpty();
+  }
+
+  @Test
+  void ownDatabaseLatencyAndErrors_comeFirst() {
+    region.node("eu-1").database = Optional.of(new RegionView.Database(true, "breaker closed"));
+    region.node("eu-1").traffic =
+        Optional.of(
+            new TrafficView(10_000, 600, List.of(new TrafficView.Errors("OVERLOADED", 5)), 2_000));
+    region.node("eu-2").traffic =
+        Optional.of(
+            new TrafficView(
+                8_000, 400, List.of(new TrafficView.Errors("UNAVAILABLE", 20)), 31_500));
+    assertThat(status()).isZero();
+    assertThat(fixture.out().lines().skip(1))
+        .startsWith(
+            "database  well",
+            "requests  110.0/s in the last 10 s, p99 31.5 ms at eu-2",
+            "errors    2.50 %: 20 UNAVAILABLE, 5 OVERLOADED");
+
+    region.node("eu-2").database = Optional.of(new RegionView.Database(false, "open: silent"));
+    assertThat(status()).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.out())
+        .contains(
+            "2 of 3 members healthy\ndatabase  NOT WELL: open: silent\n",
+            "up     DATABASE NOT WELL");
+    status("-o", "json");
+    assertThat(fixture.json().get("healthy").asBoolean()).isFalse();
+    assertThat(fixture.json().get("database_well").asBoolean()).isFalse();
+    assertThat(fixture.json().get("p99_us").asLong()).isEqualTo(31_500);
   }
 
   @Test

@@ -1,0 +1,105 @@
+package dev.weir.node.admin;
+
+import dev.weir.messages.Ticker;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.distribution.CountAtBucket;
+import io.micrometer.core.instrument.distribution.HistogramSnapshot;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Rate, errors and latency of the last seconds: the difference between two readings of the timers
+ * of {@link RequestTimes}. Requests pay nothing for it. Any thread.
+ */
+public final class RecentRequests {
+
+  /** How often {@link #sample} is to be called. */
+  public static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  private static final int SAMPLES = 5;
+
+  /**
+   * Totals since the start.
+   *
+   * @param within a bucket's upper bound in nanoseconds, to the requests that took no longer
+   * @param maxNanos the longest request of the last minutes
+   */
+  private record Totals(
+      long nanos, Map<String, Long> outcomes, Map<Double, Double> within, double maxNanos) {}
+
+  private final PrometheusMeterRegistry registry;
+  private final Ticker ticker;
+  private final Deque<Totals> samples = new ArrayDeque<>();
+
+  /** Begins now. Only the histograms of Prometheus count from the start. */
+  public RecentRequests(PrometheusMeterRegistry registry, Ticker ticker) {
+    this.registry = registry;
+    this.ticker = ticker;
+    samples.add(read());
+  }
+
+  /** Moves the window on. */
+  public synchronized void sample() {
+    samples.add(read());
+    if (samples.size() > SAMPLES) {
+      samples.remove();
+    }
+  }
+
+  /** From the oldest sample until now. */
+  public synchronized TrafficView view() {
+    Totals then = samples.element();
+    Totals now = read();
+    long requests = 0;
+    List<TrafficView.Errors> errors = new ArrayList<>();
+    for (Map.Entry<String, Long> outcome : now.outcomes().entrySet()) {
+      long count = outcome.getValue() - then.outcomes().getOrDefault(outcome.getKey(), 0L);
+      requests += count;
+      if (count > 0 && !outcome.getKey().equals(RequestTimes.OK)) {
+        errors.add(new TrafficView.Errors(outcome.getKey().toUpperCase(Locale.ROOT), count));
+      }
+    }
+    return new TrafficView(
+        TimeUnit.NANOSECONDS.toMillis(now.nanos() - then.nanos()),
+        requests,
+        errors,
+        requests == 0 ? 0 : (long) Math.ceil(p99Nanos(then, now, requests) / 1_000));
+  }
+
+  private static double p99Nanos(Totals then, Totals now, long requests) {
+    return now.within().entrySet().stream()
+        .filter(bucket ->
+            100 * (bucket.getValue() - then.within().getOrDefault(bucket.getKey(), 0.0))
+                >= 99.0 * requests)
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .orElse(now.maxNanos());
+  }
+
+  private Totals read() {
+    Map<String, Long> outcomes = new TreeMap<>();
+    Map<Double, Double> within = new TreeMap<>();
+    double maxNanos = 0;
+    for (Timer timer : registry.find(RequestTimes.METRIC).timers()) {
+      HistogramSnapshot snapshot = timer.takeSnapshot();
+      outcomes.merge(
+          Objects.requireNonNull(timer.getId().getTag(RequestTimes.OUTCOME)),
+          snapshot.count(),
+          Long::sum);
+      for (CountAtBucket bucket : snapshot.histogramCounts()) {
+        within.merge(bucket.bucket(), bucket.count(), Double::sum);
+      }
+      maxNanos = Math.max(maxNanos, snapshot.max());
+    }
+    return new Totals(ticker.nanos(), outcomes, within, maxNanos);
+  }
+}

@@ -1,0 +1,60 @@
+package dev.weir.node.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.messages.Append;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Get;
+import dev.weir.messages.WeirException;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecentRequestsTest {
+
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final RequestTimes times = new RequestTimes(registry);
+  private long nanos;
+  private final RecentRequests recent = new RecentRequests(registry, () -> nanos);
+
+  @Test
+  void p99_spansOperationsAndOutcomes() {
+    for (int i = 0; i < 99; i++) {
+      times.add(Get.class, 2_000_000, null);
+    }
+    refuseAfter(500);
+    assertThat(recent.view().p99Micros()).isBetween(2_000L, 2_600L);
+    refuseAfter(500);
+    assertThat(recent.view().p99Micros()).isBetween(500_000L, 650_000L);
+    assertThat(recent.view().errors()).containsExactly(new TrafficView.Errors("OVERLOADED", 2));
+  }
+
+  @Test
+  void requests_leaveTheWindowAfterTenSeconds() {
+    refuseAfter(30_000);
+    for (int i = 0; i < 5; i++) {
+      assertThat(recent.view().p99Micros()).as("beyond the last bucket").isEqualTo(30_000_000);
+      nanos += RecentRequests.INTERVAL.toNanos();
+      recent.sample();
+    }
+    assertThat(recent.view()).isEqualTo(new TrafficView(8_000, 0, List.of(), 0));
+  }
+
+  @Test
+  void statusOfAnOlderNode_hasNoFigures() {
+    String json =
+        """
+        {"node":"a","region":"eu","ready":true,"checks":[],"degraded":false,"ranges":0,"members":[]}
+        """;
+    NodeView view = Documents.read(json.getBytes(UTF_8), NodeView.class);
+    assertThat(view.traffic()).isEmpty();
+    assertThat(view.database()).isEmpty();
+  }
+
+  private void refuseAfter(long millis) {
+    times.add(Append.class, millis * 1_000_000, new WeirException(ErrorCode.OVERLOADED, "busy"));
+  }
+}
