@@ -36,7 +36,7 @@ public enum ErrorCode {
       105,
       false,
       "The credentials were refused, or have expired.",
-      "The message says why: bring a new access token, see docs/security.md."),
+      "Bring a valid access token or certificate; weir token issue makes a token."),
   TOO_MANY_CONNECTIONS(
       106,
       true,
@@ -57,7 +57,7 @@ public enum ErrorCode {
       200,
       false,
       "A value in the request is outside of what is allowed.",
-      "The message names the value and its bounds."),
+      "Correct the value and send the request again; nothing was changed."),
   CONTENT_TOO_LARGE(
       201,
       false,
@@ -84,7 +84,7 @@ public enum ErrorCode {
       301,
       false,
       "The node or the database has as much to do as it can take.",
-      "Back off as the answer hints; do not retry at once."),
+      "Wait as long as the answer hints, or two seconds, and ask again; nothing was changed."),
   UNAVAILABLE(
       302,
       true,
@@ -157,7 +157,10 @@ public enum ErrorCode {
       "The embedded database did not start or died.",
       "Read the log that the message names."),
   FILE_UNREADABLE(
-      504, false, "A file cannot be read or written.", "Check its path and permissions."),
+      504,
+      false,
+      "A file cannot be read or written.",
+      "Check its path, its permissions and the free space."),
   SCHEMA_TOO_NEW(
       505,
       false,

@@ -92,6 +92,7 @@ class ArchitectureTest {
     "database",
     "admin",
     "ingest",
+    "export",
     "config",
     "logs"
   })

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Starts single nodes with the defaults, on the database that the tests of this JVM share. */
-final class SharedDatabaseNode {
+public final class SharedDatabaseNode {
 
   private SharedDatabaseNode() {}
 
@@ -14,7 +14,7 @@ final class SharedDatabaseNode {
    *
    * @param keyspace made if it is missing
    */
-  static Node start(String keyspace) {
+  public static Node start(String keyspace) {
     SharedCassandra database = SharedCassandra.get();
     return Node.start(
         NodeConfig.read(

@@ -6,6 +6,7 @@ import dev.weir.node.database.CacheFile;
 import dev.weir.node.database.DatabaseSpec;
 import dev.weir.node.database.EmbeddedCassandra;
 import dev.weir.node.database.Member;
+import dev.weir.node.text.FileErrors;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -364,7 +365,7 @@ public final class Cluster implements AutoCloseable {
   private static WeirException unwritable(Path path, IOException cause) {
     return new WeirException(
         ErrorCode.FILE_UNREADABLE,
-        "cannot write %s: %s".formatted(path, cause.getMessage()),
+        "cannot write %s: %s".formatted(path, FileErrors.reason(cause)),
         cause);
   }
 }

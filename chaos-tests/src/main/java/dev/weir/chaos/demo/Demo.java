@@ -9,6 +9,7 @@ import dev.weir.chaos.demo.Happenings.Happening;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.Tally;
 import dev.weir.client.WeirClient;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.nio.file.Path;
@@ -103,6 +104,9 @@ final class Demo implements AutoCloseable {
       WeirClient client = WeirClient.connect(Clients.of(region, regions));
       client.channel(ChatLoad.HOT).append(1, "welcome to " + region.region());
       client.channel(ChatLoad.HOT).latest(1);
+      var _ =
+          client.nameChannels(
+              new NameChannels(Map.of(ChatLoad.HOT, ChatLoad.HOT_NAME)), client.call());
       ChatLoad load = loadOf(client, requestsPerSecond);
       loads.add(new RegionLoad(region, client, load, new Whereabouts(region, regions)));
     }

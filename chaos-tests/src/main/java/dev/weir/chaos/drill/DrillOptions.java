@@ -9,6 +9,7 @@ import dev.weir.node.cli.Secured;
 import dev.weir.node.cli.Shell;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class DrillOptions {
 
   @Parameters(
       paramLabel = "NAME|FILE",
+      completionCandidates = Names.class,
       description = "One that weir drill ls lists, or a drill file.")
   private String drill = "";
 
@@ -102,5 +104,13 @@ final class DrillOptions {
 
   private static String quoted(String word) {
     return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** The shipped drills, for completion. */
+  static final class Names implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return ShippedDrills.NAMES.iterator();
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.Documents;
 import dev.weir.node.database.WorkDirectories;
+import dev.weir.node.text.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -122,6 +123,8 @@ record RunningDrill(long pid, String drill, String phase) {
 
   private static WeirException unwritable(Path directory, IOException e) {
     return new WeirException(
-        ErrorCode.FILE_UNREADABLE, "cannot write below %s: %s".formatted(directory, e), e);
+        ErrorCode.FILE_UNREADABLE,
+        "cannot write below %s: %s".formatted(directory, FileErrors.reason(e)),
+        e);
   }
 }

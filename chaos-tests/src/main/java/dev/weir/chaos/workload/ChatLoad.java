@@ -30,8 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChatLoad implements AutoCloseable {
 
-  /** The channel that everybody looks at. */
-  public static final ChannelId HOT = ChannelId.ofName("announcements");
+  /** The name of {@link #HOT}. */
+  public static final String HOT_NAME = "announcements";
+
+  /** The channel that is read most. */
+  public static final ChannelId HOT = ChannelId.ofName(HOT_NAME);
 
   private static final long TICK_MILLIS = 1;
   private static final int AUTHORS = 1_000;

@@ -32,8 +32,10 @@ final class CommandAnswers {
       history 43
       import FILE
       import BROKEN
+      export --all EXPORT --force
       channels
       channels --limit 1
+      delete 42 ID
       delete 42 1
       delete 42 --before 2016-01-01 --yes
       status

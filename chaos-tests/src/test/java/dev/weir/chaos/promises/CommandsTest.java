@@ -30,7 +30,11 @@ class CommandsTest {
       ReleasedList.named(
           "commands.txt",
           new Seal(
-              "4549845", 756, "d7aff471b4875f3fd04ac526d0e33d36ab9381bc5afd4b31bcac7262e77aceee"));
+              "4549845", 756, "d7aff471b4875f3fd04ac526d0e33d36ab9381bc5afd4b31bcac7262e77aceee"),
+          new Seal(
+              "2026-12-25",
+              798,
+              "de6f16b8f64d3733567b70a0adde17d6e0bfa54b89472ba09cd5a80319e55dd7"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -31,12 +31,20 @@ class RunningNodesIT {
           new Seal(
               "2026-12-20",
               350,
-              "d1b3843c7e37a8cd37281edab364bda3b0127b46a1dec014f377ddc61e4cee18"));
+              "d1b3843c7e37a8cd37281edab364bda3b0127b46a1dec014f377ddc61e4cee18"),
+          new Seal(
+              "2026-12-25",
+              374,
+              "f47ef38732a799d13595833e4a2787cc86f1486038c04ac0b4edaea603894a14"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
           new Seal(
-              "4549845", 212, "410878c8a44b2113d10437cfa27ebe5c755783063c885f3fa7cb7d29f48c8bd3"));
+              "4549845", 212, "410878c8a44b2113d10437cfa27ebe5c755783063c885f3fa7cb7d29f48c8bd3"),
+          new Seal(
+              "2026-12-25",
+              230,
+              "70f67168957f6a50c95bc2f5c770fec741fa5ed7f9c668f1db35bcc1a39de3ec"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -50,6 +58,9 @@ class RunningNodesIT {
               "2026-12-21",
               132,
               "1989c725bb38ff1fbb1df81ee83ccdc120c9d526c5b863c1ddf137f3992a40ba"));
+
+  /** A released result that was wrong: there is no such message. The list also has status 1. */
+  private static final String CORRECTED = "weir delete 42 1: status 0";
 
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final Duration SETTLED = Duration.ofSeconds(15);
@@ -110,8 +121,18 @@ class RunningNodesIT {
     settled(() -> {
       String id = client.channel(42).append(7, "hello").toString();
       Map<String, String> values =
-          Map.of("ID", id, "FILE", file.toString(), "BROKEN", broken.toString());
-      COMMANDS.check(answers.of(CommandAnswers.WITH_NODES, values));
+          Map.of(
+              "ID",
+              id,
+              "FILE",
+              file.toString(),
+              "BROKEN",
+              broken.toString(),
+              "EXPORT",
+              file + ".gz");
+      Set<String> present = answers.of(CommandAnswers.WITH_NODES, values);
+      present.add(CORRECTED);
+      COMMANDS.check(present);
     });
   }
 

@@ -2,6 +2,7 @@ package dev.weir.node.access;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +55,8 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
       }
       return of(Files.readAllLines(file));
     } catch (IOException e) {
-      throw new WeirException(ErrorCode.FILE_UNREADABLE, file + " cannot be read", e);
+      throw new WeirException(
+          ErrorCode.FILE_UNREADABLE, file + " cannot be read: " + FileErrors.reason(e), e);
     }
   }
 

@@ -2,7 +2,10 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
+import dev.weir.messages.Found;
+import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.WeirException;
 import dev.weir.node.ingest.AnswerWait;
 import dev.weir.node.ingest.Author;
 import dev.weir.node.ingest.NumberOrName;
@@ -41,8 +44,14 @@ final class AppendVerb implements Verb {
   @Option(
       names = "--author",
       paramLabel = "NAME",
-      description = "Who writes: a number, or a name (default: your login name).")
-  private @Nullable NumberOrName author;
+      description = "The author: a number, or a name (default: your login name).")
+  private @Nullable String author;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "The id of an append whose outcome is unknown: the message is stored once.")
+  private @Nullable MessageId givenId;
 
   @Override
   public Section section() {
@@ -52,14 +61,23 @@ final class AppendVerb implements Verb {
   @Override
   public int run(Shell shell) {
     NumberOrName named =
-        author != null ? author : NumberOrName.parse(System.getProperty("user.name", "weir"));
+        NumberOrName.parse(author != null ? author : System.getProperty("user.name", "weir"));
     Author writer = Author.of(named);
     ChannelId id = new ChannelId(channel.id());
     MessageId message;
     try (Connection connection = nodes.connect(shell)) {
-      message = AnswerWait.await(connection.nameMessage());
-      var _ =
-          connection.ask(new Append(id, message, writer.id(), new Body(text, writer.payload())));
+      message = givenId != null ? givenId : AnswerWait.await(connection.nameMessage());
+      Append append = new Append(id, message, writer.id(), new Body(text, writer.payload()));
+      Lookups lookups = new Lookups(connection);
+      if (givenId != null) {
+        refuseTakenId(lookups, append);
+      }
+      send(connection, append);
+      if (givenId != null && lookups.isMissing(id, message)) {
+        throw WeirException.invalid(
+            "message %s was deleted and stays so; leave --id out for a new one".formatted(message));
+      }
+      lookups.rememberName(channel);
     }
     Output output = shell.output();
     if (output.isJson()) {
@@ -71,5 +89,35 @@ final class AppendVerb implements Verb {
     }
     output.line(message.toString());
     return ExitStatus.OK;
+  }
+
+  /** The database would mix two messages under one id, cell by cell. */
+  private static void refuseTakenId(Lookups lookups, Append append) {
+    boolean isTaken =
+        lookups
+            .tryAsk(new Get(append.channel(), append.id()))
+            .flatMap(Found::message)
+            .filter(stored ->
+                stored.author() != append.author()
+                    || (stored.editedAt().isEmpty() && !stored.body().equals(append.body())))
+            .isPresent();
+    if (isTaken) {
+      throw WeirException.invalid(
+          "id %s belongs to another message; leave --id out for a new one".formatted(append.id()));
+    }
+  }
+
+  private static void send(Connection connection, Append append) {
+    try {
+      var _ = connection.ask(append);
+    } catch (WeirException e) {
+      if (e.code().isUndone()) {
+        throw e;
+      }
+      throw new WeirException(
+          e.code(),
+          "%s; repeat the command with --id %s".formatted(e.getMessage(), append.id()),
+          e);
+    }
   }
 }

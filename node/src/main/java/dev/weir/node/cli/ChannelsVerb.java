@@ -6,6 +6,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.ingest.NumberOrName;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ import picocli.CommandLine.Option;
     name = "channels",
     header = "Lists channels that hold messages.",
     description =
-        "Lists channels by their numbers, in no order that means anything. The number of a named"
-            + " channel follows from its name, but not the name from the number.",
+        "Lists channels by their numbers, in no order that means anything. On a terminal, known"
+            + " names follow the numbers. Append and import store names.",
     footer = {"  weir channels", "  weir channels --limit 10000 -o json"})
 final class ChannelsVerb implements Verb {
 
@@ -41,6 +42,9 @@ final class ChannelsVerb implements Verb {
       description = "Go on behind this channel, the last one of the list before.")
   private @Nullable NumberOrName after;
 
+  @Option(names = "--names", description = "Show names in a pipe or file too.")
+  private boolean withNames;
+
   @Override
   public Section section() {
     return Section.MESSAGES;
@@ -52,28 +56,44 @@ final class ChannelsVerb implements Verb {
       throw WeirException.invalid("limit %d: ask for 1 to %d channels".formatted(limit, MAX_LIMIT));
     }
     List<ChannelId> channels = new ArrayList<>();
+    Map<ChannelId, String> names = new HashMap<>();
     Optional<ChannelId> next = Optional.ofNullable(after).map(name -> new ChannelId(name.id()));
     try (Connection connection = nodes.connect(shell)) {
       do {
         int left = Math.min(limit - channels.size(), Channels.MAX_LIMIT);
         ChannelPage page = connection.ask(new Channels(next, left));
         channels.addAll(page.channels());
+        names.putAll(new Lookups(connection).names(page.channels()));
         next = page.next();
       } while (next.isPresent() && channels.size() < limit);
     }
-    print(shell.output(), channels, next);
+    print(shell, channels, names, next);
     return ExitStatus.OK;
   }
 
-  private void print(Output output, List<ChannelId> channels, Optional<ChannelId> next) {
+  private void print(
+      Shell shell,
+      List<ChannelId> channels,
+      Map<ChannelId, String> names,
+      Optional<ChannelId> next) {
+    Output output = shell.output();
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("channels", channels.stream().map(ChannelId::toString).toList());
+      json.put("names", names);
       next.ifPresent(id -> json.put("next", id.toString()));
       output.json(json);
       return;
     }
-    channels.forEach(id -> output.line(id.toString()));
+    // Scripts take each line for a number.
+    boolean showsNames = withNames || shell.printsToTerminal();
+    for (ChannelId id : channels) {
+      String name = showsNames ? names.get(id) : null;
+      output.line(name == null ? id.toString() : "%-20s %s".formatted(id, Plain.text(name)));
+    }
+    if (!showsNames && !names.isEmpty()) {
+      output.note("with names: weir channels%s --names".formatted(nodes.asGiven()));
+    }
     if (channels.isEmpty()) {
       output.note("no channels");
     }

@@ -43,7 +43,7 @@ final class CommandTree {
 
   private static void register(CommandLine tree, InstantSource clock) {
     register(tree, String.class, text -> text);
-    register(tree, NumberOrName.class, NumberOrName::parse);
+    register(tree, NumberOrName.class, NumberOrName::channel);
     register(tree, MessageId.class, TimeOrId::id);
     register(tree, TimeOrId.class, text -> TimeOrId.parse(text, clock));
     register(tree, Duration.class, Durations::parse);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     header = "Deletes a message, or all before a time.",
     description = {
       "Deletes for ever: no edit and no repetition brings a message back. On a terminal --before"
-          + " asks first.",
+          + " asks first. With an ID, the status is 1 if there is no such message.",
       "",
       "T is " + TimeOrId.FORMS + ".",
     },
@@ -62,8 +62,7 @@ final class DeleteVerb implements Verb {
   @Override
   public int run(Shell shell) throws IOException {
     if (message != null && before == null) {
-      deleteOne(shell, message);
-      return ExitStatus.OK;
+      return deleteOne(shell, message);
     }
     if (message == null && before != null) {
       return deleteMany(shell, before);
@@ -71,11 +70,20 @@ final class DeleteVerb implements Verb {
     throw WeirException.invalid("give either a message's ID or --before T");
   }
 
-  private void deleteOne(Shell shell, MessageId id) {
+  private int deleteOne(Shell shell, MessageId id) {
     try (Connection connection = nodes.connect(shell)) {
+      Lookups lookups = new Lookups(connection);
+      boolean isMissing = lookups.isMissing(channelId(), id);
+      // Sent in any case: the message may be on its way from another region.
       var _ = connection.ask(new Delete(channelId(), id, timeAfter(id, connection)));
+      tell(
+          shell.output(),
+          "id",
+          id,
+          !isMissing,
+          isMissing ? lookups.noSuchMessage(channel, id) : "deleted " + id);
+      return isMissing ? ExitStatus.FAILED : ExitStatus.OK;
     }
-    tell(shell.output(), "id", id, "deleted " + id);
   }
 
   /** Now, or just after the message if its writer's clock was ahead. */
@@ -93,17 +101,16 @@ final class DeleteVerb implements Verb {
   }
 
   private int deleteMany(Shell shell, TimeOrId bound) throws IOException {
+    bound.doubt().ifPresent(shell.output()::note);
     String what =
-        "all messages of %s before %s%s"
-            .formatted(
-                Plain.text(channel.text()),
-                bound.isTime() ? "" : bound.id() + ", of ",
-                Shown.time(bound.id().time()));
+        "all messages of %s before %s".formatted(Plain.text(channel.text()), bound.meaning());
     if (!yes && shell.isInteractive() && !shell.confirm("Delete " + what + ", for ever?")) {
       shell.output().note("nothing was deleted");
       return ExitStatus.FAILED;
     }
     try (Connection connection = nodes.connect(shell)) {
+      Lookups lookups = new Lookups(connection);
+      boolean isEmpty = lookups.isEmpty(channelId(), bound.before());
       DeleteBulk next =
           new DeleteBulk(
               channelId(),
@@ -113,20 +120,29 @@ final class DeleteVerb implements Verb {
       while (progress.rest().isPresent()) {
         progress = connection.ask(progress.rest().get());
       }
+      String text =
+          isEmpty
+              ? "nothing to delete: "
+                  + lookups.explainIfEmpty(channel).orElse("no messages before " + bound.meaning())
+              : "deleted " + what;
+      tell(shell.output(), "before", bound.id(), !isEmpty, text);
     }
-    tell(shell.output(), "before", bound.id(), "deleted " + what);
     return ExitStatus.OK;
   }
 
-  private void tell(Output output, String key, MessageId id, String text) {
+  private void tell(Output output, String key, MessageId id, boolean deleted, String text) {
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("channel", channelId().toString());
       json.put(key, id.toString());
-      json.put("deleted", true);
+      json.put("deleted", deleted);
       output.json(json);
     }
-    output.line(text);
+    if (deleted) {
+      output.line(text);
+    } else {
+      output.note(text);
+    }
   }
 
   private ChannelId channelId() {

@@ -49,6 +49,9 @@ final class EditVerb implements Verb {
     boolean edited;
     try (Connection connection = nodes.connect(shell)) {
       edited = edit(connection, id);
+      if (!edited) {
+        shell.output().note(new Lookups(connection).noSuchMessage(channel, message));
+      }
     }
     Output output = shell.output();
     if (output.isJson()) {
@@ -60,9 +63,7 @@ final class EditVerb implements Verb {
     } else if (edited) {
       output.line("edited " + message);
     }
-    if (!edited) {
-      output.note("weir: channel %s has no message %s".formatted(channel, message));
-    }
+
     return edited ? ExitStatus.OK : ExitStatus.FAILED;
   }
 

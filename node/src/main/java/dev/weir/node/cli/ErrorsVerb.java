@@ -2,8 +2,10 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.text.Spelling;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +27,7 @@ final class ErrorsVerb implements Verb {
   @Parameters(
       paramLabel = "CODE",
       arity = "0..1",
+      completionCandidates = Names.class,
       description = "A name such as OVERLOADED, or a number such as 301.")
   private @Nullable String code;
 
@@ -77,8 +80,14 @@ final class ErrorsVerb implements Verb {
     return Arrays.stream(ErrorCode.values())
         .filter(each -> each.name().equals(name) || Integer.toString(each.number()).equals(name))
         .findFirst()
-        .orElseThrow(
-            () -> WeirException.invalid("no error '%s'; weir errors lists all".formatted(text)));
+        .orElseThrow(() ->
+            WeirException.invalid(
+                "no error '%s'; %s"
+                    .formatted(
+                        text,
+                        Spelling.suggestion(name, Names.ALL)
+                            .map("did you mean %s?"::formatted)
+                            .orElse("weir errors lists all"))));
   }
 
   private static Map<String, Object> json(ErrorCode code) {
@@ -90,5 +99,15 @@ final class ErrorsVerb implements Verb {
     json.put("advice", code.advice());
     json.put("exit_status", ExitStatus.of(code));
     return json;
+  }
+
+  /** The names of all codes, for completion. */
+  static final class Names implements Iterable<String> {
+    static final List<String> ALL = Arrays.stream(ErrorCode.values()).map(ErrorCode::name).toList();
+
+    @Override
+    public Iterator<String> iterator() {
+      return ALL.iterator();
+    }
   }
 }

@@ -46,6 +46,9 @@ final class GetVerb implements Verb {
     try (Connection connection = nodes.connect(shell)) {
       reader = reading.over(connection);
       found = reader.ask(new Get(id, message)).message();
+      if (found.isEmpty()) {
+        shell.output().note(new Lookups(connection).noSuchMessage(channel, message));
+      }
     }
     Output output = shell.output();
     if (output.isJson()) {
@@ -54,9 +57,7 @@ final class GetVerb implements Verb {
       reader.addTo(json);
       output.json(json);
     }
-    found.ifPresentOrElse(
-        each -> output.line(Shown.line(each, 1, output.style())),
-        () -> output.note("weir: channel %s has no message %s".formatted(channel, message)));
+    found.ifPresent(each -> output.line(Shown.line(each, 1, output.style())));
     reader.say(output);
     return found.isPresent() ? ExitStatus.OK : ExitStatus.FAILED;
   }

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -88,6 +87,7 @@ final class HistoryVerb implements Verb {
   @Override
   public int run(Shell shell) {
     ChannelId id = new ChannelId(channel.id());
+    bounds().values().forEach(bound -> bound.doubt().ifPresent(shell.output()::note));
     if (all) {
       if (around != null || since != null) {
         throw WeirException.invalid(
@@ -97,8 +97,12 @@ final class HistoryVerb implements Verb {
         throw WeirException.invalid("--explain tells of one page: give it without --all");
       }
       try (Connection connection = nodes.connect(shell)) {
-        new HistoryWalk(reading.over(connection), id, shell.output())
-            .all(Optional.ofNullable(after), Optional.ofNullable(before));
+        long printed =
+            new HistoryWalk(reading.over(connection), id, shell.output())
+                .all(Optional.ofNullable(after), Optional.ofNullable(before));
+        if (printed == 0) {
+          explainEmpty(connection, shell.output());
+        }
       }
       return ExitStatus.OK;
     }
@@ -110,6 +114,9 @@ final class HistoryVerb implements Verb {
     try (Connection connection = nodes.connect(shell)) {
       Reader reader = reading.over(connection);
       Page page = page(reader, id, slice);
+      if (page.messages().isEmpty()) {
+        explainEmpty(connection, shell.output());
+      }
       if (shell.output().isJson()) {
         Map<String, Object> json = json(id, page);
         reader.addTo(json);
@@ -122,8 +129,28 @@ final class HistoryVerb implements Verb {
     return ExitStatus.OK;
   }
 
+  /** The bounds that were given, by the word of their option. */
+  private Map<String, TimeOrId> bounds() {
+    Map<String, TimeOrId> bounds = new LinkedHashMap<>();
+    Optional.ofNullable(after).ifPresent(bound -> bounds.put("after", bound));
+    Optional.ofNullable(since).ifPresent(bound -> bounds.put("since", bound));
+    Optional.ofNullable(around).ifPresent(bound -> bounds.put("around", bound));
+    Optional.ofNullable(before).ifPresent(bound -> bounds.put("before", bound));
+    return bounds;
+  }
+
+  /** Says what was understood. Programs that poll are spared the further reads. */
+  private void explainEmpty(Connection connection, Output output) {
+    if (output.isJson()) {
+      return;
+    }
+    StringBuilder text = new StringBuilder("no messages in channel " + channel);
+    bounds().forEach((word, bound) -> text.append(" %s %s".formatted(word, bound.meaning())));
+    output.note(new Lookups(connection).explainIfEmpty(channel).orElseGet(text::toString));
+  }
+
   private Slice slice() {
-    if (Stream.of(before, after, since, around).filter(each -> each != null).count() > 1) {
+    if (bounds().size() > 1) {
       throw WeirException.invalid(
           "give one of --before, --after, --since and --around, or with --all --after and"
               + " --before");
@@ -186,9 +213,7 @@ final class HistoryVerb implements Verb {
     for (Message message : page.messages().reversed()) {
       output.line(Shown.line(message, width, output.style()));
     }
-    if (page.messages().isEmpty()) {
-      output.note("no messages" + (slice() instanceof Slice.Newest ? "" : " there"));
-    }
+
     String command =
         "weir history %s%s".formatted(ShellWord.quoted(channel.text()), nodes.asGiven());
     page.older()

@@ -26,9 +26,11 @@ final class HistoryWalk {
 
   /**
    * Prints what is from {@code from} on and before {@code to}; the beginning and the end if empty.
+   *
+   * @return the number of messages
    */
-  void all(Optional<TimeOrId> from, Optional<TimeOrId> to) {
-    Slice next = from.map(TimeOrId::after).orElse(new Slice.After(MessageId.MIN));
+  long all(Optional<TimeOrId> from, Optional<TimeOrId> to) {
+    Slice next = from.orElse(new TimeOrId(MessageId.MIN, true)).after();
     MessageId end = to.map(TimeOrId::id).orElse(MessageId.MAX);
     boolean isMore = true;
     while (isMore) {
@@ -47,10 +49,9 @@ final class HistoryWalk {
       summary.put("messages", printed);
       reader.addTo(summary);
       output.json(summary);
-    } else if (printed == 0) {
-      output.note("no messages");
     }
     reader.say(output);
+    return printed;
   }
 
   private boolean print(Page page, MessageId end) {

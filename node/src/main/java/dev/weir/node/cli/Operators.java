@@ -1,6 +1,8 @@
 package dev.weir.node.cli;
 
+import dev.weir.node.admin.MemberView;
 import dev.weir.topology.NodeAddress;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -38,5 +40,14 @@ public final class Operators {
   /** The options as they were given, to repeat them in advice; begins with a space, or is empty. */
   String asGiven() {
     return (admin == null ? "" : " --admin " + admin) + secured.asGiven();
+  }
+
+  /** Connects to the members' ports for clients, with the operator's credentials. Blocks. */
+  Connection connect(Shell shell, List<MemberView> members, Duration within) {
+    List<NodeAddress> addresses =
+        members.stream()
+            .flatMap(member -> Addresses.parse("member", member.address()).stream())
+            .toList();
+    return shell.connector().connect(addresses, within, secured.chosen(shell));
   }
 }

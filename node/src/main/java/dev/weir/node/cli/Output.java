@@ -3,8 +3,10 @@ package dev.weir.node.cli;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.text.FileErrors;
 import dev.weir.node.text.Multiline;
 import java.io.PrintStream;
+import java.nio.file.FileSystemException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -125,11 +127,19 @@ public final class Output {
     }
   }
 
-  void failure(WeirException failure) {
+  /** Tells the failure of a command, such as {@code weir history}. */
+  void failure(WeirException failure, String command) {
     ErrorCode code = failure.code();
-    String message = String.valueOf(failure.getMessage());
+    String message = failure.getMessage();
+    // The client's messages name the file alone.
+    if (failure.getCause() instanceof FileSystemException cause
+        && !message.contains(FileErrors.reason(cause))) {
+      message += ": " + FileErrors.reason(cause);
+    }
     List<String> lines = failure instanceof Multiline ? message.lines().toList() : List.of(message);
-    failure(code.name(), code.number(), lines, code.advice());
+    String advice =
+        code == ErrorCode.INVALID_ARGUMENT ? "See " + command + " --help." : code.advice();
+    failure(code.name(), code.number(), lines, advice);
   }
 
   private void print(String text) {

@@ -83,4 +83,9 @@ public final class Shell {
     String word = answer == null ? "" : answer.strip().toLowerCase(Locale.ROOT);
     return word.equals("y") || word.equals("yes");
   }
+
+  /** Whether standard output is a terminal. */
+  boolean printsToTerminal() {
+    return surroundings.streams().isTerminal(1);
+  }
 }

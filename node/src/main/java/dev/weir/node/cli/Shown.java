@@ -1,11 +1,13 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.Message;
+import dev.weir.messages.Payload;
 import dev.weir.node.ingest.Author;
 import dev.weir.topology.ChannelId;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +67,11 @@ final class Shown {
     json.put("author_id", Long.toString(message.author()));
     json.put("content", message.content());
     message.editedAt().ifPresent(edited -> json.put("edited_at", edited.toString()));
-    json.put("payload_bytes", message.body().payload().size());
+    Payload payload = message.body().payload();
+    json.put("payload_bytes", payload.size());
+    if (payload.size() > 0) {
+      json.put("payload_base64", Base64.getEncoder().encodeToString(payload.toBytes()));
+    }
     return json;
   }
 }

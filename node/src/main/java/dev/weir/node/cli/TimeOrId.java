@@ -10,6 +10,8 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +27,10 @@ record TimeOrId(MessageId id, boolean isTime) {
       "a message's id, a time (2014-12-25, 2014-12-25T09:14Z, UTC if it says no zone), or an age"
           + " (2h ago, 3d12h ago)";
 
+  /** Unix times from 2001 on have ten digits of seconds. */
+  private static final Pattern UNIX_TIME = Pattern.compile("([1-3]\\d{9})(\\d{3}){0,2}");
+
+  private static final Pattern YEAR_OR_DATE = Pattern.compile("(19|20)\\d{2}(\\d{4})?");
   private static final Pattern ID = Pattern.compile("-?\\d+");
   private static final Pattern AGE = Pattern.compile("(.*?)(?:\\s*ago)?");
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d{2}-\\d{2}");
@@ -54,7 +60,7 @@ record TimeOrId(MessageId id, boolean isTime) {
    */
   static MessageId id(String text) {
     try {
-      MessageId id = new MessageId(Long.parseLong(text));
+      MessageId id = new MessageId(Long.parseLong(text.strip()));
       if (id.isValid()) {
         return id;
       }
@@ -63,6 +69,29 @@ record TimeOrId(MessageId id, boolean isTime) {
     }
     throw new IllegalArgumentException(
         "'%s' is not a message's id: a 64-bit number, %s or higher".formatted(text, MessageId.MIN));
+  }
+
+  /** What was understood, for people. */
+  String meaning() {
+    return isTime ? Shown.time(id.time()) : "id %s (%s)".formatted(id, Shown.time(id.time()));
+  }
+
+  /** A note if the id looks like a time. It stays an id: those of January 2015 are as small. */
+  Optional<String> doubt() {
+    if (isTime) {
+      return Optional.empty();
+    }
+    String read = "weir: read as message %s; ".formatted(meaning());
+    Matcher unix = UNIX_TIME.matcher(id.toString());
+    if (unix.matches()) {
+      return Optional.of(
+          read
+              + "for that Unix time write "
+              + Instant.ofEpochSecond(Long.parseLong(unix.group(1))));
+    }
+    return YEAR_OR_DATE.matcher(id.toString()).matches()
+        ? Optional.of(read + "for a date write YYYY-MM-DD")
+        : Optional.empty();
   }
 
   /** What is older: before the message, or before that time. */
@@ -85,8 +114,8 @@ record TimeOrId(MessageId id, boolean isTime) {
   }
 
   private MessageId above() {
-    boolean isFirst = id.equals(MessageId.MIN);
-    return isTime && !isFirst ? new MessageId(id.value() - 1) : id;
+
+    return isTime ? new MessageId(id.value() - 1) : id;
   }
 
   private static Instant time(String text, InstantSource clock) {

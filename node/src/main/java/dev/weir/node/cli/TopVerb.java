@@ -5,10 +5,13 @@ import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.cli.RegionAdmin.Reply;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +24,8 @@ import picocli.CommandLine.Option;
     description = {
       "Adds up what all members of the region counted in the last second: reads that clients asked"
           + " of nodes, and reads that nodes asked of the database. NODES is more than 1 while the"
-          + " readers of a hot channel are spread.",
+          + " readers of a hot channel are spread. Names need the role read and the ports for"
+          + " clients.",
     },
     exitCodeList = {
       " 0:done",
@@ -37,6 +41,8 @@ final class TopVerb implements Verb {
           .thenComparingLong(HotChannel::databaseReadsPerSecond)
           .reversed()
           .thenComparing(HotChannel::channel);
+
+  private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(1);
 
   @Mixin private Operators operators = new Operators();
 
@@ -54,6 +60,7 @@ final class TopVerb implements Verb {
       throw WeirException.invalid(
           "limit %d: ask for 1 to %d channels".formatted(limit, AdminServer.MAX_TOP));
     }
+    NameCache cache = new NameCache();
     try (RegionAdmin region = operators.open(shell)) {
       return watching.run(
           shell,
@@ -62,14 +69,26 @@ final class TopVerb implements Verb {
                 region.status().members().stream().filter(MemberView::present).toList();
             // What is low on each node's list may be high on that of all.
             Map<String, Reply<List<HotChannel>>> tops = region.tops(present, AdminServer.MAX_TOP);
-            return output -> show(output, tops);
+            List<HotChannel> hottest =
+                merged(tops).values().stream().sorted(HOTTEST_FIRST).limit(limit).toList();
+            Map<ChannelId, String> names =
+                cache.of(
+                    hottest.stream().map(TopVerb::id).toList(),
+                    () -> operators.connect(shell, present, NAMES_TIMEOUT));
+            return output -> show(output, tops, hottest, names);
           });
     }
   }
 
-  private int show(Output output, Map<String, Reply<List<HotChannel>>> tops) {
-    List<HotChannel> hottest =
-        merged(tops).values().stream().sorted(HOTTEST_FIRST).limit(limit).toList();
+  private static ChannelId id(HotChannel channel) {
+    return new ChannelId(Long.parseLong(channel.channel()));
+  }
+
+  private static int show(
+      Output output,
+      Map<String, Reply<List<HotChannel>>> tops,
+      List<HotChannel> hottest,
+      Map<ChannelId, String> names) {
     Map<String, String> missing = new TreeMap<>();
     tops.forEach((node, reply) -> {
       if (reply.answer().isEmpty()) {
@@ -78,14 +97,20 @@ final class TopVerb implements Verb {
     });
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
-      json.put("channels", hottest.stream().map(TopVerb::json).toList());
+      json.put("channels", hottest.stream().map(each -> json(each, names)).toList());
       json.put("missing", missing.keySet());
       output.json(json);
     } else {
-      TextTable table = TextTable.of("CHANNEL", "READS/S", "DATABASE READS/S", "NODES");
+      TextTable table =
+          TextTable.of(
+              "CHANNEL", "READS/S", "DATABASE READS/S", "NODES", names.isEmpty() ? "" : "NAME");
       hottest.forEach(each ->
           table.row(
-              each.channel(), each.readsPerSecond(), each.databaseReadsPerSecond(), each.nodes()));
+              each.channel(),
+              each.readsPerSecond(),
+              each.databaseReadsPerSecond(),
+              each.nodes(),
+              names.getOrDefault(id(each), "")));
       table.print(output);
     }
     missing.forEach((node, problem) ->
@@ -111,9 +136,10 @@ final class TopVerb implements Verb {
         Math.max(one.nodes(), other.nodes()));
   }
 
-  private static Map<String, Object> json(HotChannel channel) {
+  private static Map<String, Object> json(HotChannel channel, Map<ChannelId, String> names) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("channel", channel.channel());
+    Optional.ofNullable(names.get(id(channel))).ifPresent(name -> json.put("name", name));
     json.put("reads_per_second", channel.readsPerSecond());
     json.put("database_reads_per_second", channel.databaseReadsPerSecond());
     json.put("nodes", channel.nodes());

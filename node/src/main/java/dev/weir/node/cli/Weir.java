@@ -66,6 +66,7 @@ public final class Weir {
                 new DeleteVerb(),
                 new ChannelsVerb(),
                 new ImportVerb(),
+                new ExportVerb(),
                 new NodeVerb(),
                 new StatusVerb(),
                 new TopVerb(),
@@ -75,6 +76,7 @@ public final class Weir {
                 new ConfigVerb(),
                 new TokenVerb(),
                 new ErrorsVerb(),
+                new CompletionVerb(),
                 new VersionVerb(),
                 new HelpVerb()));
     ServiceLoader.load(Verb.class).forEach(all::add);
@@ -89,9 +91,11 @@ public final class Weir {
     CommandLine tree = CommandTree.of(root, verbs, surroundings.clock(), style);
     Output output = new Output(streams, Output.Format.TABLE, style);
     int status = ExitStatus.OK;
+    String command = tree.getCommandName();
     try {
       ParseResult parsed = deepest(tree.parseArgs(Arguments.mark(arguments)));
       output = new Output(streams, root.format(), style);
+      command = parsed.commandSpec().qualifiedName(" ");
       status = run(parsed, output);
       output.flush();
     } catch (Output.Closed _) {
@@ -100,7 +104,7 @@ public final class Weir {
       status = misused(e, new Output(streams, wantedFormat(arguments), style));
     } catch (WeirException e) {
       trace(e, root, output);
-      output.failure(e);
+      output.failure(e, command);
       status = ExitStatus.of(e.code());
     } catch (Exception | LinkageError e) {
       if (e instanceof InterruptedException) {

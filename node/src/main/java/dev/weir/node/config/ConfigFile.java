@@ -2,6 +2,7 @@ package dev.weir.node.config;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ public record ConfigFile(String name, String text) {
       return new ConfigFile(path.toString(), Files.readString(path));
     } catch (IOException e) {
       throw new WeirException(
-          ErrorCode.FILE_UNREADABLE, "cannot read %s: %s".formatted(path, e.getMessage()), e);
+          ErrorCode.FILE_UNREADABLE, "cannot read %s: %s".formatted(path, FileErrors.reason(e)), e);
     }
   }
 }

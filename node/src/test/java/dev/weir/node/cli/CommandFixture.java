@@ -44,6 +44,7 @@ final class CommandFixture {
   Duration timeout = Duration.ZERO;
   ClientConfig.Security security = ClientConfig.Security.NONE;
   boolean isReachable = true;
+  Connector connector = this::connect;
   private ByteArrayOutputStream out = new ByteArrayOutputStream();
   private ByteArrayOutputStream err = new ByteArrayOutputStream();
   private long names;
@@ -71,7 +72,7 @@ final class CommandFixture {
             environment,
             InstantSource.fixed(NOW),
             System::nanoTime,
-            this::connect,
+            connector,
             interrupts);
     return new Weir(surroundings, verbs).run(arguments);
   }

@@ -34,6 +34,8 @@ class HelpTest {
         "delete",
         "channels",
         "import",
+        "export",
+        "completion",
         "status",
         "top",
         "ranges",

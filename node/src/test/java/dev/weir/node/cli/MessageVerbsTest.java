@@ -1,5 +1,6 @@
 package dev.weir.node.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.DeleteBulk;
@@ -252,6 +253,28 @@ class MessageVerbsTest {
     fixture.run("channels", "--after", "1", "-o", "json");
     assertThat(fixture.json().get("channels").size()).isEqualTo(3);
     assertThat(fixture.json().has("next")).isFalse();
+  }
+
+  @Test
+  void channels_showNames_exceptToScripts() {
+    fixture.run("append", "#ubuntu", "hi");
+    fixture.run("channels");
+    assertThat(fixture.out()).isEqualTo("7100385569442913166\n");
+    fixture.run("channels", "-o", "json");
+    assertThat(fixture.json().at("/names/7100385569442913166").asString()).isEqualTo("#ubuntu");
+    fixture.terminals = Set.of(1);
+    fixture.run("channels");
+    assertThat(fixture.out()).isEqualTo("7100385569442913166  #ubuntu\n");
+  }
+
+  @Test
+  void json_hasThePayload_alsoOfTheLowestId() {
+    fixture.run("append", "42", "hi", "--author", "al", "--id", MessageId.MIN.toString());
+    fixture.run("history", "42", "--all", "-o", "json");
+    assertThat(fixture.jsonLines().getFirst().get("payload_base64").asString())
+        .asBase64Decoded()
+        .asString(UTF_8)
+        .isEqualTo("{\"author\":\"al\"}");
   }
 
   private List<MessageId> storeTen() {

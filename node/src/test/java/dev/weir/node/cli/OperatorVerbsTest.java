@@ -113,6 +113,17 @@ class OperatorVerbsTest {
   }
 
   @Test
+  void top_showsNames_ifThePortsForClientsAnswer() {
+    fixture.run("append", "#ubuntu", "hi");
+    region.node("eu-1").top = List.of(new HotChannel("7100385569442913166", 500, 2, 1));
+    assertThat(fixture.run("top")).isZero();
+    assertThat(fixture.out()).contains("NODES  NAME\n").endsWith("1      #ubuntu\n");
+    fixture.isReachable = false;
+    assertThat(fixture.run("top")).isZero();
+    assertThat(fixture.out()).contains("7100385569442913166").doesNotContain("NAME");
+  }
+
+  @Test
   void top_saysWhoseReadsAreMissing_butNotOfThoseWhoAreGone() {
     region.node("eu-1").top = List.of(new HotChannel("42", 500, 2, 2));
     region.stop("eu-2");

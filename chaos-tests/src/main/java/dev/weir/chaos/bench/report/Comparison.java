@@ -5,6 +5,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
+import dev.weir.node.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ public record Comparison(String scenario, List<Change> changes) {
           file + " holds no report: make one with weir bench run SCENARIO -o json");
     } catch (IOException | JacksonException e) {
       throw new WeirException(
-          ErrorCode.FILE_UNREADABLE, "cannot read %s: %s".formatted(file, e.getMessage()), e);
+          ErrorCode.FILE_UNREADABLE, "cannot read %s: %s".formatted(file, FileErrors.reason(e)), e);
     }
   }
 

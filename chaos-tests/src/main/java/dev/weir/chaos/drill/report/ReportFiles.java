@@ -3,6 +3,7 @@ package dev.weir.chaos.drill.report;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.text.ControlCharacters;
+import dev.weir.node.text.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +101,8 @@ public final class ReportFiles {
 
   private static WeirException unreadable(String verb, Path path, IOException e) {
     return new WeirException(
-        ErrorCode.FILE_UNREADABLE, "cannot %s %s: %s".formatted(verb, path, e), e);
+        ErrorCode.FILE_UNREADABLE,
+        "cannot %s %s: %s".formatted(verb, path, FileErrors.reason(e)),
+        e);
   }
 }

@@ -1,0 +1,217 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
+import dev.weir.node.export.ExportFile;
+import dev.weir.node.export.ExportPosition;
+import dev.weir.node.export.ExportReader;
+import dev.weir.node.export.ExportSink;
+import dev.weir.node.export.Exporter;
+import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.text.FileErrors;
+import dev.weir.topology.ChannelId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Writes channels to a file. */
+@Command(
+    name = "export",
+    header = "Writes channels to a file that import reads back unchanged.",
+    customSynopsis = "weir export [OPTIONS] (CHANNEL... | --all) FILE",
+    description =
+        "Writes one JSON object a line, with ids, authors, edit times and payloads. FILE appears"
+            + " when it is complete. After an interruption the same command continues.",
+    exitCodeList = {
+      " 0:done",
+      " 1:failed or interrupted, or a given channel has no messages",
+      " 2:a mistake in the command line",
+      "69:no node could serve it; the same command continues later",
+    },
+    footer = {
+      "  weir export --all chat.ndjson.gz",
+      "  weir export '#ubuntu' 42 two.ndjson",
+      "  weir export 42 - | jq .content",
+    })
+final class ExportVerb implements Verb {
+
+  private static final String STANDARD_OUTPUT = "-";
+  private static final Pattern FILE_NAME = Pattern.compile("(?is).*(/.*|\\.(ndjson|jsonl?|gz))");
+
+  @Mixin private Nodes nodes = new Nodes();
+
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "CHANNEL... FILE",
+      hideParamSyntax = true,
+      description =
+          "Numbers or names of channels, then the file: gzip if its name ends in .gz, or - for"
+              + " standard output.")
+  private List<String> arguments = List.of();
+
+  @Option(names = "--all", description = "Every channel.")
+  private boolean all;
+
+  @Option(
+      names = "--level",
+      paramLabel = "LEVEL",
+      description = "The level of the reads: eventual, session (the default) or strong.")
+  private ReadLevel level = ReadLevel.SESSION;
+
+  @Option(names = "--force", description = "Replace FILE if it exists.")
+  private boolean force;
+
+  @Option(names = "--restart", description = "Discard an unfinished export to FILE.")
+  private boolean restart;
+
+  @Override
+  public Section section() {
+    return Section.MESSAGES;
+  }
+
+  @Override
+  public int run(Shell shell) {
+    List<NumberOrName> given =
+        arguments.subList(0, arguments.size() - 1).stream().map(ExportVerb::channel).toList();
+    if (all != given.isEmpty()) {
+      throw WeirException.invalid("give either channels or --all, and then the file");
+    }
+    List<ChannelId> channels =
+        given.stream().map(each -> new ChannelId(each.id())).distinct().toList();
+    String target = arguments.getLast();
+    Optional<Path> file =
+        target.equals(STANDARD_OUTPUT) ? Optional.empty() : Optional.of(checked(target));
+    Output output = shell.output();
+    try (Connection connection = nodes.connect(shell)) {
+      ExportReader reader =
+          new ExportReader(connection.messages(), () -> connection.call().at(level));
+      ExportPosition end;
+      try (var _ = shell.onInterrupt(reader::stop)) {
+        end =
+            file.isPresent()
+                ? toFile(shell, reader, channels, file.get())
+                : toOutput(output, reader, channels);
+      } finally {
+        reader.stop();
+      }
+      if (end.channels() >= channels.size()) {
+        return ExitStatus.OK;
+      }
+      Lookups lookups = new Lookups(connection);
+      given.forEach(each -> lookups.explainIfEmpty(each).ifPresent(output::note));
+      return ExitStatus.FAILED;
+    } catch (CancellationException _) {
+      if (output.isJson() && file.isPresent()) {
+        output.json(Map.of("stopped", true));
+      }
+      return ExitStatus.FAILED;
+    } catch (IOException e) {
+      throw new WeirException(
+          ErrorCode.FILE_UNREADABLE,
+          "cannot write %s: %s".formatted(target, FileErrors.reason(e)),
+          e);
+    }
+  }
+
+  private static NumberOrName channel(String text) {
+    try {
+      return NumberOrName.channel(text);
+    } catch (IllegalArgumentException e) {
+      throw new WeirException(ErrorCode.INVALID_ARGUMENT, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Refuses a channel in the file's place, and a file that the final rename would destroy. */
+  private Path checked(String name) {
+    Path file = Path.of(name);
+    if (!all && !FILE_NAME.matcher(name).matches()) {
+      throw WeirException.invalid(
+          "the last argument is the file: add one such as chat.ndjson.gz, or write ./" + name);
+    }
+    if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+      if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        throw WeirException.invalid(
+            name + " is a directory, link or device: name a file, or - for standard output");
+      }
+      if (!force) {
+        throw WeirException.invalid(name + " exists; --force replaces it");
+      }
+    }
+    return file;
+  }
+
+  private ExportPosition toOutput(Output output, ExportReader reader, List<ChannelId> channels)
+      throws IOException {
+    ExportSink sink =
+        (lines, _) -> {
+          output.text(lines);
+          output.flush();
+        };
+    return export(new Exporter(reader, sink, ExportPosition.START, (_, _) -> {}), channels);
+  }
+
+  private ExportPosition toFile(
+      Shell shell, ExportReader reader, List<ChannelId> channels, Path path) throws IOException {
+    Output output = shell.output();
+    long begunNanos = shell.ticker().nanos();
+    String source = "%s at %s, %s".formatted(all ? "all" : channels, nodes.contacts(shell), level);
+    try (ExportFile file = ExportFile.open(path, source)) {
+      ExportPosition start = restart ? file.restart() : file.resume();
+      if (start.messages() > 0) {
+        output.note("continuing after %,d messages".formatted(start.messages()));
+      }
+      ExportPosition end;
+      try (ExportProgress progress = new ExportProgress(output, shell.ticker())) {
+        end = export(new Exporter(reader, file, start, progress), channels);
+      } catch (WeirException | CancellationException | IOException e) {
+        output.note(
+            "the export is unfinished: the same command%s continues it"
+                .formatted(restart ? " without --restart" : ""));
+        throw e;
+      }
+      file.complete();
+      tell(output, path, start, end, (shell.ticker().nanos() - begunNanos) / 1e9);
+      return end;
+    }
+  }
+
+  private ExportPosition export(Exporter exporter, List<ChannelId> channels) throws IOException {
+    return all ? exporter.all() : exporter.some(channels);
+  }
+
+  private static void tell(
+      Output output, Path file, ExportPosition start, ExportPosition end, double seconds)
+      throws IOException {
+    long bytes = Files.size(file);
+    if (output.isJson()) {
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("messages", end.messages());
+      json.put("channels", end.channels());
+      json.put("bytes", bytes);
+      json.put("seconds", Math.round(seconds * 1_000) / 1_000.0);
+      json.put("resumed_after", start.messages());
+      json.put("stopped", false);
+      output.json(json);
+    }
+    TextTable.of("MESSAGES", "CHANNELS", "BYTES", "SECONDS", "FILE")
+        .row(
+            "%,d".formatted(end.messages()),
+            "%,d".formatted(end.channels()),
+            "%,d".formatted(bytes),
+            "%.1f".formatted(seconds),
+            file)
+        .print(output);
+  }
+}

@@ -1,0 +1,34 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The names of the channels that {@code weir top} shows. A channel is looked up once while it stays
+ * on the list, so a watch does not wait each second for a database that is down.
+ */
+final class NameCache {
+
+  private Set<ChannelId> listed = Set.of();
+  private final Map<ChannelId, String> names = new HashMap<>();
+
+  /** The known names of these channels. */
+  Map<ChannelId, String> of(List<ChannelId> channels, Supplier<Connection> connector) {
+    List<ChannelId> added = channels.stream().filter(each -> !listed.contains(each)).toList();
+    listed = Set.copyOf(channels);
+    names.keySet().retainAll(listed);
+    if (!added.isEmpty()) {
+      try (Connection connection = connector.get()) {
+        names.putAll(new Lookups(connection).names(added));
+      } catch (WeirException _) {
+        // Operators need not reach the ports for clients: the numbers are shown alone.
+      }
+    }
+    return Map.copyOf(names);
+  }
+}

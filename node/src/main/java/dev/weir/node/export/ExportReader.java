@@ -1,0 +1,124 @@
+package dev.weir.node.export;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.ChannelPage;
+import dev.weir.messages.Channels;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.GetChannelNames;
+import dev.weir.messages.History;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.messages.Slice;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The reads of an export, repeated after failures that may pass. Methods block; any thread. */
+public final class ExportReader {
+
+  /** With pauses that double, about 25 s in all: enough for a failover. */
+  private static final int MAX_TRIES = 10;
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
+  private final Room nodes;
+  private final Supplier<Call> calls;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+
+  /**
+   * A reader.
+   *
+   * @param calls gives each try its deadline and level
+   */
+  public ExportReader(Room nodes, Supplier<Call> calls) {
+    this.nodes = nodes;
+    this.calls = calls;
+  }
+
+  /** Ends every pause. Further reads throw {@link CancellationException}. */
+  public void stop() {
+    stopped.countDown();
+  }
+
+  /** The earliest messages above an id. A fresh slice keeps the client from adding late ones. */
+  Page after(ChannelId channel, MessageId id) {
+    return ask(new History(channel, new Slice.After(id), History.MAX_LIMIT));
+  }
+
+  Optional<MessageId> newest(ChannelId channel) {
+    return ask(new History(channel, Slice.newest(), 1)).messages().stream()
+        .map(Message::id)
+        .findFirst();
+  }
+
+  ChannelPage channels(Optional<ChannelId> after) {
+    return ask(new Channels(after, Channels.MAX_LIMIT));
+  }
+
+  /** Empty from a node that stores no names. */
+  Map<ChannelId, String> names(List<ChannelId> channels) {
+    try {
+      return channels.isEmpty() ? Map.of() : ask(new GetChannelNames(channels)).names();
+    } catch (WeirException e) {
+      if (e.code() == ErrorCode.UNKNOWN_OPERATION) {
+        return Map.of();
+      }
+      throw e;
+    }
+  }
+
+  private <A extends Answer> A ask(Request<A> request) {
+    Duration pause = Duration.ZERO;
+    for (int tries = 1; !isStoppedWithin(pause); tries++) {
+      try {
+        return whole(nodes.pass(request, calls.get()).toCompletableFuture().join());
+      } catch (CompletionException e) {
+        WeirException failure = WeirException.of(e);
+        if (tries == MAX_TRIES || !mayPass(failure.code())) {
+          throw failure;
+        }
+        pause = FIRST_PAUSE.multipliedBy(1L << (tries - 1)).plus(failure.retryAfter());
+      }
+    }
+    throw new CancellationException();
+  }
+
+  /** A degraded answer would leave a gap that the file does not show. */
+  private static <A extends Answer> A whole(Served<A> served) {
+    served
+        .receipt()
+        .degraded()
+        .ifPresent(degraded -> {
+          throw new WeirException(ErrorCode.UNAVAILABLE, "an answer " + degraded);
+        });
+    return served.answer();
+  }
+
+  private static boolean mayPass(ErrorCode code) {
+    return code.isRetryable()
+        || code == ErrorCode.OVERLOADED
+        || code == ErrorCode.DEADLINE_EXCEEDED;
+  }
+
+  private boolean isStoppedWithin(Duration pause) {
+    try {
+      return stopped.await(pause.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+}

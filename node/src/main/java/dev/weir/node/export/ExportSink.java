@@ -1,0 +1,15 @@
+package dev.weir.node.export;
+
+import java.io.IOException;
+
+/** Takes the lines of an export, a chunk at a time. */
+@FunctionalInterface
+public interface ExportSink {
+
+  /**
+   * Writes whole lines. The last chunk may be empty.
+   *
+   * @param position of the last line
+   */
+  void write(String lines, ExportPosition position) throws IOException;
+}
