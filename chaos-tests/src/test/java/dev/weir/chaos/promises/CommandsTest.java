@@ -34,7 +34,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25",
               798,
-              "de6f16b8f64d3733567b70a0adde17d6e0bfa54b89472ba09cd5a80319e55dd7"));
+              "de6f16b8f64d3733567b70a0adde17d6e0bfa54b89472ba09cd5a80319e55dd7"),
+          new Seal(
+              "2026-12-25, formats",
+              809,
+              "3a48c46392290dcc616cb04b2b64a98eeb39d3b6b3dca329bf66009f4daaedbd"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

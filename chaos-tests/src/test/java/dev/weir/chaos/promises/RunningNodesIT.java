@@ -35,7 +35,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25",
               374,
-              "f47ef38732a799d13595833e4a2787cc86f1486038c04ac0b4edaea603894a14"));
+              "f47ef38732a799d13595833e4a2787cc86f1486038c04ac0b4edaea603894a14"),
+          new Seal(
+              "2026-12-25, formats",
+              386,
+              "28136dcd107a963e81b4ef5180bffa5d44f0989465778c7f29acfa6f6f3ed905"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",

@@ -28,6 +28,9 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private static final long MEGABYTE = 1_000_000;
   private static final String CLEAR_LINE = "\r\u001b[K";
 
+  /** An element of {@code assumed} and {@code left_out}. */
+  record Kind(String what, long count) {}
+
   private final Output output;
   private final ImportSource source;
   private @Nullable ProgressBar bar;
@@ -201,10 +204,16 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   private Map<String, Object> withFindings(Map<String, Object> json, Remarks remarks) {
     json.put("formats", formats());
-    json.put("assumed", remarks.assumed());
-    json.put("left_out", remarks.lost());
+    json.put("assumed", kinds(remarks.assumed()));
+    json.put("left_out", kinds(remarks.lost()));
     json.put("rejections", rejections);
     return json;
+  }
+
+  private static List<Kind> kinds(Map<String, Long> counts) {
+    return counts.entrySet().stream()
+        .map(each -> new Kind(each.getKey(), each.getValue()))
+        .toList();
   }
 
   private List<String> formats() {

@@ -184,6 +184,10 @@ class ImportVerbTest {
             """);
     assertThat(fixture.err()).startsWith("line 5: time 2030");
     assertThat(folder).isDirectoryNotContaining("glob:**.weir-import*");
+
+    fixture.run("import", file.toString(), "--check", "-o", "json");
+    assertThat(fixture.json().at("/assumed/0/count").asInt()).isEqualTo(3);
+    assertThat(fixture.json().at("/top_channels/0/id").asString()).isEqualTo("42");
   }
 
   @Test

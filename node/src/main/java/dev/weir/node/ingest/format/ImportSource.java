@@ -4,9 +4,10 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.ingest.Remarks;
 import dev.weir.node.ingest.Source;
+import dev.weir.node.text.FileErrors;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -116,9 +116,9 @@ public final class ImportSource implements Source {
   }
 
   static String reason(IOException e) {
-    return e instanceof AccessDeniedException
-        ? "permission denied for " + e.getMessage()
-        : Objects.toString(e.getMessage(), "the file ends too early");
+    return e instanceof EOFException && e.getMessage() == null
+        ? "the file ends too early"
+        : FileErrors.reason(e);
   }
 
   private void readPath(Path path, Sink sink) throws IOException {
