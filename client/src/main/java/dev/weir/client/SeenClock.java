@@ -25,9 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>Every answer's clock counts, unless it is far ahead of the machine's and {@link FarClocks}
  * finds the node's clock wrong: the client could write nothing at the other nodes. What a message
- * shows counts unless it lies further ahead of the answer's own clock than nodes accept from any
- * writer: one message imported with a wrong date would otherwise date all that is written by those
- * who saw it.
+ * shows counts unless it lies further ahead of the nodes' clocks than nodes accept from any writer:
+ * one message imported with a wrong date would otherwise date all that is written by those who saw
+ * it.
  */
 final class SeenClock {
 
@@ -42,6 +42,9 @@ final class SeenClock {
   private final FarClocks far = new FarClocks();
   private final AtomicLong seenMicros = new AtomicLong();
   private final AtomicLong readId = new AtomicLong(Long.MIN_VALUE);
+
+  /** The latest time of any node whose clock counts: a node that is behind hides no message. */
+  private long latestNodeMicros;
 
   /** The latest messages of which nothing remains to be seen: many readers get the same ones. */
   private List<Message> observed = List.of();
@@ -112,8 +115,9 @@ final class SeenClock {
     FarClocks.Verdict verdict = far.heard(nodes - own, ticker.nanos());
     if (verdict == FarClocks.Verdict.RIGHT) {
       see(nodes);
+      latestNodeMicros = Math.max(latestNodeMicros, nodes);
     }
-    long now = verdict == FarClocks.Verdict.AHEAD ? own : nodes;
+    long now = verdict == FarClocks.Verdict.AHEAD ? own : Math.max(nodes, latestNodeMicros);
     Reply reply = frame.reply();
     if (reply instanceof Reply.Named named) {
       observe(named.id(), now);

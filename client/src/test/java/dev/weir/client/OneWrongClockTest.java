@@ -88,4 +88,12 @@ class OneWrongClockTest {
     hear(Duration.ZERO, new Reply.Pong());
     assertThat(lead()).isBetween(Duration.ZERO, Duration.ofSeconds(1));
   }
+
+  @Test
+  void messageFromANodeThatIsBehind_countsAsRead() {
+    MessageId id = MessageId.of(micros(Duration.ofSeconds(1)) / 1_000, 0, 1, 0);
+    seen.observe(new ResponseFrame(1, micros(Duration.ZERO), new Reply.Pong()));
+    seen.observe(new ResponseFrame(2, micros(AHEAD.negated()), new Reply.Named(id)));
+    assertThat(seen.readId()).isEqualTo(id.value());
+  }
 }

@@ -37,6 +37,9 @@ final class NodeNames implements LongFunction<MessageId> {
    */
   private record Generation(Naming naming, NodeLease lease, long basisMillis) {}
 
+  /** Clients refuse names that are further ahead, whatever drift the node allows. */
+  private static final long MAX_STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
   private final Footing footing;
   private final NodeLease.Source source;
   private final ScheduledExecutorService scheduler;
@@ -89,7 +92,8 @@ final class NodeNames implements LongFunction<MessageId> {
   }
 
   private boolean hasSteppedSince(Generation since) {
-    return Math.abs(basisMillis() - since.basisMillis()) > drift.toMillis();
+    return Math.abs(basisMillis() - since.basisMillis())
+        > Math.min(drift.toMillis(), MAX_STEP_MILLIS);
   }
 
   @Override

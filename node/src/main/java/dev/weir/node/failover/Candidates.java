@@ -1,5 +1,6 @@
 package dev.weir.node.failover;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,9 +55,14 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
     return false;
   }
 
+  /** In their configured order, but those that are as slow as home come last. */
+  List<Peer> peersByPreference() {
+    return around.peers().stream().sorted(Comparator.comparing(Peer::isPassedOver)).toList();
+  }
+
   /** The first one that was not asked yet and admits it. */
   Optional<Peer> enterPeer() {
-    for (Peer peer : around.peers()) {
+    for (Peer peer : peersByPreference()) {
       if (!wasAsked(peer) && peer.isUsable() && peer.enter(nature) == Admittance.ADMITTED) {
         return Optional.of(peer);
       }

@@ -180,9 +180,7 @@ public final class CatchUpRepair implements Room {
   private synchronized Optional<Request<?>> nextRead() {
     long now = clocks.ticker().nanos();
     away = false;
-    while (!outages.isEmpty() && now - outages.getFirst().endedNanos() > LASTS.toNanos()) {
-      outages.removeFirst();
-    }
+    forgetOldOutages(now);
     if (reading || now - nextNanos < 0) {
       return Optional.empty();
     }
@@ -193,12 +191,20 @@ public final class CatchUpRepair implements Room {
     return reading ? Optional.of(waiting.removeFirst()) : Optional.empty();
   }
 
-  private void finish() {
-    if (overflowed || !waiting.isEmpty()) {
+  private void forgetOldOutages(long nowNanos) {
+    boolean incomplete = false;
+    while (!outages.isEmpty() && nowNanos - outages.getFirst().endedNanos() > LASTS.toNanos()) {
+      outages.removeFirst();
+      incomplete = overflowed || !waiting.isEmpty();
+    }
+    if (incomplete) {
       log.warn(
-          "some channels were not compared with other regions after the outage; if a database node"
+          "some channels were not compared with other regions after an outage; if a database node"
               + " was killed meanwhile, repair the keyspace: see docs/failover.md");
     }
+  }
+
+  private void finish() {
     active = false;
     overflowed = false;
     waiting.clear();

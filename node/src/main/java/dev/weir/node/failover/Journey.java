@@ -177,8 +177,8 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
 
   private Plan<A> firstAbroad(long now, boolean channelOpen) {
     boolean full = false;
-    for (Peer peer : around.peers()) {
-      Admittance said = peer.isPassedOver() ? Admittance.OPEN : peer.enter(nature);
+    for (Peer peer : candidates.peersByPreference()) {
+      Admittance said = peer.enter(nature);
       if (said == Admittance.ADMITTED) {
         return ask(peer, now, false, false);
       }

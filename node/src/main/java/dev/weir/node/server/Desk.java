@@ -60,8 +60,7 @@ final class Desk {
 
   /**
    * The time that answers carry. It never runs backwards, unless the machine's clock was far ahead
-   * and has been set right: clients and other nodes would else follow the wrong time until it
-   * comes.
+   * and has been set right. Clients and other nodes must not follow the wrong time.
    */
   long clockMicros() {
     long wall = clock.wallMicros();
