@@ -200,9 +200,9 @@ public final class Channel {
   }
 
   /**
-   * Replaces a message's text and keeps its payload, which is read first. A payload that another
-   * edit writes at the same time may be overwritten. A client whose access token may not read
-   * writes an empty payload.
+   * Replaces a message's text and keeps its payload, which is read first. A newer payload that this
+   * read misses is overwritten. The payload becomes empty if the access token may not read, or if
+   * only an unreachable region has the message.
    */
   public void edit(MessageId message, String text) {
     textEdit(message, text).run();
@@ -297,7 +297,11 @@ public final class Channel {
   }
 
   private TextEdit textEdit(MessageId message, String text) {
-    return new TextEdit(session, new Edit(id, message, Body.of(text), timeAfter(message)), write());
+    return new TextEdit(
+        session,
+        new Edit(id, message, Body.of(text), timeAfter(message)),
+        write(),
+        client.halfway());
   }
 
   private void deleteBulk(DeleteBulk first) {

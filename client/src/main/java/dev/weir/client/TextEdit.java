@@ -2,6 +2,7 @@ package dev.weir.client;
 
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
@@ -21,18 +22,18 @@ import java.util.concurrent.CompletionStage;
  * order, whichever read ends first.
  *
  * @param edit the new text, with an empty payload
- * @param write the edit's call; the reads share its deadline
+ * @param write the edit's call; the first read shares its deadline
+ * @param halfway ends the second read, so that the edit has time left
  */
-record TextEdit(Session session, Edit edit, Call write) {
+record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
 
   /** Blocks. */
   void run() {
     Found found;
     try {
-      found = session.ask(get(), read(ReadLevel.SESSION));
+      found = session.ask(get(), Call.by(write.deadline()));
       if (found.message().isEmpty()) {
-        // Another region may hold the message, and the edit would erase its payload there.
-        found = session.ask(get(), read(ReadLevel.STRONG));
+        found = searchAllReplicas();
       }
     } catch (WeirException e) {
       found = nothingIfForbidden(e);
@@ -43,10 +44,10 @@ record TextEdit(Session session, Edit edit, Call write) {
   /** As {@link #run}, without blocking. */
   CompletionStage<Void> start() {
     return session
-        .get(get(), read(ReadLevel.SESSION))
+        .get(get(), Call.by(write.deadline()))
         .thenCompose(found ->
             found.message().isEmpty()
-                ? session.get(get(), read(ReadLevel.STRONG))
+                ? session.get(get(), strong()).exceptionally(failure -> found)
                 : CompletableFuture.completedStage(found))
         .exceptionally(failure -> nothingIfForbidden(WeirException.of(failure)))
         .thenCompose(found -> session.edit(withPayloadOf(found), write))
@@ -57,8 +58,17 @@ record TextEdit(Session session, Edit edit, Call write) {
     return new Get(edit.channel(), edit.id());
   }
 
-  private Call read(ReadLevel level) {
-    return Call.by(write.deadline()).at(level);
+  /** Another region may hold the message. A replica that is down must not stop the edit. */
+  private Found searchAllReplicas() {
+    try {
+      return session.ask(get(), strong());
+    } catch (WeirException e) {
+      return new Found(Optional.empty());
+    }
+  }
+
+  private Call strong() {
+    return Call.by(halfway).at(ReadLevel.STRONG);
   }
 
   /** An access token with the role "write" alone is enough to edit. */

@@ -193,6 +193,11 @@ public final class WeirClient implements Room, AutoCloseable {
     return clock.nextMicros();
   }
 
+  /** Half of the configured timeout, from now. */
+  Deadline halfway() {
+    return Deadline.in(config.timeout().dividedBy(2), ticker);
+  }
+
   /** What the client dates things with. */
   HybridClock clock() {
     return clock;

@@ -73,6 +73,16 @@ class TextEditTest extends ClientFixture {
     assertThat(body()).isEqualTo(Body.of("new"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void replicaThatIsDown_stopsNoEdit(boolean async) {
+    gets.put(
+        ReadLevel.SESSION, (peer, frame) -> peer.answer(frame.id(), new Found(Optional.empty())));
+    refuse(ReadLevel.STRONG, ErrorCode.UNAVAILABLE);
+    edit(async);
+    assertThat(body().content()).isEqualTo("new");
+  }
+
   private void edit(boolean async) {
     if (async) {
       channel.editAsync(id, "new").toCompletableFuture().join();

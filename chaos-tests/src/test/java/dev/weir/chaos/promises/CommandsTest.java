@@ -38,7 +38,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25, formats",
               809,
-              "3a48c46392290dcc616cb04b2b64a98eeb39d3b6b3dca329bf66009f4daaedbd"));
+              "3a48c46392290dcc616cb04b2b64a98eeb39d3b6b3dca329bf66009f4daaedbd"),
+          new Seal(
+              "2026-12-25",
+              810,
+              "bec290427487c7ab74abdbade6511836491e9dbffb8b703d1f5792cc8f0203b2"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -2,6 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
@@ -64,22 +65,26 @@ final class AppendVerb implements Verb {
         NumberOrName.parse(author != null ? author : System.getProperty("user.name", "weir"));
     Author writer = Author.of(named);
     ChannelId id = new ChannelId(channel.id());
-    MessageId message;
     try (Connection connection = nodes.connect(shell)) {
-      message = givenId != null ? givenId : AnswerWait.await(connection.nameMessage());
+      MessageId message = givenId != null ? givenId : AnswerWait.await(connection.nameMessage());
       Append append = new Append(id, message, writer.id(), new Body(text, writer.payload()));
       Lookups lookups = new Lookups(connection);
       if (givenId != null) {
-        refuseTakenId(lookups, append);
+        refuseTakenId(connection, append);
       }
       send(connection, append);
       if (givenId != null && lookups.isMissing(id, message)) {
         throw WeirException.invalid(
             "message %s was deleted and stays so; leave --id out for a new one".formatted(message));
       }
+      // Printed first: a busy node lets the name wait.
+      print(shell.output(), id, message);
       lookups.rememberName(channel);
     }
-    Output output = shell.output();
+    return ExitStatus.OK;
+  }
+
+  private static void print(Output output, ChannelId id, MessageId message) {
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("channel", id.toString());
@@ -88,15 +93,23 @@ final class AppendVerb implements Verb {
       output.json(json);
     }
     output.line(message.toString());
-    return ExitStatus.OK;
+    output.flush();
   }
 
   /** The database would mix two messages under one id, cell by cell. */
-  private static void refuseTakenId(Lookups lookups, Append append) {
+  private static void refuseTakenId(Connection connection, Append append) {
+    Found found;
+    try {
+      found = connection.ask(new Get(append.channel(), append.id()));
+    } catch (WeirException e) {
+      if (e.code() == ErrorCode.FORBIDDEN) {
+        return;
+      }
+      throw e;
+    }
     boolean isTaken =
-        lookups
-            .tryAsk(new Get(append.channel(), append.id()))
-            .flatMap(Found::message)
+        found
+            .message()
             .filter(stored ->
                 stored.author() != append.author()
                     || (stored.editedAt().isEmpty() && !stored.body().equals(append.body())))

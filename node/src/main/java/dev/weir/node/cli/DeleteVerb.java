@@ -81,7 +81,7 @@ final class DeleteVerb implements Verb {
           "id",
           id,
           !isMissing,
-          isMissing ? lookups.noSuchMessage(channel, id) : "deleted " + id);
+          isMissing ? lookups.noSuchMessage(channel, id, shell.output()) : "deleted " + id);
       return isMissing ? ExitStatus.FAILED : ExitStatus.OK;
     }
   }

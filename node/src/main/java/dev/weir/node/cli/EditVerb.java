@@ -50,7 +50,9 @@ final class EditVerb implements Verb {
     try (Connection connection = nodes.connect(shell)) {
       edited = edit(connection, id);
       if (!edited) {
-        shell.output().note(new Lookups(connection).noSuchMessage(channel, message));
+        shell
+            .output()
+            .note(new Lookups(connection).noSuchMessage(channel, message, shell.output()));
       }
     }
     Output output = shell.output();
@@ -63,7 +65,6 @@ final class EditVerb implements Verb {
     } else if (edited) {
       output.line("edited " + message);
     }
-
     return edited ? ExitStatus.OK : ExitStatus.FAILED;
   }
 

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ import picocli.CommandLine.Parameters;
     })
 final class ExportVerb implements Verb {
 
+  /** A nightly job must not complete the last night's export unasked. */
+  private static final Duration MAX_AGE = Duration.ofHours(12);
+
   private static final String STANDARD_OUTPUT = "-";
   private static final Pattern FILE_NAME = Pattern.compile("(?is).*(/.*|\\.(ndjson|jsonl?|gz))");
 
@@ -76,6 +80,9 @@ final class ExportVerb implements Verb {
   @Option(names = "--restart", description = "Discard an unfinished export to FILE.")
   private boolean restart;
 
+  @Option(names = "--resume", description = "Continue an export that began over 12 hours ago.")
+  private boolean resume;
+
   @Override
   public Section section() {
     return Section.MESSAGES;
@@ -97,16 +104,19 @@ final class ExportVerb implements Verb {
     try (Connection connection = nodes.connect(shell)) {
       ExportReader reader =
           new ExportReader(connection.messages(), () -> connection.call().at(level));
-      ExportPosition end;
+      boolean isWhole;
       try (var _ = shell.onInterrupt(reader::stop)) {
-        end =
+        isWhole =
             file.isPresent()
                 ? toFile(shell, reader, channels, file.get())
-                : toOutput(output, reader, channels);
+                : toOutput(output, reader, channels).channels() >= channels.size();
       } finally {
         reader.stop();
       }
-      if (end.channels() >= channels.size()) {
+      if (reader.missedNames()) {
+        output.note("names of channels may be missing: a node of an older version answered");
+      }
+      if (isWhole) {
         return ExitStatus.OK;
       }
       Lookups lookups = new Lookups(connection);
@@ -162,15 +172,22 @@ final class ExportVerb implements Verb {
     return export(new Exporter(reader, sink, ExportPosition.START, (_, _) -> {}), channels);
   }
 
-  private ExportPosition toFile(
-      Shell shell, ExportReader reader, List<ChannelId> channels, Path path) throws IOException {
+  /** Returns whether the file was written, with every given channel. */
+  private boolean toFile(Shell shell, ExportReader reader, List<ChannelId> channels, Path path)
+      throws IOException {
     Output output = shell.output();
     long begunNanos = shell.ticker().nanos();
     String source = "%s at %s, %s".formatted(all ? "all" : channels, nodes.contacts(shell), level);
-    try (ExportFile file = ExportFile.open(path, source)) {
+    try (ExportFile file = ExportFile.open(path, source, shell.clock().instant())) {
       ExportPosition start = restart ? file.restart() : file.resume();
       if (start.messages() > 0) {
-        output.note("continuing after %,d messages".formatted(start.messages()));
+        String began = Shown.time(file.started());
+        if (!resume && file.started().plus(MAX_AGE).isBefore(shell.clock().instant())) {
+          throw WeirException.invalid(
+              "an unfinished export began at %s: give --resume or --restart".formatted(began));
+        }
+        output.note(
+            "continuing the export of %s after %,d messages".formatted(began, start.messages()));
       }
       ExportPosition end;
       try (ExportProgress progress = new ExportProgress(output, shell.ticker())) {
@@ -181,9 +198,21 @@ final class ExportVerb implements Verb {
                 .formatted(restart ? " without --restart" : ""));
         throw e;
       }
+      boolean isWhole = end.channels() >= channels.size();
+      boolean isEmpty = end.messages() == 0;
+      if ((isEmpty && !all) || ((isEmpty || !isWhole) && Files.exists(path))) {
+        var _ = file.restart();
+        output.note(
+            "%s was not written: %s"
+                .formatted(path, isEmpty ? "there are no messages" : "a channel is empty"));
+        if (output.isJson()) {
+          output.json(Map.of("messages", 0));
+        }
+        return false;
+      }
       file.complete();
       tell(output, path, start, end, (shell.ticker().nanos() - begunNanos) / 1e9);
-      return end;
+      return isWhole;
     }
   }
 

@@ -47,7 +47,9 @@ final class GetVerb implements Verb {
       reader = reading.over(connection);
       found = reader.ask(new Get(id, message)).message();
       if (found.isEmpty()) {
-        shell.output().note(new Lookups(connection).noSuchMessage(channel, message));
+        shell
+            .output()
+            .note(new Lookups(connection).noSuchMessage(channel, message, shell.output()));
       }
     }
     Output output = shell.output();

@@ -213,7 +213,6 @@ final class HistoryVerb implements Verb {
     for (Message message : page.messages().reversed()) {
       output.line(Shown.line(message, width, output.style()));
     }
-
     String command =
         "weir history %s%s".formatted(ShellWord.quoted(channel.text()), nodes.asGiven());
     page.older()

@@ -10,8 +10,10 @@ import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.NameChannels;
 import dev.weir.messages.Request;
+import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.ingest.AnswerWait;
 import dev.weir.node.ingest.NumberOrName;
 import dev.weir.node.text.Spelling;
 import dev.weir.topology.ChannelId;
@@ -23,10 +25,13 @@ import java.util.TreeMap;
 /** Requests that only improve what a command says. Their failure never fails the command. */
 record Lookups(Connection connection) {
 
-  /** The answer, unless the node is too old or too busy, or the access token forbids it. */
+  /** The answer, unless the request fails or the answer is degraded. */
   <A extends Answer> Optional<A> tryAsk(Request<A> request) {
     try {
-      return Optional.of(connection.ask(request));
+      Served<A> served = AnswerWait.await(connection.messages().pass(request, connection.call()));
+      return served.receipt().degraded().isPresent()
+          ? Optional.empty()
+          : Optional.of(served.answer());
     } catch (WeirException _) {
       return Optional.empty();
     }
@@ -58,10 +63,12 @@ record Lookups(Connection connection) {
     return tryAsk(new Get(channel, id)).filter(found -> found.message().isEmpty()).isPresent();
   }
 
-  /** The note for a message that does not exist. */
-  String noSuchMessage(NumberOrName channel, MessageId id) {
+  /** The note for a message that does not exist. Programs are spared the search for a name. */
+  String noSuchMessage(NumberOrName channel, MessageId id, Output output) {
     boolean mayBeMisspelt =
-        channel.isName() && isEmpty(new ChannelId(channel.id()), Slice.newest());
+        !output.isJson()
+            && channel.isName()
+            && isEmpty(new ChannelId(channel.id()), Slice.newest());
     return "weir: channel %s has no message %s%s"
         .formatted(channel, id, mayBeMisspelt ? suggestion(channel) : "");
   }

@@ -114,7 +114,6 @@ record TimeOrId(MessageId id, boolean isTime) {
   }
 
   private MessageId above() {
-
     return isTime ? new MessageId(id.value() - 1) : id;
   }
 

@@ -16,7 +16,11 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.Locale;
+import java.util.Set;
 import java.util.zip.GZIPOutputStream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
@@ -32,13 +36,15 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ExportFile implements ExportSink, AutoCloseable {
 
   /** What {@code FILE.weir-export} holds. */
-  record Checkpoint(String source, long bytes, ExportPosition position) {}
+  record Checkpoint(String source, Instant started, long bytes, ExportPosition position) {}
 
   private final Path file;
   private final String source;
   private final FileChannel partial;
+  private Instant started;
 
-  private ExportFile(Path file, String source, FileChannel partial) {
+  private ExportFile(Path file, String source, FileChannel partial, Instant now) {
+    this.started = now;
     this.file = file;
     this.source = source;
     this.partial = partial;
@@ -49,13 +55,13 @@ public final class ExportFile implements ExportSink, AutoCloseable {
    *
    * @param source names the nodes and channels; only an export of the same source resumes
    */
-  public static ExportFile open(Path file, String source) throws IOException {
+  public static ExportFile open(Path file, String source, Instant now) throws IOException {
     FileChannel partial = FileChannel.open(beside(file, ".partial"), CREATE, WRITE);
     if (!lock(partial)) {
       partial.close();
       throw new IOException("another export writes it");
     }
-    return new ExportFile(file, source, partial);
+    return new ExportFile(file, source, partial, now);
   }
 
   /**
@@ -64,7 +70,7 @@ public final class ExportFile implements ExportSink, AutoCloseable {
    * @throws WeirException INVALID_ARGUMENT if the checkpoint does not fit
    */
   public ExportPosition resume() throws IOException {
-    if (!Files.exists(checkpointFile())) {
+    if (!Files.exists(checkpointFile()) || partial.size() == 0) {
       return restart();
     }
     Checkpoint saved;
@@ -84,13 +90,25 @@ public final class ExportFile implements ExportSink, AutoCloseable {
       throw unusable("records more than %s.partial holds".formatted(file));
     }
     partial.truncate(saved.bytes()).position(saved.bytes());
+    started = saved.started();
     return saved.position();
   }
 
-  /** Discards what an earlier run has left. */
+  /** When the first run of this export began. */
+  public Instant started() {
+    return started;
+  }
+
+  /** Discards what was written. The new file gets the permissions of the one that it replaces. */
   public ExportPosition restart() throws IOException {
     Files.deleteIfExists(checkpointFile());
     partial.truncate(0);
+    if (Files.exists(file)
+        && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Set<PosixFilePermission> mode = new HashSet<>(Files.getPosixFilePermissions(file));
+      mode.add(PosixFilePermission.OWNER_WRITE); // A resumed export opens it again.
+      Files.setPosixFilePermissions(beside(file, ".partial"), mode);
+    }
     return ExportPosition.START;
   }
 
@@ -102,7 +120,8 @@ public final class ExportFile implements ExportSink, AutoCloseable {
     }
     partial.force(false);
     byte[] json =
-        JsonMapper.shared().writeValueAsBytes(new Checkpoint(source, partial.position(), position));
+        JsonMapper.shared()
+            .writeValueAsBytes(new Checkpoint(source, started, partial.position(), position));
     Path next =
         Files.write(beside(checkpointFile(), ".new"), json, CREATE, TRUNCATE_EXISTING, DSYNC);
     Files.move(next, checkpointFile(), ATOMIC_MOVE);

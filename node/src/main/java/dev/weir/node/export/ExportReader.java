@@ -37,6 +37,7 @@ public final class ExportReader {
   private final Room nodes;
   private final Supplier<Call> calls;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile boolean missedNames;
 
   /**
    * A reader.
@@ -46,6 +47,11 @@ public final class ExportReader {
   public ExportReader(Room nodes, Supplier<Call> calls) {
     this.nodes = nodes;
     this.calls = calls;
+  }
+
+  /** Whether a node was too old to tell names. */
+  public boolean missedNames() {
+    return missedNames;
   }
 
   /** Ends every pause. Further reads throw {@link CancellationException}. */
@@ -74,6 +80,7 @@ public final class ExportReader {
       return channels.isEmpty() ? Map.of() : ask(new GetChannelNames(channels)).names();
     } catch (WeirException e) {
       if (e.code() == ErrorCode.UNKNOWN_OPERATION) {
+        missedNames = true;
         return Map.of();
       }
       throw e;

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -134,7 +135,7 @@ class ExportVerbTest {
 
   @Test
   void secondExportToOneFile_isRefused() throws IOException {
-    try (var _ = ExportFile.open(file, "first")) {
+    try (var _ = ExportFile.open(file, "first", CommandFixture.NOW)) {
       assertThat(export("--all --restart")).isEqualTo(ExitStatus.FAILED);
       assertThat(fixture.err()).contains("another export writes it");
     }
@@ -145,7 +146,30 @@ class ExportVerbTest {
     fixture.run("append", "general", "hi");
     assertThat(export("genral")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err()).contains("did you mean general?");
-    assertThat(lines()).isEmpty();
+    assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void force_replacesOnlyByAWholeExport_andKeepsPermissions() throws IOException {
+    var secret = PosixFilePermissions.fromString("rw-------");
+    Files.setPosixFilePermissions(Files.writeString(file, "precious"), secret);
+    assertThat(export("--all --force")).isEqualTo(ExitStatus.FAILED);
+    fixture.run("append", "1", "hi");
+    assertThat(export("1 2 --force")).isEqualTo(ExitStatus.FAILED);
+    assertThat(file).hasContent("precious");
+
+    Files.writeString(Path.of(file + ".weir-export"), "left by a crash after the rename");
+    assertThat(export("1 --force")).isZero();
+    assertThat(Files.getPosixFilePermissions(file)).isEqualTo(secret);
+  }
+
+  @Test
+  void yesterdaysExport_continuesOnlyIfAsked() throws IOException {
+    interruptedExport("--all");
+    Path checkpoint = Path.of(file + ".weir-export");
+    Files.writeString(checkpoint, Files.readString(checkpoint).replace("2020-06-01", "2020-05-31"));
+    refused("--all", "began at 2020-05-31T12:00:00.000Z: give --resume or --restart");
+    assertThat(export("--all --resume")).isZero();
   }
 
   @Test
@@ -162,6 +186,7 @@ class ExportVerbTest {
         });
     assertThat(export("1")).isZero();
     assertThat(lines()).hasSize(1);
+    assertThat(fixture.err()).contains("names of channels may be missing");
   }
 
   @Test

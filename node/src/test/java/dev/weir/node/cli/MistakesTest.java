@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.messages.Append;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.Degraded;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.NameChannels;
+import dev.weir.messages.Receipt;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import java.text.Normalizer;
@@ -116,6 +118,21 @@ class MistakesTest {
     assertThat(fixture.node.messages(GENERAL)).isEmpty();
     refuse(NameChannels.class, ErrorCode.UNKNOWN_OPERATION);
     assertThat(run("append #new hi")).isZero();
+  }
+
+  @Test
+  void idThatCannotBeChecked_isNotUsed() {
+    refuse(Get.class, ErrorCode.OVERLOADED);
+    assertThat(run("append #général other --id 5")).isEqualTo(ExitStatus.UNAVAILABLE);
+    assertThat(fixture.node.asked(Append.class)).hasSize(1);
+  }
+
+  @Test
+  void degradedAnswer_provesNoAbsence() {
+    Degraded degraded = new Degraded(Degraded.Reason.OTHER_REGION, 1, 1);
+    fixture.node.giveReceipts(
+        new Receipt(Optional.empty(), Optional.of(degraded), Optional.empty()));
+    assertThat(run("delete 42 6")).isZero();
   }
 
   private void refuse(Class<?> type, ErrorCode code) {
