@@ -27,7 +27,16 @@ public record Entry(
     OptionalLong editedMicros,
     String sourceId,
     String sourceReplyTo,
-    boolean isBasic) {
+    boolean isBasic,
+    boolean isPlaceholder) {
+
+  /** Keeps the place of a rejected message, so that its repair moves no other message's id. */
+  public static Entry placeholder(
+      Location location, ChannelId channel, long millis, boolean isBasic) {
+    OptionalLong none = OptionalLong.empty();
+    return new Entry(
+        location, channel, "", millis, none, 0, Body.of(""), none, "", "", isBasic, true);
+  }
 
   /** The channel as errors and reports name it. */
   String channelLabel() {

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 final class EntryCodec {
 
   private static final int ORDINAL_OFFSET = 2 * Long.BYTES + 1;
-  private static final int FIXED_BYTES = 7 * Long.BYTES + 1;
+  private static final int FIXED_BYTES = 7 * Long.BYTES + 2;
 
   /** Neither an id nor a time: both begin in 1970. */
   private static final long ABSENT = Long.MIN_VALUE;
@@ -50,7 +50,7 @@ final class EntryCodec {
     for (byte[] part : parts) {
       out.putInt(part.length).put(part);
     }
-    return out.array();
+    return out.put((byte) (entry.isPlaceholder() ? 1 : 0)).array();
   }
 
   static long ordinal(byte[] encoded) {
@@ -70,7 +70,18 @@ final class EntryCodec {
     String name = text(in);
     Body body = Body.ofUtf8(Payload.of(bytes(in)), Payload.of(bytes(in)));
     return new Entry(
-        location, channel, name, millis, id, author, body, edited, text(in), text(in), isBasic);
+        location,
+        channel,
+        name,
+        millis,
+        id,
+        author,
+        body,
+        edited,
+        text(in),
+        text(in),
+        isBasic,
+        in.get() == 1);
   }
 
   private static OptionalLong optional(long value) {

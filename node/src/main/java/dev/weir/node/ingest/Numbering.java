@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.zip.CRC32C;
 
 /**
  * Gives ids to entries that arrive sorted by channel and time. An entry without a snowflake gets a
@@ -27,12 +28,16 @@ final class Numbering {
   record Numbered(MessageId id, Optional<MessageId> alias) implements Result {}
 
   /** The entry repeats an earlier one. */
-  record Repeated() implements Result {}
+  record Repeated(MessageId id) implements Result {}
+
+  /** The entry is a placeholder. */
+  record Reserved() implements Result {}
 
   /** The entry can have no id. */
   record Refused(String reason) implements Result {}
 
-  private record Seen(Location location, long author, int contentHash, OptionalLong edited) {}
+  private record Seen(
+      MessageId id, Location location, long author, long contentHash, OptionalLong edited) {}
 
   private Map<String, Seen> bySourceId = new HashMap<>();
   private Map<MessageId, Seen> byId = new HashMap<>();
@@ -48,16 +53,14 @@ final class Numbering {
       bySourceId = new HashMap<>();
       byId = new HashMap<>();
     }
-    Seen seen =
-        new Seen(
-            entry.location(),
-            entry.author(),
-            entry.body().content().hashCode(),
-            entry.editedMicros());
+    if (entry.isPlaceholder()) {
+      position++;
+      return new Reserved();
+    }
     Seen namesake = bySourceId.get(entry.sourceId());
-    if (namesake != null && isRepetition(namesake, seen)) {
+    if (namesake != null && isRepetition(namesake, entry)) {
       position += entry.isBasic() ? 1 : 0; // Every basic line has a position, in every release.
-      return new Repeated();
+      return new Repeated(namesake.id);
     }
     Optional<MessageId> positional = nextPositional();
     if (entry.id().isEmpty() && positional.isEmpty()) {
@@ -68,16 +71,19 @@ final class Numbering {
     }
     MessageId id =
         entry.id().isPresent() ? new MessageId(entry.id().getAsLong()) : positional.orElseThrow();
+    Seen seen =
+        new Seen(id, entry.location(), entry.author(), contentHash(entry), entry.editedMicros());
     Seen first = byId.size() < MAX_SEEN ? byId.putIfAbsent(id, seen) : byId.get(id);
     if (first != null) {
-      return isRepetition(first, seen)
-          ? new Repeated()
+      return isRepetition(first, entry)
+          ? new Repeated(id)
           : new Refused("id %s belongs to another message, at %s".formatted(id, first.location));
     }
     if (!entry.sourceId().isEmpty()) {
       bySourceId.putIfAbsent(entry.sourceId(), seen);
     }
-    return new Numbered(id, positional.filter(other -> entry.isBasic() && !other.equals(id)));
+    return new Numbered(
+        id, positional.filter(other -> entry.isBasic() && !byId.containsKey(other)));
   }
 
   private Optional<MessageId> nextPositional() {
@@ -86,8 +92,15 @@ final class Numbering {
         : Optional.of(MessageId.of(millis, 0, MessageId.IMPORT_WORKER, position++));
   }
 
-  private static boolean isRepetition(Seen first, Seen second) {
-    return first.author == second.author
-        && (first.contentHash == second.contentHash || !first.edited.equals(second.edited));
+  private static boolean isRepetition(Seen first, Entry second) {
+    return first.author == second.author()
+        && (first.contentHash == contentHash(second)
+            || !first.edited.equals(second.editedMicros()));
+  }
+
+  private static long contentHash(Entry entry) {
+    CRC32C hash = new CRC32C();
+    hash.update(entry.body().utf8().orElseThrow().view());
+    return hash.getValue();
   }
 }

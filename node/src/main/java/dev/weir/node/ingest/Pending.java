@@ -24,8 +24,8 @@ record Pending(Location location, Message message, boolean isIdKept, Optional<Me
     return alias.map(other ->
         new Pending(
             location,
-            Message.created(other, message.author(), message.body()),
-            false,
+            new Message(other, message.author(), message.body(), message.editedAt()),
+            isIdKept,
             Optional.empty()));
   }
 }

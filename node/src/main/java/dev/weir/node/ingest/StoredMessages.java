@@ -87,6 +87,10 @@ final class StoredMessages {
         .isPresent();
   }
 
+  static boolean isLaterEdit(Message one, Message other) {
+    return one.editedAt().orElse(Instant.MIN).isAfter(other.editedAt().orElse(Instant.MIN));
+  }
+
   /** The id up to which a page shows everything from its seek on. */
   private static long reach(Page page, int limit, Slice.After seek) {
     if (!page.partial() && page.messages().size() < limit) {
@@ -149,14 +153,10 @@ final class StoredMessages {
           missing.add(pending);
         } else if (!isSame(newestFirst.get(stored), pending)) {
           conflicts.add(pending);
-        } else if (editTime(pending.message()).isAfter(editTime(newestFirst.get(stored)))) {
+        } else if (isLaterEdit(pending.message(), newestFirst.get(stored))) {
           outdated.add(pending);
         }
       }
-    }
-
-    private static Instant editTime(Message message) {
-      return message.editedAt().orElse(Instant.MIN);
     }
 
     /** A snowflake names one message. A positional id may name another one in each source. */
@@ -170,7 +170,7 @@ final class StoredMessages {
       }
       boolean isEdited =
           stored.editedAt().isPresent() || (pending.isIdKept() && imported.editedAt().isPresent());
-      return sameAuthor && (sameContent || agree(stored, imported, "source_id").orElse(isEdited));
+      return sameAuthor && agree(stored, imported, "source_id").orElse(sameContent || isEdited);
     }
 
     /** Whether both payloads have the same text under a key; empty if one of them has none. */

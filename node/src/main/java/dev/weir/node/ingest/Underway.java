@@ -97,7 +97,26 @@ final class Underway {
     StoredMessages.Difference difference = means.stored().compare(withoutDeleted(batch));
     difference.conflicts().forEach(this::rejectConflict);
     difference.outdated().forEach(each -> editLater(batch.id(), each));
-    return withoutAliased(batch.with(difference.missing()));
+    return withoutAliased(batch.with(withoutShifted(difference)));
+  }
+
+  /** After a conflict, the millisecond's other messages may be stored in other places. */
+  private List<Pending> withoutShifted(StoredMessages.Difference difference) {
+    Set<Long> disputed = new HashSet<>();
+    difference.conflicts().forEach(each -> disputed.add(each.message().id().unixMillis()));
+    List<Pending> safe = new ArrayList<>();
+    for (Pending each : difference.missing()) {
+      if (each.isIdKept() || !disputed.contains(each.message().id().unixMillis())) {
+        safe.add(each);
+      } else {
+        late.add(
+            new Rejection(
+                each.location(),
+                "its millisecond is stored in another order; give the missing messages another"
+                    + " time"));
+      }
+    }
+    return safe;
   }
 
   private Batch withoutDeleted(Batch batch) {

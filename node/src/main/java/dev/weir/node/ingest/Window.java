@@ -1,5 +1,6 @@
 package dev.weir.node.ingest;
 
+import dev.weir.messages.Message;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +29,25 @@ final class Window {
         .messages()
         .add(message);
     messages++;
+  }
+
+  /** Replaces a message by a later edit of it, if the message is in this window. */
+  void update(ChannelId channel, Message edited) {
+    Batch batch = batches.get(channel);
+    if (batch == null) {
+      return;
+    }
+    for (int i = batch.messages().size() - 1; i >= 0; i--) {
+      Pending first = batch.messages().get(i);
+      if (first.id() == edited.id().value()) {
+        if (StoredMessages.isLaterEdit(edited, first.message())) {
+          batch
+              .messages()
+              .set(i, new Pending(first.location(), edited, first.isIdKept(), first.alias()));
+        }
+        return;
+      }
+    }
   }
 
   void reject(Location location, String reason) {

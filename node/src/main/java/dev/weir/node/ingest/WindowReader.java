@@ -73,7 +73,14 @@ final class WindowReader {
         window.add(
             channel(entry), new Pending(entry.location(), message, entry.id().isPresent(), alias));
       }
-      case Numbering.Repeated() -> source.remarks().lose("repetitions of an id; the first is kept");
+      case Numbering.Repeated(MessageId id) -> {
+        source.remarks().lose("repetitions of an id");
+        Optional<Instant> edited = editedAt(entry, id);
+        if (edited.isPresent()) {
+          window.update(entry.channel(), new Message(id, entry.author(), body(entry), edited));
+        }
+      }
+      case Numbering.Reserved() -> {}
       case Numbering.Refused(String reason) -> window.reject(entry.location(), reason);
     }
   }

@@ -177,6 +177,51 @@ class ImportedIdsTest {
     assertThat(node.channelIds()).isEmpty();
   }
 
+  @Test
+  void repairedRow_takesThePlaceThatWasKeptForIt() {
+    String table = "channel,at,author,text\n42,1700000000,%s,a\n42,1700000000,7,b";
+    fixture.run(table.formatted(""));
+
+    assertThat(fixture.run(table.formatted("7")).rejected()).isZero();
+    assertThat(node.messages(CHANNEL)).map(Message::content).containsExactly("a", "b");
+  }
+
+  @Test
+  void shiftedMillisecond_doublesNothing() {
+    fixture.run(line("'content':'b'"));
+
+    assertThat(fixture.run(line("'content':'a'"), line("'content':'b'")).rejected()).isEqualTo(2);
+    assertThat(node.messages(CHANNEL)).hasSize(1);
+  }
+
+  @Test
+  void sameTextUnderAnotherSourceId_isAnotherMessage() {
+    fixture.run(line("'id':10,'content':''"));
+
+    assertThat(fixture.run(line("'id':11,'content':''")).rejected()).isOne();
+  }
+
+  @Test
+  void editOfAMessageStoredWithoutItsId_addsNothing() {
+    fixture.run(line("'content':'hi'"));
+
+    assertThat(fixture.run(EDITED).added()).isZero();
+  }
+
+  @Test
+  void overlappingExports_giveTheLaterEdit() {
+    fixture.run(KEPT, EDITED, KEPT);
+
+    assertThat(node.messages(CHANNEL)).map(Message::content).containsExactly("ho");
+  }
+
+  @Test
+  void messageId_beatsARowCounter() {
+    fixture.run("id,message_id,channel,author,text,ts", "1," + ID + ",42,7,x,1700000000");
+
+    assertThat(node.messages(CHANNEL)).map(Message::id).containsExactly(ID);
+  }
+
   private static String line(String fields) {
     return ("{'channel':42,'at':1700000000000,'author':7," + fields + "}").replace('\'', '"');
   }

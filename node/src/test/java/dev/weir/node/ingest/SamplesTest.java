@@ -230,6 +230,13 @@ class SamplesTest {
   }
 
   @Test
+  void logOfADay_belongsToItsFolder() throws IOException {
+    expect("#weir", 1_700_000_000_000L, "jon", "hi", "");
+    assertImported(
+        zip(Map.of("#weir/2023-11-14.log", "2023-11-14 22:13:20\tjon\thi\n")).toString());
+  }
+
+  @Test
   void weeChat() throws IOException {
     for (String line : lines("weir.weechatlog").subList(1, 4)) {
       String[] words = line.split("[ \t@*]+", 4);

@@ -136,6 +136,14 @@ class SpellingsTest {
   }
 
   @Test
+  void hugeElement_endsTheFile() {
+    String huge = line("x", "[" + ("'" + "x".repeat(1_000) + "',").repeat(5_000) + "1]");
+
+    assertThatThrownBy(() -> fixture.run("[" + huge + "]"))
+        .hasMessageContaining("record is longer");
+  }
+
+  @Test
   void sizes_areBounded() {
     fixture.run(
         line("content", "'" + "x".repeat(600_000) + "'"),
@@ -179,7 +187,7 @@ class SpellingsTest {
           """
           Title¶¶Channel ID;AT;Author;Text¶¶42;1700000000;7;'a;''b''¶c'   | a;'b'¶c
           channel, at, author, text¶42, 1700000000, 7, 'a, b'             | a, b
-          channel,at,author,content¶42,1700000000,7,C:\\new               | C:\\new
+          channel,at,author,content¶42,2023-11-14 22:13+0000,7,C:\\new    | C:\\new
           bucket,channel,at,author,text¶1,42,1700000000,7,\\'a\\\\nb\\\\\\\\n\\\\x1f. | 'a¶b\\n\037.
           bucket,channel,at,author,text¶1,42,1700000000,7,'\\'a\\nb\\\\n' | 'a¶b\\n
           [¶{'Channel':42,¶'createdAt':1700000000,'user':7,'body':'x'}¶]  | x
@@ -190,9 +198,14 @@ class SpellingsTest {
 
   @Test
   void badRow_hasItsLine() {
-    fixture.run(quoted("Title¶channel,at,author,text¶42,1700000000,7,'a¶b'¶¶42,1700000000,7,a,b"));
+    fixture.run(
+        quoted(
+            "Title¶channel,at,author,text¶42,1700000000,7,'a¶b'¶¶42,1700000000,7,a,b¶42,1700000000,7"));
 
-    assertThat(fixture.rejections).containsExactly("line 6: 5 cells, but the table has 4 columns");
+    assertThat(fixture.rejections)
+        .containsExactly(
+            "line 6: 5 cells, but the table has 4 columns",
+            "line 7: 3 cells, but the table has 4 columns");
   }
 
   @ParameterizedTest

@@ -80,7 +80,7 @@ final class ChatDocument {
                 }
               });
         } else if (CHAT_KEYS.contains(key)) {
-          chat.set(key, Json.value(parser));
+          chat.set(key, file.readRecord(() -> Json.value(parser)));
         } else if (NESTING_KEYS.contains(key)) {
           walk(parser, file);
         } else {

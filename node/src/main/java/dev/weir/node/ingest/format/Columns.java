@@ -51,6 +51,12 @@ final class Columns {
       this.aliases = aliases;
     }
 
+    /** Beside message_id, id is a row's counter. Beside channel_id, channel is a label. */
+    List<String> names() {
+      List<String> names = List.of((this + " " + aliases).strip().split(" ", -1));
+      return this == ID || this == CHANNEL ? names.reversed() : names;
+    }
+
     @Override
     public String toString() {
       return name().toLowerCase(Locale.ROOT);
@@ -141,11 +147,8 @@ final class Columns {
         layout.containsKey(Field.CHANNEL) ? row.scalar(Field.CHANNEL) : draft.channelName;
     draft.id = row.nullable(Field.ID);
     draft.at = row.scalar(Field.AT);
-    if ("date".equalsIgnoreCase(layout.get(Field.AT)) && !draft.at.contains(":")) {
-      draft.at +=
-          find("time", record.propertyNames())
-              .map(key -> " " + Json.takeText(record, key))
-              .orElse("");
+    if ("date".equalsIgnoreCase(layout.get(Field.AT))) {
+      joinTime(draft);
     }
     draft.editedAt = row.nullable(Field.EDITED_AT);
     draft.author = row.scalar(Field.AUTHOR);
@@ -174,6 +177,15 @@ final class Columns {
     return draft;
   }
 
+  /** Adds the column {@code time} to a date that has no time of day. */
+  private static void joinTime(Draft draft) {
+    String day = draft.at.replaceFirst("[T ]00:00(:00)?$", "");
+    if (!day.contains(":")) {
+      find("time", draft.extra.propertyNames())
+          .ifPresent(key -> draft.at = day + " " + Json.takeText(draft.extra, key));
+    }
+  }
+
   private Map<Field, String> layout(Collection<String> keys) {
     if (layouts.size() == CACHED_LAYOUTS) {
       layouts.clear();
@@ -194,10 +206,8 @@ final class Columns {
       Optional<String> key =
           mapped != null
               ? find(mapped, keys)
-              : Arrays.stream((field + " " + field.aliases).strip().split(" ", -1))
-                  .limit(isOwn ? 1 : Long.MAX_VALUE)
-                  .flatMap(name -> find(name, unmapped).stream())
-                  .findFirst();
+              : (isOwn ? List.of(field.toString()) : field.names())
+                  .stream().flatMap(name -> find(name, unmapped).stream()).findFirst();
       key.ifPresent(found -> layout.put(field, found));
     }
     return layout;

@@ -9,6 +9,7 @@ import dev.weir.node.ingest.Remarks;
 import dev.weir.node.ingest.Source;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,9 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Turns drafts into entries: the rules for channels, ids, authors and times of every format. */
 final class Converter {
-
-  /** The longest line of a format that has one message a line. */
-  static final int MAX_LINE_CHARS = 4 * 1024 * 1024;
 
   /** Smaller numbers may be counters: as snowflakes they date from around New Year 2015. */
   private static final long LEAST_SNOWFLAKE = 1L << 51;
@@ -88,17 +86,44 @@ final class Converter {
 
   /** Passes a message on, or reports it. */
   void add(Location location, Draft draft) {
-    read(location, draft, (_, _) -> sink.accept(entry(location, draft)));
+    read(location, draft, this::convert);
   }
 
-  private Entry entry(Location location, Draft draft) throws BadRecord {
+  private void convert(Location location, Draft draft) throws BadRecord {
     NumberOrName channel = options.channel().isPresent() ? options.channel().get() : channel(draft);
+    long millis = millis(draft, number("id", draft.id, draft));
+    try {
+      sink.accept(entry(location, draft, channel, millis));
+    } catch (BadRecord e) {
+      sink.accept(
+          Entry.placeholder(location, new ChannelId(channel.id()), millis, staysBasic(draft)));
+      throw e;
+    }
+  }
+
+  /** Whether a rejected line is basic with a sound author and content. */
+  private static boolean staysBasic(Draft draft) {
+    String text = draft.author + " " + draft.content;
+    return draft.isBasic
+        && !draft.author.isEmpty()
+        && Body.utf8Length(text) <= Body.MAX_BYTES
+        && StandardCharsets.UTF_8.newEncoder().canEncode(text);
+  }
+
+  /** Ids count within the source's channel, also where {@code --channel} merges several. */
+  private String scoped(String sourceId, Draft draft) {
+    return sourceId.isEmpty() || options.channel().isEmpty()
+        ? sourceId
+        : draft.channel + " " + sourceId;
+  }
+
+  private Entry entry(Location location, Draft draft, NumberOrName channel, long millis)
+      throws BadRecord {
     String name = channel.isName() ? channel.text() : "";
     if (options.channel().isEmpty() && !draft.channelName.isEmpty()) {
       name = whole("channel_name", draft.channelName);
     }
     OptionalLong number = number("id", draft.id, draft);
-    long millis = millis(draft, number);
     OptionalLong id = isSnowflake(number, millis) ? number : OptionalLong.empty();
     OptionalLong edited = editedMicros(draft);
 
@@ -125,9 +150,10 @@ final class Converter {
         author,
         body,
         edited,
-        sourceId,
-        unlinked,
-        draft.isBasic);
+        scoped(sourceId, draft),
+        scoped(unlinked, draft),
+        draft.isBasic,
+        false);
   }
 
   private NumberOrName channel(Draft draft) throws BadRecord {

@@ -26,7 +26,7 @@ final class CsvTable {
       new CsvMapper(CsvFactory.builder().streamReadConstraints(Json.LIMITS).build());
   private static final Pattern BACKSLASHES = Pattern.compile("(\\\\++)(.)(?=(.?))");
   private static final Pattern DOUBLED_QUOTE = Pattern.compile("[^\\\\,;\t|\r\n]\"\"");
-  private static final Pattern OF_CQLSH = Pattern.compile("\\A.*\\bbucket\\b|\\d\\+0000\\b");
+  private static final Pattern OF_CQLSH = Pattern.compile("\\A.*\\bbucket\\b");
   private static final Pattern CQLSH_ESCAPE = Pattern.compile("\\\\([\\\\nrt]|x[0-9a-f]{2})");
 
   /**
@@ -83,12 +83,14 @@ final class CsvTable {
    * display, once for CSV.
    */
   static Format dialect(String head, ReadOptions options) {
-    boolean escapes = isNumbered(options) || OF_CQLSH.matcher(head).find();
+    boolean mayBeDump = isNumbered(options) || head.contains("+0000");
+    boolean escapes = OF_CQLSH.matcher(head).find();
     boolean twice = true;
     for (Matcher run = BACKSLASHES.matcher(head); run.find(); ) {
       int length = run.group(1).length();
       boolean isControl = "nrtx".contains(run.group(2));
       if (length % 2 == 0) {
+        escapes |= mayBeDump && run.group(2).equals("n");
         twice &= length % 4 == 0 || isControl;
       } else if (run.group(2).equals("\"")) {
         escapes |= !(DELIMITERS + '"').contains(run.group(3));
@@ -133,7 +135,7 @@ final class CsvTable {
   void read(TextFile file, Rows rows) throws IOException {
     Header header = header(file.head(), converter.options());
     for (int i = 0; i < header.linesAbove; i++) {
-      if (!file.readLine(Converter.MAX_LINE_CHARS).orElse("").isBlank()) {
+      if (!file.readLine(TextFile.MAX_RECORD_CHARS).orElse("").isBlank()) {
         converter.remarks().lose("lines above the header");
       }
     }
@@ -183,21 +185,22 @@ final class CsvTable {
   }
 
   private ObjectNode row(List<String> cells) throws BadRecord {
-    if (cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
+    if (cells.size() < names.size()
+        || cells.stream().skip(names.size()).anyMatch(cell -> !cell.isBlank())) {
       throw new BadRecord(
           "%d cells, but the table has %d columns".formatted(cells.size(), names.size()));
     }
-    if (cells.size() < names.size()) {
-      converter.remarks().assume("cells that are missing at a row's end are empty");
-    }
     ObjectNode row = Json.object();
     for (int i = 0; i < names.size(); i++) {
-      row.put(names.get(i), i < cells.size() ? unescaped(cells.get(i)) : "");
+      row.put(names.get(i), unescaped(cells.get(i)));
     }
     return row;
   }
 
   private String unescaped(String cell) {
+    if (dialect == Format.CSV && converter.options().format().isEmpty() && cell.contains("\\")) {
+      converter.remarks().assume("a backslash is text; --format cqlsh-csv reads it as an escape");
+    }
     if (dialect != Format.CQLSH_CSV || cell.indexOf('\\') < 0) {
       return cell;
     }

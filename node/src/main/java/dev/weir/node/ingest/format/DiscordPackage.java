@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -28,7 +29,10 @@ final class DiscordPackage {
   }
 
   private static List<Path> channels(Path directory, int depth) throws IOException {
-    if (Files.exists(directory.resolve("channel.json")) && Files.exists(messages(directory))) {
+    boolean isDescribed = Files.exists(directory.resolve("channel.json"));
+    if (Folder.name(directory).matches("c?\\d{15,}")
+        ? isDescribed || Files.exists(messages(directory))
+        : isDescribed && Files.exists(messages(directory))) {
       return List.of(directory);
     }
     List<Path> channels = new ArrayList<>();
@@ -41,8 +45,11 @@ final class DiscordPackage {
   }
 
   private static Path messages(Path channel) {
-    Path json = channel.resolve("messages.json");
-    return Files.exists(json) ? json : channel.resolve("messages.csv");
+    return Stream.of("json", "json.gz", "csv", "csv.gz")
+        .map(suffix -> channel.resolve("messages." + suffix))
+        .filter(Files::exists)
+        .findFirst()
+        .orElse(channel.resolve("messages.json"));
   }
 
   void read(Folder folder, Path root) throws IOException {
@@ -58,9 +65,12 @@ final class DiscordPackage {
       }
     }
     for (Path directory : channels) {
-      JsonNode channel = folder.fields(directory.resolve("channel.json"), "id", "name");
+      ObjectNode channel = folder.fields(directory.resolve("channel.json"), "id", "name");
+      if (!channel.has("id")) {
+        channel.put("id", Folder.name(directory).replaceFirst("^c", ""));
+      }
       Path messages = messages(directory);
-      if (Folder.name(messages).endsWith(".json")) {
+      if (Folder.name(messages).contains(".json")) {
         folder.read(
             messages,
             file ->

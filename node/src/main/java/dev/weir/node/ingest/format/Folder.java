@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** A directory or the inside of a zip archive. A broken file leaves the others readable. */
@@ -70,7 +69,7 @@ final class Folder {
   }
 
   /** Some top-level fields of a JSON file; none if the file is missing. */
-  JsonNode fields(Path path, String... keys) {
+  ObjectNode fields(Path path, String... keys) {
     ObjectNode fields = Json.object();
     if (Files.exists(path)) {
       read(

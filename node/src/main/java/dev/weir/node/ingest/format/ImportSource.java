@@ -132,8 +132,15 @@ public final class ImportSource implements Source {
       }
     } else {
       size = Files.isRegularFile(path) ? OptionalLong.of(Files.size(path)) : size;
-      readStream(Files.newInputStream(path), Folder.name(path), sink);
+      readStream(Files.newInputStream(path), title(path), sink);
     }
+  }
+
+  /** The file's name, or its folder's if the file is named after a date. */
+  private static String title(Path file) {
+    Path folder = file.toAbsolutePath().normalize().getParent();
+    return Folder.name(
+        folder != null && Folder.name(file).matches("[\\d_-]+\\..*") ? folder : file);
   }
 
   private static boolean isZip(Path file) throws IOException {
@@ -201,7 +208,7 @@ public final class ImportSource implements Source {
       new DiscordPackage(converter).read(folder, root);
     } else {
       for (Path path : readableFiles(root, sink.remarks())) {
-        folder.read(path, file -> readFile(file, Folder.name(path), converter));
+        folder.read(path, file -> readFile(file, title(path), converter));
       }
     }
   }

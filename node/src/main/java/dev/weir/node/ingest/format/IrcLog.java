@@ -24,7 +24,8 @@ final class IrcLog {
   private static final Pattern JOINED =
       Pattern.compile("(?m)^[\\d: -]++(?:!- |\t-->\t).* has joined ([#&]\\S+)");
   private static final Pattern SUFFIXES =
-      Pattern.compile("([._-]\\d{4}-?\\d\\d(-?\\d\\d)?)?(\\.(log|txt|weechatlog))?(\\.gz)?$");
+      Pattern.compile(
+          "([._-](\\d{4}-?\\d\\d(-?\\d\\d)?|\\d\\d-\\d\\d))?(\\.(log|txt|weechatlog))?(\\.gz)?$");
   private static final Set<String> WEECHAT_EVENTS = Set.of("-->", "<--", "--", "=!=", "");
   private static final String EVENTS = "joins, parts and other events of the server";
 
@@ -47,11 +48,11 @@ final class IrcLog {
   }
 
   void readIrssi() throws IOException {
-    converter.readLines(file, Converter.MAX_LINE_CHARS, this::irssi);
+    converter.readLines(file, TextFile.MAX_RECORD_CHARS, this::irssi);
   }
 
   void readWeeChat() throws IOException {
-    converter.readLines(file, Converter.MAX_LINE_CHARS, this::weeChat);
+    converter.readLines(file, TextFile.MAX_RECORD_CHARS, this::weeChat);
   }
 
   private void irssi(Location location, String line) throws BadRecord {

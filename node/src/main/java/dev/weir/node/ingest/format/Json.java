@@ -92,7 +92,9 @@ final class Json {
   /** Streams the array at the parser's current token. */
   static void elements(JsonParser parser, TextFile file, Elements each) throws IOException {
     while (parser.nextToken() != JsonToken.END_ARRAY) {
-      each.accept(file.location(parser.currentTokenLocation().getLineNr()), value(parser));
+      each.accept(
+          file.location(parser.currentTokenLocation().getLineNr()),
+          file.readRecord(() -> value(parser)));
     }
   }
 
@@ -103,7 +105,9 @@ final class Json {
         if (parser.hasToken(JsonToken.START_ARRAY)) {
           elements(parser, file, each);
         } else {
-          each.accept(file.location(parser.currentTokenLocation().getLineNr()), value(parser));
+          each.accept(
+              file.location(parser.currentTokenLocation().getLineNr()),
+              file.readRecord(() -> value(parser)));
         }
       }
     }

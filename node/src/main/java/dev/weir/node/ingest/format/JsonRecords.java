@@ -1,7 +1,9 @@
 package dev.weir.node.ingest.format;
 
+import dev.weir.messages.Body;
 import dev.weir.node.ingest.Location;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -20,10 +22,13 @@ final class JsonRecords {
   void readLines(TextFile file) throws IOException {
     converter.readLines(
         file,
-        Converter.MAX_LINE_CHARS,
+        TextFile.MAX_RECORD_CHARS,
         (location, line) -> {
           ObjectNode record = Json.line(line);
-          add(location, record, converter.options().columns().isEmpty() && isBasic(record));
+          add(
+              location,
+              record,
+              converter.options().columns().isEmpty() && isBasic(record) && isUtf8(line));
         });
   }
 
@@ -55,5 +60,12 @@ final class JsonRecords {
         && record.path("content").isString()
         && (record.path("author").isIntegralNumber() || record.path("author").isString())
         && (at.isIntegralNumber() || Times.isStrict(Json.text(at)));
+  }
+
+  private boolean isUtf8(String line) {
+    return converter.options().charset().equals(StandardCharsets.UTF_8)
+        ? line.indexOf(TextFile.UNDECODABLE) < 0
+            || StandardCharsets.UTF_8.newEncoder().canEncode(line)
+        : Body.utf8Length(line) == line.length();
   }
 }

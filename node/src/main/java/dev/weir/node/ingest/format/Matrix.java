@@ -18,8 +18,8 @@ final class Matrix implements ChatDocument.Dialect {
       remarks.lose("events of type " + BadRecord.quote(type));
       return Optional.empty();
     }
-    if (Json.isEmpty(content)) {
-      remarks.lose("redacted events");
+    if (Json.isEmpty(content) || Json.text(content.path("msgtype")).equals("m.bad.encrypted")) {
+      remarks.lose("events that are redacted, or were not decrypted");
       return Optional.empty();
     }
     Draft draft = new Draft(event);

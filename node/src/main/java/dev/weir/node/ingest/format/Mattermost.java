@@ -73,6 +73,9 @@ final class Mattermost {
     draft.content = Json.takeText(post, "message");
     draft.type = Json.takeText(post, "type");
     draft.attachments = Json.take(post, "attachments");
+    if (!Json.isEmpty(draft.attachments)) {
+      draft.id += "/" + Json.text(draft.attachments.path(0).path("path"));
+    }
     draft.reactions = Json.take(post, "reactions");
     for (JsonNode each : draft.reactions) {
       if (each instanceof ObjectNode reaction) {

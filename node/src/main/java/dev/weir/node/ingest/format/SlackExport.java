@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** A Slack export: {@code users.json}, and a folder for each channel with a file for each day. */
 final class SlackExport {
 
-  private static final Pattern DAY = Pattern.compile("\\d{4}-\\d\\d-\\d\\d\\.json");
+  private static final Pattern DAY = Pattern.compile("\\d{4}-\\d\\d-\\d\\d\\.json(\\.gz)?");
 
   private final Converter converter;
   private final Map<String, String> users = new HashMap<>();

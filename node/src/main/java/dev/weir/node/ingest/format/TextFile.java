@@ -11,6 +11,7 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ final class TextFile extends Reader {
 
   /** Stands for bytes that the charset cannot decode. No valid text holds half a surrogate pair. */
   static final char UNDECODABLE = (char) 0xdc80;
+
+  /** The longest line or JSON value that holds one message. */
+  static final int MAX_RECORD_CHARS = 4 * 1024 * 1024;
 
   private static final int BUFFER = 64 * 1024;
   private static final char BYTE_ORDER_MARK = (char) 0xfeff;
@@ -32,6 +36,7 @@ final class TextFile extends Reader {
   private int position;
   private int limit;
   private long line;
+  private long allowance = Long.MAX_VALUE;
   private boolean afterReturn;
 
   /**
@@ -134,7 +139,19 @@ final class TextFile extends Reader {
     int count = Math.min(length, limit - position);
     System.arraycopy(buffer, position, target, offset, count);
     position += count;
+    allowance -= count;
+    if (allowance < 0) {
+      throw new IOException("one record is longer than %,d characters".formatted(MAX_RECORD_CHARS));
+    }
     return count;
+  }
+
+  /** Runs a parser that holds in memory what it reads, up to {@link #MAX_RECORD_CHARS}. */
+  <T> T readRecord(Supplier<T> parser) {
+    allowance = MAX_RECORD_CHARS;
+    T record = parser.get();
+    allowance = Long.MAX_VALUE;
+    return record;
   }
 
   private boolean hasMore() throws IOException {

@@ -25,6 +25,7 @@ final class Times {
   private static final BigDecimal LEAST_SECONDS = BigDecimal.valueOf(100_000_000);
 
   private static final Instant END = MessageId.MAX.time();
+  private static final Instant EARLIEST_CHAT = Instant.parse("1988-01-01T00:00:00Z");
   private static final List<String> UNITS =
       List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
   private static final int MAX_CHARS = 64;
@@ -83,6 +84,9 @@ final class Times {
         if (!unit.equals("milliseconds")) {
           remarks.assume(field + " counts " + unit + " since 1970");
         }
+        if (seconds.longValue() < EARLIEST_CHAT.getEpochSecond()) {
+          remarks.assume(field + " is a count since 1970, although that gives a time before 1988");
+        }
         return Instant.EPOCH.plusNanos(seconds.movePointRight(9).longValue());
       }
       seconds = seconds.movePointLeft(3);
@@ -117,6 +121,9 @@ final class Times {
   private Instant inZone(LocalDateTime local) {
     if (options.zone().isEmpty()) {
       remarks.assume("times without a zone are UTC; --zone names another");
+    } else if (options.zone().get().getRules().getValidOffsets(local).size() > 1) {
+      remarks.assume(
+          "a time in the hour that repeats at the end of summer time is the earlier one");
     }
     return local.atZone(options.zone().orElse(ZoneOffset.UTC)).toInstant();
   }
