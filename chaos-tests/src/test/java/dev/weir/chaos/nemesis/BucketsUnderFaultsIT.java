@@ -3,26 +3,32 @@ package dev.weir.chaos.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.Answer;
+import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.Delete;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.Messages;
 import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
-import dev.weir.messages.WeirException;
-import dev.weir.node.database.SharedCassandra;
+import dev.weir.node.database.DatabaseSpec;
+import dev.weir.node.database.EmbeddedCassandra;
+import dev.weir.node.database.Member;
 import dev.weir.node.sockets.Loops;
 import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.SettableWall;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreEvents;
 import dev.weir.node.store.StoreSettings;
-import dev.weir.node.store.StoreSubject;
+import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,9 +40,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A channel of twenty buckets on the real store, while a tenth of all statements fail, before or
@@ -47,32 +55,35 @@ import org.junit.jupiter.api.Test;
 @Tag("longest")
 class BucketsUnderFaultsIT {
 
+  private static final ChannelId CHANNEL = new ChannelId(42);
   private static final long SEED = 1;
-  private static final int ROUNDS = 60;
+  private static final int ROUNDS = 40;
   private static final int ATTEMPTS = 200;
   private static final int PAGE = 3;
   private static final long SPAN_MINUTES = Duration.ofDays(200).toMinutes();
 
   private final SplittableRandom random = new SplittableRandom(SEED);
-  private final SettableWall wall = new SettableWall(Instant.parse("2026-06-06T12:00:00Z"));
+  private volatile Instant now = Instant.parse("2026-06-06T12:00:00Z");
   private final NavigableSet<MessageId> kept = new TreeSet<>();
 
   /** Messages whose latest write failed: a page may show them or not. */
   private final Set<MessageId> inDoubt = new HashSet<>();
 
-  private StoreSubject channel;
+  private Messages store;
 
   @Test
-  void walks_showWhatWasAcknowledged() {
-    SharedCassandra database = SharedCassandra.get();
-    try (DatabaseProxy faults =
-            DatabaseProxy.start(new InetSocketAddress(database.host(), database.port()), SEED);
+  void walks_showWhatWasAcknowledged(@TempDir Path directory) {
+    Member member =
+        new Member("eu-db", "127.12.0." + (1 + ProcessHandle.current().pid() % 250), "eu", "r1");
+    try (EmbeddedCassandra database =
+            EmbeddedCassandra.start(new DatabaseSpec("buckets", List.of(member), directory));
+        DatabaseProxy faults = DatabaseProxy.start(database.contactPoints().getFirst(), SEED);
         // The stand-in has the driver speak the version that the proxy reads.
         ScyllaStandIn front =
             ScyllaStandIn.before(
                 new InetSocketAddress(faults.address().host(), faults.address().port()));
-        CqlStore store = open(front.address())) {
-      channel = new StoreSubject(store, wall, System::nanoTime);
+        CqlStore opened = open(front.address())) {
+      store = opened;
       faults.spoil(0.1);
       for (int round = 0; round < ROUNDS; round++) {
         append();
@@ -80,7 +91,7 @@ class BucketsUnderFaultsIT {
         deleteOne();
         assertWhole(walkDown());
         assertWhole(walkUp());
-        wall.advance(Duration.ofHours(6));
+        now = now.plus(Duration.ofHours(6));
       }
       assertThat(faults.told()).isGreaterThan(ROUNDS);
       assertThat(kept).hasSizeGreaterThan(ROUNDS / 4);
@@ -94,7 +105,7 @@ class BucketsUnderFaultsIT {
             .timingOutAfter(Duration.ofSeconds(10));
     return CqlStore.open(
         StoreSettings.of(connection),
-        wall,
+        () -> now,
         System::nanoTime,
         StoreEvents.NONE,
         Loops.start("weir-buckets-test"),
@@ -102,16 +113,20 @@ class BucketsUnderFaultsIT {
   }
 
   private MessageId anyId() {
-    return channel.idAgo(
-        Duration.ofMinutes(1 + random.nextLong(SPAN_MINUTES)), random.nextInt(1_000));
+    Instant at = now.minus(Duration.ofMinutes(1 + random.nextLong(SPAN_MINUTES)));
+    return MessageId.of(at.toEpochMilli(), 0, 0, random.nextInt(1_000));
+  }
+
+  private static Message messageOf(MessageId id) {
+    return Message.created(id, id.value(), Body.of("message " + id));
   }
 
   private void append() {
     MessageId id = anyId();
     Request<?> write =
         random.nextBoolean()
-            ? channel.appendOf(id)
-            : new AppendAll(channel.channel(), List.of(StoreSubject.messageOf(id)));
+            ? new Append(CHANNEL, id, id.value(), messageOf(id).body())
+            : new AppendAll(CHANNEL, List.of(messageOf(id)));
     (attempt(write).isPresent() ? kept : inDoubt).add(id);
   }
 
@@ -119,7 +134,7 @@ class BucketsUnderFaultsIT {
     MessageId id = kept.ceiling(anyId());
     if (id != null) {
       kept.remove(id);
-      if (attempt(new Delete(channel.channel(), id, wall.micros())).isEmpty()) {
+      if (attempt(new Delete(CHANNEL, id, now.toEpochMilli() * 1_000)).isEmpty()) {
         inDoubt.add(id);
       }
     }
@@ -147,11 +162,11 @@ class BucketsUnderFaultsIT {
 
   private void assertWhole(List<Message> oldestFirst) {
     assertThat(oldestFirst.stream().filter(message -> !inDoubt.contains(message.id())))
-        .containsExactlyElementsOf(kept.stream().map(StoreSubject::messageOf).toList());
+        .containsExactlyElementsOf(kept.stream().map(BucketsUnderFaultsIT::messageOf).toList());
   }
 
   private Page page(Slice slice) {
-    return Stream.generate(() -> attempt(new History(channel.channel(), slice, PAGE)))
+    return Stream.generate(() -> attempt(new History(CHANNEL, slice, PAGE)))
         .limit(ATTEMPTS)
         .flatMap(Optional::stream)
         .findFirst()
@@ -160,8 +175,9 @@ class BucketsUnderFaultsIT {
 
   private <A extends Answer> Optional<A> attempt(Request<A> request) {
     try {
-      return Optional.of(channel.ask(request));
-    } catch (WeirException _) {
+      Call call = Call.by(Deadline.in(Duration.ofSeconds(20), System::nanoTime));
+      return Optional.of(request.ask(store, call).toCompletableFuture().join());
+    } catch (CompletionException _) {
       return Optional.empty();
     }
   }

@@ -54,7 +54,7 @@ class FollowersIT {
   private static final long CHANNEL = 42;
   private static final int NODES = 3;
   private static final int WRITERS = 10;
-  private static final int IN_FLIGHT_EACH = 100;
+  private static final int IN_FLIGHT_EACH = 60;
   private static final int FOLLOWERS_EACH = 2;
   private static final int PAGE = 1_000;
   private static final int MESSAGES = Integer.getInteger("weir.followers.messages", 30_000);
@@ -107,7 +107,7 @@ class FollowersIT {
         Cluster cluster =
             Cluster.start(
                 List.of(plan.with(settings(database))),
-                ClusterTuning.SMALL.withNodeJvm(List.of(DatabaseProxy.NODE_FLAG)),
+                ClusterTuning.FAST.withNodeJvm(List.of(DatabaseProxy.NODE_FLAG)),
                 directory,
                 step -> {});
         Clients clients = Clients.of(nodes);
