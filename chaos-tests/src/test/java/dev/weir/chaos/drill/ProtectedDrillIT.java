@@ -109,11 +109,20 @@ final class ProtectedDrillIT {
   }
 
   @Test
-  void missingCredentials_areNamed() {
+  void plan_namesMissingCredentials_andUsesGivenOnes() {
     CommandsInProcess weir = new CommandsInProcess(Map.of());
     weir.run("drill", "plan", file("drill.yaml"));
     weir.run("drill", "plan", file("drill.yaml"), "--tls-ca", file("node.pem"));
     assertThat(weir.err()).contains("needs --tls-ca", "UNAUTHENTICATED");
+    weir.run(
+        "drill",
+        "plan",
+        file("drill.yaml"),
+        "--tls-ca",
+        file("node.pem"),
+        "--token-file",
+        file("token"));
+    assertThat(weir.out()).as(weir.err()).contains("eu has ");
   }
 
   private static Process drill(String hold) throws IOException {

@@ -76,7 +76,7 @@ public final class Shell {
 
   /** Asks a question; anything but yes means no. */
   public boolean confirm(String question) throws IOException {
-    output.err().print(question + " [y/N] ");
+    output.err().print(Plain.text(question) + " [y/N] ");
     output.err().flush();
     String answer =
         new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8)).readLine();
