@@ -27,9 +27,7 @@ import tools.jackson.core.JacksonException;
 public final class AdminPort {
 
   private static final Duration PATIENCE = Duration.ofSeconds(3);
-
   private static final int OK = 200;
-
   private static final int UNAUTHORIZED = 401;
   private static final int FORBIDDEN = 403;
 
@@ -54,7 +52,7 @@ public final class AdminPort {
     this.http = builder.build();
   }
 
-  /** The same nodes ask this of their clients. */
+  /** The TLS settings and credentials, which also serve at the nodes' client ports. */
   public ClientConfig.Security security() {
     return security;
   }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -85,7 +86,7 @@ final class NodeJava {
 
   /** Whether a cache can be trained and was not. */
   boolean isUntrained() {
-    return onlyJars && new CacheFile(cache()).needsTraining();
+    return onlyJars && new CacheFile(cache()).needsTraining(InstantSource.system());
   }
 
   private List<String> java(List<String> more, List<String> arguments) {

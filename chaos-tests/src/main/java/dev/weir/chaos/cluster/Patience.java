@@ -4,6 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -14,6 +15,9 @@ public final class Patience {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final Set<ErrorCode> NOT_YET =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.NOT_CONNECTED, ErrorCode.DEADLINE_EXCEEDED);
 
   private Patience() {}
 
@@ -45,7 +49,8 @@ public final class Patience {
   }
 
   /**
-   * Repeats a call while it fails with {@code UNAVAILABLE}. After the limit that failure is thrown.
+   * Repeats a call while nodes are out of reach or too slow. After the limit that failure is
+   * thrown.
    */
   public static <T> T untilAvailable(Duration limit, Supplier<T> call, Ticker ticker) {
     long end = ticker.nanos() + limit.toNanos();
@@ -53,7 +58,9 @@ public final class Patience {
       try {
         return call.get();
       } catch (WeirException e) {
-        if (e.code() != ErrorCode.UNAVAILABLE || ticker.nanos() - end >= 0) {
+        if (!NOT_YET.contains(e.code())
+            || Thread.currentThread().isInterrupted()
+            || ticker.nanos() - end >= 0) {
           throw e;
         }
       }

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 final class Demo implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 10;
+  private static final Duration FIRST_ANSWER = Duration.ofMinutes(1);
   private static final int WARM_SECONDS = 30;
   private static final double CALM_MILLIS = 150;
 
@@ -101,9 +102,11 @@ final class Demo implements AutoCloseable {
 
   private void startLoad(List<RegionPlan> regions, int requestsPerSecond) {
     for (RegionPlan region : regions) {
-      WeirClient client = WeirClient.connect(Clients.of(region, regions));
+      WeirClient client =
+          Patience.untilAvailable(
+              FIRST_ANSWER, () -> WeirClient.connect(Clients.of(region, regions)), ticker);
+      Patience.untilAvailable(FIRST_ANSWER, () -> client.channel(ChatLoad.HOT).latest(1), ticker);
       client.channel(ChatLoad.HOT).append(1, "welcome to " + region.region());
-      client.channel(ChatLoad.HOT).latest(1);
       var _ =
           client.nameChannels(
               new NameChannels(Map.of(ChatLoad.HOT, ChatLoad.HOT_NAME)), client.call());

@@ -1,5 +1,6 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.LoadSpec;
 import dev.weir.chaos.drill.spec.Target;
@@ -81,7 +82,9 @@ final class Crowd implements AutoCloseable {
     random = new SplittableRandom(asked.seed());
     List<Home> homes = new ArrayList<>();
     for (Target target : targets) {
-      WeirClient client = WeirClient.connect(config(target));
+      WeirClient client =
+          Patience.untilAvailable(
+              spec.timing().patience(), () -> WeirClient.connect(config(target)), ticker);
       clients.add(client);
       homes.add(new Home(target.number(), client));
     }

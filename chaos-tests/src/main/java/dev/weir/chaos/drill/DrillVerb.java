@@ -179,7 +179,8 @@ public final class DrillVerb implements Verb {
   /** Breaks a drill off. */
   @Command(
       name = "stop",
-      header = "Breaks off the drill that runs on this machine, and waits until it has healed.",
+      header =
+          "Breaks off the drill that you run from this checkout, and waits until it has healed.",
       footer = "  weir drill stop")
   static final class StopVerb implements Verb {
 
@@ -190,7 +191,9 @@ public final class DrillVerb implements Verb {
       Path directory = RunningDrill.directory(shell.home());
       Optional<RunningDrill> running = RunningDrill.in(directory);
       if (running.isEmpty()) {
-        throw WeirException.invalid("no drill runs");
+        throw WeirException.invalid(
+            "no drill runs in %s; drills of other users and checkouts are kept elsewhere"
+                .formatted(directory));
       }
       RunningDrill.askToStop(directory);
       shell.output().note("stopping %s ...".formatted(running.get().drill()));

@@ -13,13 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What is kept of a drill that runs, for whoever wants to stop it: one at a time on a machine. A
- * file lock shows that the drill runs, because process ids are used again.
+ * The state of a running drill, for {@code weir drill stop}. One drill runs at a time in a work
+ * directory. A file lock shows that the drill runs, because process ids are used again.
  *
  * @param pid of its process
  * @param drill its name
@@ -29,6 +31,8 @@ record RunningDrill(long pid, String drill, String phase) {
 
   private static final String STATE = "running.json";
   private static final String LOCK = "lock";
+  private static final int LOCK_TRIES = 10;
+  private static final Duration LOCK_PAUSE = Duration.ofMillis(20);
   private static final String STOP = "stop";
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
@@ -44,8 +48,8 @@ record RunningDrill(long pid, String drill, String phase) {
 
   /** The drill that runs in another process. */
   static Optional<RunningDrill> in(Path directory) {
-    try (FileChannel lock = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.WRITE)) {
-      if (lock.tryLock() != null) {
+    try (FileChannel lock = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.READ)) {
+      if (lock.tryLock(0, Long.MAX_VALUE, true) != null) {
         return Optional.empty();
       }
       byte[] json = Files.readAllBytes(directory.resolve(STATE));
@@ -66,7 +70,7 @@ record RunningDrill(long pid, String drill, String phase) {
       FileChannel lock =
           FileChannel.open(
               directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      if (lock.tryLock() == null) {
+      if (!acquire(lock)) {
         lock.close();
         String running =
             in(directory)
@@ -85,6 +89,17 @@ record RunningDrill(long pid, String drill, String phase) {
     } catch (IOException e) {
       throw unwritable(directory, e);
     }
+  }
+
+  /** A process that only looks holds the lock for a moment. */
+  private static boolean acquire(FileChannel lock) throws IOException {
+    for (int i = 0; i < LOCK_TRIES; i++) {
+      if (lock.tryLock() != null) {
+        return true;
+      }
+      LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+    }
+    return false;
   }
 
   /** Writes the state; the caller holds the {@linkplain #claim claim}. */

@@ -57,7 +57,8 @@ class CapacityTest {
     Supplier<RegionsView> starting =
         () ->
             switch (calls.incrementAndGet()) {
-              case 1, 3 -> throw new WeirException(ErrorCode.UNAVAILABLE, "timed out");
+              case 3 -> throw new WeirException(ErrorCode.NOT_CONNECTED, "no HELLO");
+              case 1 -> throw new WeirException(ErrorCode.UNAVAILABLE, "timed out");
               case 2 -> view(10, "unknown", true, 9_000, 0);
               default -> view(10, "fresh", true, 9_000, 0);
             };

@@ -115,13 +115,25 @@ public final class AdminServer implements AutoCloseable {
   private HttpAnswer answer(HttpCall call) {
     HttpAnswer answer = answerOrRefusal(call);
     if (call.method().equals("POST") && changesNode(call.uri().getPath())) {
-      audit.info(
-          "POST {} from {}: {}",
-          call.uri().getRawPath(),
-          call.caller(),
-          answer.status() == OK ? "done" : "not done, status " + answer.status());
+      audit.info("POST {} from {}: {}", call.uri().getRawPath(), call.caller(), outcome(answer));
     }
     return answer;
+  }
+
+  /** A failure behind the checks of the request may have changed something. */
+  private static String outcome(HttpAnswer answer) {
+    return switch (answer.status()) {
+      case OK -> "done";
+      case FAILED -> "outcome unknown";
+      case CONFLICT -> {
+        String code = Documents.read(answer.body(), RefusalView.class).code();
+        yield (code.equals(ErrorCode.EVACUATION_REFUSED.name())
+                ? "not done, "
+                : "outcome unknown, ")
+            + code;
+      }
+      default -> "not done, status " + answer.status();
+    };
   }
 
   private static boolean changesNode(String path) {

@@ -3,6 +3,8 @@ package dev.weir.node.database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,9 +24,19 @@ public record CacheFile(Path path) {
   /** A few generations stay, because running processes may be restarted with theirs. */
   private static final int GENERATIONS = 3;
 
-  /** Whether the cache is missing, and no training has failed: each attempt can take minutes. */
-  public boolean needsTraining() {
-    return !Files.exists(path) && !Files.exists(failure());
+  /** A training can take minutes, so a failed one is repeated only after this time. */
+  private static final Duration RETRY_AFTER = Duration.ofDays(1);
+
+  /** Whether the cache is missing, and no training has failed within a day. */
+  public boolean needsTraining(InstantSource wall) {
+    if (Files.exists(path)) {
+      return false;
+    }
+    if (wall.millis() - failure().toFile().lastModified() > RETRY_AFTER.toMillis()) {
+      return true;
+    }
+    log.info("no start-up cache, so starts are slow; delete {} to train again", failure());
+    return false;
   }
 
   /** Records that the training failed, unless this thread was interrupted. */

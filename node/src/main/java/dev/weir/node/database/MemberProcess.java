@@ -48,7 +48,6 @@ final class MemberProcess {
         new ProcessBuilder(Bystander.of(member.inside(command)))
             .directory(directory.root().toFile());
     builder.redirectError(Redirect.to(directory.errors().toFile()));
-
     try {
       var launched = new MemberProcess(member, directory, builder.start());
       launched.listen();

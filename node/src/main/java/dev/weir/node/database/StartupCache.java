@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class StartupCache {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCache.class);
-
   private static final String SUFFIX = ".aot";
   private static final String WORKSHOP = "training";
   private static final Duration TRAINING_LIMIT = Duration.ofSeconds(90);
@@ -65,7 +65,7 @@ final class StartupCache {
   private static Optional<Path> trained(Path directory, LauncherJar jar) {
     Path cache = directory.resolve("cassandra-" + jar.key() + SUFFIX);
     CacheFile file = new CacheFile(cache);
-    if (!file.needsTraining()) {
+    if (!file.needsTraining(InstantSource.system())) {
       return Optional.of(cache).filter(Files::exists);
     }
     LOG.info("training the database's start-up cache once, {}", cache);

@@ -12,7 +12,7 @@
       <maxFileSize>10MB</maxFileSize>
     </triggeringPolicy>
     <encoder>
-      <pattern>%-5level [%thread] %date{ISO8601} %F:%L - %replace(%msg){'[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]', ' '}%n</pattern>
+      <pattern>%-5level [%thread] %date{ISO8601} %F:%L - %replace(%msg){'[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]', ' '}%n%replace(%ex){'(?!\t|\n\t|\nCaused by: |\n\z)[\x00-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]', ' '}%nopex</pattern>
     </encoder>
   </appender>
   <root level="INFO">

@@ -204,19 +204,25 @@ class AdminServerTest {
       assertThat(JSON.readTree(post("/drain").body()).get("node").asString()).isEqualTo("eu-1");
       assertThat(post("/drain?undo").statusCode()).isEqualTo(200);
       assertThat(post("/drain?typo").statusCode()).isEqualTo(400);
+      for (ErrorCode code : List.of(ErrorCode.EVACUATION_REFUSED, ErrorCode.DEADLINE_EXCEEDED)) {
+        operations.refusal = Optional.of(new WeirException(code, "no"));
+        post("/regions/eu/restore");
+      }
     } finally {
       audit.detachAppender(lines);
       audit.setLevel(null);
     }
-    assertThat(operations.asked).containsExactly("drain", "undo");
+    assertThat(operations.asked).hasSize(4).startsWith("drain", "undo");
     assertThat(lines.list)
         .extracting(line -> line.getFormattedMessage().replaceFirst(":[0-9]+", ":PORT"))
-        .containsExactly(
+        .containsSubsequence(
             "drain asked by /127.0.0.1:PORT",
             "POST /drain from /127.0.0.1:PORT: done",
             "undo of drain asked by /127.0.0.1:PORT",
             "POST /drain from /127.0.0.1:PORT: done",
-            "POST /drain from /127.0.0.1:PORT: not done, status 400");
+            "POST /drain from /127.0.0.1:PORT: not done, status 400",
+            "POST /regions/eu/restore from /127.0.0.1:PORT: not done, EVACUATION_REFUSED",
+            "POST /regions/eu/restore from /127.0.0.1:PORT: outcome unknown, DEADLINE_EXCEEDED");
   }
 
   @Test

@@ -50,6 +50,7 @@ final class HostileTextTest {
     MessageId id = fixture.store(42, "2020-01-01T00:00:00Z", Hostile.TEXT);
     assertDefused("history", "42");
     assertDefused("history", "42", "--all");
+    assertDefused("export", "42", "-");
     assertDefused("get", "42", id.toString());
     assertThat(fixture.json().findValue("content").asString()).isEqualTo(Hostile.TEXT);
   }
@@ -65,6 +66,9 @@ final class HostileTextTest {
     assertDefused("import", file.toString());
     assertDefused("import", file + ".missing");
     assertDefused("history", Hostile.TEXT);
+    assertDefused("channels", "--names");
+    assertDefused("export", "--all", "-");
+    assertDefused("import", "--check", file.toString());
   }
 
   @Test

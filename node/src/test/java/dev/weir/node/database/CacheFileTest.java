@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,10 +19,14 @@ final class CacheFileTest {
     Thread.currentThread().interrupt();
     cache(1).trainingFailed(new InterruptedException());
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(cache(1).needsTraining()).isTrue();
+    assertThat(cache(1).needsTraining(InstantSource.system())).isTrue();
     cache(1).trainingFailed(new IOException("no space"));
-    assertThat(cache(1).needsTraining()).isFalse();
-    assertThat(cache(2).needsTraining()).isTrue();
+    assertThat(cache(1).needsTraining(InstantSource.system())).isFalse();
+    assertThat(
+            cache(1)
+                .needsTraining(InstantSource.offset(InstantSource.system(), Duration.ofHours(25))))
+        .isTrue();
+    assertThat(cache(2).needsTraining(InstantSource.system())).isTrue();
   }
 
   @Test

@@ -50,7 +50,10 @@ final class LogsTest {
     var appender =
         (OutputStreamAppender<ILoggingEvent>)
             context.getLogger("ROOT").iteratorForAppenders().next();
-    Hostile.assertDefused(new String(appender.getEncoder().encode(event(null)), UTF_8));
+    String written =
+        new String(appender.getEncoder().encode(event(new IOException(Hostile.TEXT))), UTF_8);
+    Hostile.assertDefused(written);
+    assertThat(written).contains("IOException", "\tat ").endsWith("\n");
     context.stop();
   }
 
