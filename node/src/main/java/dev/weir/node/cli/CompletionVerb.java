@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
     })
 final class CompletionVerb implements Verb {
 
+  /** The shells that have a script. */
   enum Dialect {
     BASH,
     ZSH,
