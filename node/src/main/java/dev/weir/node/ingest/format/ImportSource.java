@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -106,7 +107,7 @@ public final class ImportSource implements Source {
     } catch (UnknownFormat e) {
       throw new WeirException(ErrorCode.FILE_FORMAT_UNKNOWN, name + " " + e.getMessage(), e);
     } catch (JacksonIOException e) {
-      throw new IOException(reason(e.getCause()), e);
+      throw new IOException(reason(Objects.requireNonNull(e.getCause())), e);
     } catch (JacksonException e) {
       String line = e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
       throw new Malformed(Json.problem(e) + line, e);
