@@ -76,9 +76,9 @@ class BoundsCheckTest {
 
   @Test
   void regionsThatAreAsSlow_answerTheirOwnCallers() {
-    ops.seen.soughtRefuge(new Refuge("eu", 1_000, 500));
+    ops.seen.soughtRefuge(new Refuge("eu", 1_000, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.soughtRefuge(new Refuge("us", 1_000, 501));
+    ops.seen.soughtRefuge(new Refuge("us", 1_000, 101));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
