@@ -72,8 +72,11 @@ public final class Replica {
     return host;
   }
 
-  /** Works so many times slower from here on. */
-  public void slow(double times) {
+  /** Works so many times slower from here on. A backlog is worked off at a faster pace too. */
+  public void slow(double times, long nowNanos) {
+    if (times < slowness && busyUntilNanos > nowNanos) {
+      busyUntilNanos = nowNanos + (long) ((busyUntilNanos - nowNanos) * times / slowness);
+    }
     slowness = times;
   }
 

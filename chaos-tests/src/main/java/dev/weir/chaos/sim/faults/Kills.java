@@ -104,7 +104,10 @@ final class Kills {
     }
 
     private void slow(int region, double times) {
-      stage.database().replicas(region).forEach(replica -> replica.slow(times));
+      stage
+          .database()
+          .replicas(region)
+          .forEach(replica -> replica.slow(times, stage.agenda().nanos()));
     }
 
     private Optional<SimNode> ownerOf(int region, ChannelId channel) {

@@ -33,7 +33,7 @@ final class Sickness {
       slow = random.nextBoolean() ? all : List.of(any(all));
       before = work();
       double times = between(5, 100) / 1e6;
-      slow.forEach(replica -> replica.slow(times));
+      slow.forEach(replica -> replica.slow(times, stage.agenda().nanos()));
       later(
           between(2_000, 30_000),
           () -> {
@@ -50,7 +50,7 @@ final class Sickness {
     void stop() {
       worked += work() - before;
       before = work();
-      slow.forEach(replica -> replica.slow(1));
+      slow.forEach(replica -> replica.slow(1, stage.agenda().nanos()));
     }
 
     @Override
