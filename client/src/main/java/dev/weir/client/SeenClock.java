@@ -26,8 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Every answer's clock counts, unless it is far ahead of the machine's and {@link FarClocks}
  * finds the node's clock wrong: the client could write nothing at the other nodes. What a message
  * shows counts unless it lies further ahead of the nodes' clocks than nodes accept from any writer:
- * one message imported with a wrong date would otherwise date all that is written by those who saw
- * it.
+ * one message imported with a wrong date would otherwise date every later write of its readers.
  */
 final class SeenClock {
 
