@@ -55,7 +55,7 @@ final class Sides implements Side.Watcher {
         setup.places().stream()
             .map(place -> new Side(place, loop, timers, random, owner, this))
             .toList();
-    this.homing = new Homing(sides.size(), timers.nowNanos());
+    this.homing = new Homing(sides.size());
     this.states = statesAt(timers.nowNanos());
   }
 

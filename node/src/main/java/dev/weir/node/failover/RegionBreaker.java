@@ -1,5 +1,6 @@
 package dev.weir.node.failover;
 
+import dev.weir.topology.GradualReturn;
 import dev.weir.topology.Region;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -45,7 +46,7 @@ final class RegionBreaker {
   private final CircuitBreaker window;
 
   /** Guarded by this. */
-  private final Comeback comeback;
+  private final GradualReturn gradualReturn;
 
   /** When the first good probe came. Guarded by this. */
   private long halfOpenNanos;
@@ -64,7 +65,7 @@ final class RegionBreaker {
     this.timeline = timeline;
     this.clock = new TickerClock(clocks.ticker(), TENTHS);
     this.silence = new Silence(settings.silence(), clocks.ticker().nanos());
-    this.comeback = new Comeback(settings.holdDown());
+    this.gradualReturn = new GradualReturn(settings.holdDown());
     this.window = CircuitBreaker.of(region.name(), config());
     this.heardNanos = clocks.ticker().nanos();
   }
@@ -164,7 +165,7 @@ final class RegionBreaker {
       case CLOSED, RETURNING -> succeeded(tookNanos, nowNanos);
       case OPEN -> {
         silence.succeeded();
-        if (comeback.mayReturn(nowNanos)) {
+        if (gradualReturn.mayReturn(nowNanos)) {
           window.transitionToHalfOpenState();
           halfOpenNanos = nowNanos;
           move(BreakerState.HALF_OPEN, "the database answers probes");
@@ -202,7 +203,7 @@ final class RegionBreaker {
               .formatted(settings.silence().toMillis(), silence.witnesses()),
           nowNanos);
     } else if (state == BreakerState.RETURNING) {
-      step(comeback.share(nowNanos));
+      step(gradualReturn.share(nowNanos));
     }
   }
 
@@ -220,8 +221,8 @@ final class RegionBreaker {
       window.onSuccess(tookNanos, TimeUnit.NANOSECONDS);
     }
     if (window.getState() == CircuitBreaker.State.CLOSED) {
-      comeback.begin(nowNanos);
-      share = comeback.share(nowNanos);
+      gradualReturn.begin(nowNanos);
+      share = gradualReturn.share(nowNanos);
       move(
           BreakerState.RETURNING,
           "%d probes in a row were good, %d %% of the channels are back"
@@ -239,11 +240,11 @@ final class RegionBreaker {
     if (window.getState() != CircuitBreaker.State.OPEN) {
       window.transitionToOpenState();
     }
-    comeback.leave(nowNanos);
+    gradualReturn.recordOutage(nowNanos);
     share = 0;
     move(
         BreakerState.OPEN,
-        "%s; not before %d ms are over".formatted(reason, comeback.holdDown().toMillis()));
+        "%s; not before %d ms are over".formatted(reason, gradualReturn.holdDown().toMillis()));
   }
 
   private void move(BreakerState to, String reason) {

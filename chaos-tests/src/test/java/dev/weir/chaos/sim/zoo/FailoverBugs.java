@@ -67,11 +67,11 @@ final class FailoverBugs {
                 "I19")
             .in(FAILOVER + "RegionBreaker", "open", returns(Value.none())),
         Bug.of("breaker-never-closes", "A region that was left once is never taken back.", "I12")
-            .in(FAILOVER + "Comeback", "mayReturn", returns(Value.of(false))),
+            .in("dev.weir.topology.GradualReturn", "mayReturn", returns(Value.of(false))),
         Bug.of(
                 "all-home-at-once",
                 "A region that is back gets everything at once (trap 24).",
                 "I12")
-            .in(FAILOVER + "Comeback", "share", returns(Value.of(100))));
+            .in("dev.weir.topology.GradualReturn", "share", returns(Value.of(100))));
   }
 }

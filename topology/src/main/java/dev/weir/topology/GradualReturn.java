@@ -1,0 +1,82 @@
+package dev.weir.topology;
+
+import java.time.Duration;
+
+/**
+ * The share of channels that a region gets back after an outage. Clients and nodes take the same
+ * steps.
+ *
+ * <pre>
+ * outage ─ hold-down ─► 25 % ─ 1 s ─► 50 % ─ 1 s ─► 100 %
+ * </pre>
+ *
+ * <p>The steps protect a region whose caches are cold. An outage within a minute of the last step
+ * doubles the hold-down, so a region that cannot carry its load is tried less often. A channel
+ * belongs to the share if its {@link ChannelId#place} is below it.
+ *
+ * <p>Times are nanoseconds of the caller's monotonic clock. Not thread-safe.
+ */
+public final class GradualReturn {
+
+  private static final int[] STEPS = {25, 50};
+  private static final int ALL = 100;
+  private static final long STEP_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long RELAPSE_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final int MAX_HOLD_DOWN_FACTOR = 15;
+
+  private final long firstHoldDownNanos;
+  private long holdDownNanos;
+  private boolean hadOutage;
+  private long outageNanos;
+  private long recoveredNanos;
+  private long firstStepNanos;
+  private int minShare = ALL;
+
+  /** Starts at 100 %. Relapses raise the hold-down to 15 times {@code firstHoldDown} at most. */
+  public GradualReturn(Duration firstHoldDown) {
+    firstHoldDownNanos = firstHoldDown.toNanos();
+    holdDownNanos = firstHoldDownNanos;
+  }
+
+  /** Records an outage and starts its hold-down. */
+  public void recordOutage(long sinceNanos) {
+    boolean relapse = hadOutage && sinceNanos - recoveredNanos < RELAPSE_NANOS;
+    holdDownNanos =
+        relapse
+            ? Math.min(MAX_HOLD_DOWN_FACTOR * firstHoldDownNanos, 2 * holdDownNanos)
+            : firstHoldDownNanos;
+    hadOutage = true;
+    outageNanos = sinceNanos;
+  }
+
+  /** Whether the hold-down is over. */
+  public boolean mayReturn(long nowNanos) {
+    return !hadOutage || nowNanos - outageNanos >= holdDownNanos;
+  }
+
+  /** Ends the outage. The steps start as soon as the hold-down is over. */
+  public void begin(long nowNanos) {
+    resumeFrom(0, nowNanos);
+    recoveredNanos = firstStepNanos + STEPS.length * STEP_NANOS;
+  }
+
+  /** Starts the steps after an evacuation. The region keeps at least {@code share} percent. */
+  public void resumeFrom(int share, long nowNanos) {
+    minShare = share;
+    firstStepNanos = mayReturn(nowNanos) ? nowNanos : outageNanos + holdDownNanos;
+  }
+
+  /** The region's share of channels in percent, once its outage has ended. */
+  public int share(long nowNanos) {
+    if (!mayReturn(nowNanos)) {
+      return minShare;
+    }
+    long step = Math.max(0, nowNanos - firstStepNanos) / STEP_NANOS;
+    return step < STEPS.length ? Math.max(minShare, STEPS[(int) step]) : ALL;
+  }
+
+  /** The hold-down of the latest outage. */
+  public Duration holdDown() {
+    return Duration.ofNanos(holdDownNanos);
+  }
+}
