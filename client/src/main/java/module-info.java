@@ -1,4 +1,4 @@
-/** The thin client: the vocabulary of messages, the wire protocol, and a client that speaks it. */
+/** The Weir client, with the message model and the wire protocol. */
 @org.jspecify.annotations.NullMarked
 module dev.weir.client {
   requires static transitive org.jspecify;

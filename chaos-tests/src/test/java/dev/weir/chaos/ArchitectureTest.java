@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import org.junit.jupiter.api.Test;
 
-/** Chaos stands on the house; the house does not know it. */
+/** Checks the dependency rules between chaos-tests and the production modules. */
 class ArchitectureTest {
 
   private static final JavaClasses HOUSE =

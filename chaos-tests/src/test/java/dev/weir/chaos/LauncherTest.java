@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script {@code ./weir}, in a checkout that is built, with a JDK that prints its arguments. */
+/** Tests {@code ./weir} in a built checkout, with a JDK that prints its arguments. */
 class LauncherTest {
 
   private static final List<String> NAMED_BY_USERS =

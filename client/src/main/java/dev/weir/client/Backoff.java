@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to leave a failing node alone: exponential, with full jitter ("Exponential Backoff And
- * Jitter", AWS Architecture Blog, 2015), so that the clients of a node that died do not all come
- * back at once.
+ * Reconnect delays: exponential with full jitter ("Exponential Backoff And Jitter", AWS
+ * Architecture Blog, 2015). The jitter keeps the clients of a restarted node from reconnecting all
+ * at once.
  *
- * @param min bounds the first pause
- * @param max bounds every pause
+ * @param min upper bound of the first delay
+ * @param max upper bound of every delay
  */
 record Backoff(Duration min, Duration max, RandomGenerator random) {
 
   private static final int MAX_DOUBLINGS = 20;
 
   /**
-   * Nanoseconds to wait after so many failures in a row: uniformly 0 to the bound of this failure.
+   * Returns a uniformly random delay between 0 and the current bound.
    *
-   * @param failures 1 or more
+   * @param failures consecutive failures, 1 or more
    */
   long pauseNanos(int failures) {
     int doublings = Math.min(failures - 1, MAX_DOUBLINGS);

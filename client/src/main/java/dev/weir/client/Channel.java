@@ -30,22 +30,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The operations of one channel in a {@link Session}, at the client's default deadline. For other
- * deadlines, pass requests to the session itself.
+ * Reads and writes one channel in a {@link Session}, with the client's default timeout. For other
+ * deadlines, send requests through the session itself.
  *
- * <p>Reads see what the session wrote and what it has seen before; the {@link Session} says what
- * that means across regions. {@link #at} makes them cheaper, or stricter; {@link #kept} does so
- * with writes.
+ * <p>Reads see what the session has written or read; {@link Session} describes the guarantees
+ * across regions. {@link #at} changes the read level, {@link #kept} the durability of writes.
  *
- * <p>Each operation comes twice. The plain one blocks until the answer and throws a {@link
- * WeirException}; if its thread is interrupted it throws one too and leaves the thread interrupted.
- * The one called Async never blocks or throws; its stage fails with a {@link WeirException}, which
- * later stages see within a {@link java.util.concurrent.CompletionException}. Immutable, and safe
- * for any thread.
+ * <p>Each operation has two forms. The plain one blocks and throws {@link WeirException}. If its
+ * thread is interrupted, it throws and leaves the interrupt flag set. The {@code Async} one never
+ * blocks or throws. Its stage fails with a {@link WeirException}, which dependent stages see inside
+ * a {@link java.util.concurrent.CompletionException}.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Channel {
 
-  /** So far ahead of this client's clock a bound may be. */
+  /** How far a deletion bound may be ahead of this client's clock. */
   private static final long NEAR_MICROS = TimeUnit.SECONDS.toMicros(1);
 
   private final WeirClient client;
@@ -54,7 +54,7 @@ public final class Channel {
   private final ReadLevel level;
   private final Optional<Durability> durability;
 
-  /** A channel with reads of the default level, and writes as the deployment keeps them. */
+  /** Uses the default read level and the deployment's durability. */
   Channel(WeirClient client, Session session, ChannelId id) {
     this(client, session, id, ReadLevel.SESSION, Optional.empty());
   }
@@ -77,28 +77,28 @@ public final class Channel {
   }
 
   /**
-   * The same channel with reads of another level: EVENTUAL ones may miss what the session wrote or
-   * saw, and go where they are cheapest; STRONG ones see what anybody in the region wrote, or fail.
-   * Writes are the same at every level.
+   * Returns this channel with another read level. EVENTUAL reads are cheapest, and may miss what
+   * the session wrote or read. STRONG reads see every acknowledged write, or fail. The level does
+   * not affect writes.
    */
   public Channel at(ReadLevel other) {
     return new Channel(client, session, id, other, durability);
   }
 
   /**
-   * The same channel with writes that are acknowledged only when so much keeps them, whatever the
-   * deployment says. Reads are the same.
+   * Returns this channel with a write durability that overrides the deployment's default. The
+   * durability does not affect reads.
    */
   public Channel kept(Durability other) {
     return new Channel(client, session, id, level, Optional.of(other));
   }
 
-  /** Stores a message of text alone, and returns the name that it was given. */
+  /** Stores a text message and returns its generated id. */
   public MessageId append(long author, String text) {
     return append(author, Body.of(text));
   }
 
-  /** Stores a message, and returns the name that it was given. */
+  /** Stores a message and returns its generated id. */
   public MessageId append(long author, Body body) {
     Call call = write();
     MessageId name = client.name(call);
@@ -106,14 +106,15 @@ public final class Channel {
     return name;
   }
 
-  /** As {@link #append(MessageId, long, Body)}, with text alone. */
+  /** As {@link #append(MessageId, long, Body)}, for a text message. */
   public void append(MessageId message, long author, String text) {
     append(message, author, Body.of(text));
   }
 
   /**
-   * Stores a message under an id from {@link WeirClient#nameMessage()}. After any failure the same
-   * call may be repeated: the message is stored once. Different messages under one id mix.
+   * Stores a message under an id from {@link WeirClient#nameMessage()}. The call is idempotent, so
+   * it can be retried after any failure. Do not reuse an id: the fields of different messages would
+   * mix.
    */
   public void append(MessageId message, long author, Body body) {
     session.ask(new Append(id, message, author, body), write());
@@ -147,9 +148,10 @@ public final class Channel {
   }
 
   /**
-   * Stores messages that have their names already.
+   * Stores messages that already have ids.
    *
-   * @param messages 1 to {@value AppendAll#MAX_MESSAGES}, {@link AppendAll#MAX_BYTES} in all
+   * @param messages 1 to {@value AppendAll#MAX_MESSAGES}, at most {@link AppendAll#MAX_BYTES} in
+   *     total
    */
   public void appendAll(List<Message> messages) {
     session.ask(new AppendAll(id, messages), write());
@@ -162,7 +164,7 @@ public final class Channel {
   }
 
   /**
-   * The latest messages, newest first.
+   * Reads the latest messages, newest first.
    *
    * @param limit 1 to {@value History#MAX_LIMIT}
    */
@@ -176,7 +178,7 @@ public final class Channel {
   }
 
   /**
-   * A page of the channel's history.
+   * Reads a page of the channel's history.
    *
    * @param limit 1 to {@value History#MAX_LIMIT}
    */
@@ -189,7 +191,7 @@ public final class Channel {
     return asked(() -> session.history(new History(id, slice, limit), call()));
   }
 
-  /** One message; empty if it does not exist or is deleted. */
+  /** Reads one message; empty if it does not exist or is deleted. */
   public Optional<Message> get(MessageId message) {
     return session.ask(new Get(id, message), call()).message();
   }
@@ -224,7 +226,7 @@ public final class Channel {
         .thenAccept(acknowledged -> {});
   }
 
-  /** Deletes a message, for ever. */
+  /** Deletes a message permanently. */
   public void delete(MessageId message) {
     session.ask(new Delete(id, message, timeAfter(message)), write());
   }
@@ -236,8 +238,8 @@ public final class Channel {
   }
 
   /**
-   * Deletes these messages, for ever, in as many steps as the node needs; each step has the default
-   * deadline. On failure some may be deleted.
+   * Deletes messages permanently. This may take several requests, each with the default timeout.
+   * After a failure, some messages may be deleted.
    *
    * @param messages 1 to {@value DeleteBulk#MAX_IDS}
    */
@@ -251,21 +253,23 @@ public final class Channel {
   }
 
   /**
-   * Deletes every message below {@code message}, for ever, in as many steps as the node needs; each
-   * step has the default deadline. On failure some may be deleted. It fails with UNAVAILABLE while
-   * a region of the database does not answer, because that one may have more messages.
+   * Permanently deletes every message with an id below {@code message}. This may take several
+   * requests, each with the default timeout. After a failure, some messages may be deleted. Fails
+   * with UNAVAILABLE while a region of the database is unreachable, because that region may hold
+   * more messages.
    *
-   * @param message need not exist, and stays if it does
+   * @param message the exclusive bound; need not exist
    */
   public void deleteBefore(MessageId message) {
     deleteBulk(deletionBefore(message));
   }
 
   /**
-   * Deletes every message older than a time, for ever, as {@link #deleteBefore(MessageId)} does.
+   * Permanently deletes every message older than {@code time}; see {@link
+   * #deleteBefore(MessageId)}.
    *
-   * @param time to the millisecond; one in the future counts as the present, so that messages to
-   *     come are kept
+   * @param time with millisecond precision; a future time counts as the present, so future messages
+   *     are safe
    */
   public void deleteBefore(Instant time) {
     deleteBefore(present(floor(time)));
@@ -347,26 +351,26 @@ public final class Channel {
     }
   }
 
-  /** The same, or the present if that is earlier: this machine's clock may be ahead. */
+  /** Limits a bound to the corrected time, because this machine's clock may be ahead. */
   private MessageId present(MessageId bound) {
     return Collections.min(List.of(bound, MessageId.floor(client.clock().wallMicros() / 1_000)));
   }
 
   /**
-   * Now, or just after a bound that is a little ahead. Nodes refuse one further ahead: it would
-   * delete messages that are still to be written.
+   * Returns the current time, or the time just after a bound that is slightly ahead. Nodes reject a
+   * bound further ahead, because it would delete future messages.
    */
   private long justAfter(MessageId bound) {
     long now = client.nextMicros();
     return bound.unixMicros() - now < NEAR_MICROS ? Math.max(now, bound.unixMicros() + 1) : now;
   }
 
-  /** Now, or just after the message if its writer's clock ran ahead of ours. */
+  /** Returns the current time, or the time just after the message if that is later. */
   private long timeAfter(MessageId message) {
     return Math.max(client.nextMicros(), message.unixMicros() + 1);
   }
 
-  /** What cannot even be asked fails in the stage, like all else. */
+  /** Turns a validation error into a failed stage. */
   private static <T> CompletionStage<T> asked(Supplier<CompletionStage<T>> question) {
     try {
       return question.get();

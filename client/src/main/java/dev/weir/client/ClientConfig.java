@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * How a client finds its nodes, how patient it is, and how much it may have under way. Immutable:
- * begin with {@link #of} and change what should differ.
+ * A client's contact points, timeouts and limits. Immutable: start with {@link #of} and use the
+ * {@code with} methods.
  *
  * <pre>{@code
  * ClientConfig.of("eu-1:7400", "eu-2:7400")
@@ -30,18 +30,17 @@ import java.util.stream.Stream;
  *     .withRegion("ap", "ap-1:7400")
  * }</pre>
  *
- * @param contacts nodes of the home region to connect to, in order of preference; 1 to {@value
- *     #MAX_CONTACTS}
- * @param elsewhere the regions to ask while the home cannot be reached, in that order; at most
- *     {@value #MAX_ELSEWHERE}, none by default
- * @param name what nodes call this client in logs, at most 64 characters; "java" by default
- * @param security how the client and its nodes prove who they are; not at all by default
- * @param timeout the deadline of a request that names none; 1 ms to 60 s, 5 s by default
- * @param connecting how connections are made and watched
- * @param limits how much may be under way
- * @param callbacks completes the stages that the client returns, and so runs what was attached to
- *     them. {@code Runnable::run} is faster and holds up the client meanwhile: only for what never
- *     blocks. By default threads of the client's own, so many as block at a time, up to 64
+ * @param contacts nodes of the home region, in order of preference; 1 to {@value #MAX_CONTACTS}
+ * @param elsewhere remote regions in failover order; at most {@value #MAX_ELSEWHERE}, none by
+ *     default
+ * @param name the client's name in the nodes' logs; at most 64 characters, "java" by default
+ * @param security TLS and credentials; none by default
+ * @param timeout the default request timeout; 1 ms to 60 s, 5 s by default
+ * @param connecting connection timeouts and failure detection
+ * @param limits limits on requests in flight
+ * @param callbacks completes the returned stages, and so runs their callbacks. The default pool
+ *     grows to 64 threads. {@code Runnable::run} is faster but runs on the event loop, so its
+ *     callbacks must never block
  */
 public record ClientConfig(
     List<NodeAddress> contacts,
@@ -53,34 +52,33 @@ public record ClientConfig(
     Limits limits,
     Executor callbacks) {
 
-  /** The deadline of a request that names none. */
+  /** The default request timeout. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The most contact points. */
+  /** The maximum number of contact points per region. */
   public static final int MAX_CONTACTS = 64;
 
-  /** The most regions besides the home. */
+  /** The maximum number of remote regions. */
   public static final int MAX_ELSEWHERE = 7;
 
   private static final Duration MILLISECOND = Duration.ofMillis(1);
 
   /**
-   * How connections are made and watched.
+   * Connection timeouts and failure detection.
    *
-   * @param timeout how long {@link WeirClient#connect} waits for the first node to answer; 1 ms to
-   *     60 s, 5 s by default
+   * @param timeout how long {@link WeirClient#connect} waits for the first node; 1 ms to 60 s, 5 s
+   *     by default
    * @param attemptTimeout how long one node may take to connect and answer HELLO; 1 ms to 60 s, 2 s
    *     by default
-   * @param minBackoff the first pause after a node failed is a random part of this; 1 ms to 60 s,
-   *     100 ms by default
-   * @param maxBackoff and each further one of twice as much, up to this; not below the first, 3 s
-   *     by default
-   * @param pingInterval a connection silent for so long is pinged, and given up after two pings
-   *     without an answer; 10 ms to 10 min, 10 s by default. Where a request went unanswered the
-   *     pings follow each other ten times as fast
-   * @param suspectAfter a node that was asked and of which nothing at all, not even the answer to a
-   *     ping, came for so long is passed over until something comes; what it was asked is asked of
-   *     another one. More than twice the time there and back; 10 ms to 60 s, 200 ms by default
+   * @param minBackoff upper bound of the first random reconnect delay; 1 ms to 60 s, 100 ms by
+   *     default
+   * @param maxBackoff the bound doubles with each failure up to this value; {@code minBackoff} to
+   *     60 s, 3 s by default
+   * @param pingInterval idle time before a ping; two unanswered pings close the connection. After a
+   *     request times out, pings are ten times as frequent. 10 ms to 10 min, 10 s by default
+   * @param suspectAfter a node with pending requests is suspect after this much silence, including
+   *     an unanswered ping. Its requests go to other nodes until it responds. Choose more than
+   *     twice the round-trip time; 10 ms to 60 s, 200 ms by default
    */
   public record Connecting(
       Duration timeout,
@@ -92,7 +90,7 @@ public record ClientConfig(
 
     private static final Duration MINUTE = Duration.ofSeconds(60);
 
-    /** What is good for a network of data centres. */
+    /** Defaults for a data centre network. */
     public static final Connecting DEFAULT =
         new Connecting(
             Duration.ofSeconds(5),
@@ -120,19 +118,17 @@ public record ClientConfig(
   }
 
   /**
-   * How the two ends prove who they are.
+   * How client and nodes authenticate each other.
    *
-   * @param tls how nodes do, and the client if it has a certificate; empty for neither, in the
-   *     clear
-   * @param credentials what the client proves itself by, at the moment; empty where nodes ask for
-   *     nothing, or for a certificate
+   * @param tls authenticates the nodes, and the client if it has a certificate; empty for plaintext
+   * @param credentials supplies the current credentials; an empty payload if the nodes require
+   *     none, or only a certificate
    */
   public record Security(Optional<Tls> tls, Supplier<Payload> credentials) {
 
-    /** No credentials, now or later. */
     static final Supplier<Payload> NO_CREDENTIALS = () -> Payload.EMPTY;
 
-    /** For nodes that are reached over loopback, or in closed test networks. */
+    /** No TLS and no credentials, for loopback or closed test networks. */
     public static final Security NONE = new Security(Optional.empty(), NO_CREDENTIALS);
 
     private static final int MAX_CREDENTIALS = 3 << 10;
@@ -145,16 +141,16 @@ public record ClientConfig(
   }
 
   /**
-   * How much may be under way in one client; more is refused at once with TOO_MANY_REQUESTS.
+   * Limits on one client's requests. Excess requests fail immediately with TOO_MANY_REQUESTS.
    *
-   * @param inFlight requests, sent or waiting to be; 1 to 1,000,000, 4,096 by default
-   * @param bytesInFlight bytes of their frames; 2 MiB to 1 GiB, 64 MiB by default
-   * @param tries how often one request is sent at most, if connections break or fall silent under
-   *     it; 1 to 10, 3 by default
+   * @param inFlight requests that are sent or queued; 1 to 1,000,000, 4,096 by default
+   * @param bytesInFlight total size of their frames; 2 MiB to 1 GiB, 64 MiB by default
+   * @param tries maximum attempts per request when connections break or stall; 1 to 10, 3 by
+   *     default
    */
   public record Limits(int inFlight, int bytesInFlight, int tries) {
 
-    /** What is good for one process of a service. */
+    /** Defaults for one process of a service. */
     public static final Limits DEFAULT = new Limits(4_096, 64 << 20, 3);
 
     public Limits {
@@ -167,9 +163,9 @@ public record ClientConfig(
   }
 
   /**
-   * Checks everything at once.
+   * Validates all values.
    *
-   * @throws WeirException CONFIG_INVALID, naming each value out of its bounds
+   * @throws WeirException CONFIG_INVALID, listing every invalid value
    */
   public ClientConfig {
     contacts = List.copyOf(contacts);
@@ -189,7 +185,7 @@ public record ClientConfig(
   }
 
   /**
-   * A client of these nodes, with every default.
+   * Returns the default configuration for these contact points.
    *
    * @param contacts each {@code HOST:PORT} or {@code [IPV6]:PORT}
    * @throws WeirException CONFIG_INVALID
@@ -202,7 +198,7 @@ public record ClientConfig(
     }
   }
 
-  /** A client of these nodes, with every default. */
+  /** Returns the default configuration for these contact points. */
   public static ClientConfig of(List<NodeAddress> contacts) {
     return new ClientConfig(
         contacts,
@@ -216,10 +212,10 @@ public record ClientConfig(
   }
 
   /**
-   * The same with one more region to ask while those before it cannot be reached.
+   * Returns a copy with a remote region appended to the failover order.
    *
-   * @param region its name, as its nodes say it
-   * @param contacts nodes of it, each {@code HOST:PORT} or {@code [IPV6]:PORT}
+   * @param region the region's name, as configured on its nodes
+   * @param contacts its contact points, each {@code HOST:PORT} or {@code [IPV6]:PORT}
    * @throws WeirException CONFIG_INVALID
    */
   public ClientConfig withRegion(String region, String... contacts) {
@@ -232,20 +228,20 @@ public record ClientConfig(
     }
   }
 
-  /** The same with one more region to ask while those before it cannot be reached. */
+  /** Returns a copy with a remote region appended to the failover order. */
   public ClientConfig withRegion(Elsewhere another) {
     List<Elsewhere> more = Stream.concat(elsewhere.stream(), Stream.of(another)).toList();
     return new ClientConfig(contacts, more, name, security, timeout, connecting, limits, callbacks);
   }
 
-  /** The same, named so in the nodes' logs. */
+  /** Returns a copy with another name for the nodes' logs. */
   public ClientConfig withName(String name) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
   }
 
   /**
-   * The same over TLS: what is said is encrypted, and nodes prove who they are.
+   * Returns a copy that encrypts its connections and verifies the nodes' certificates.
    *
    * <pre>{@code
    * config.withTls(Tls.trusting(Path.of("ca.pem")))
@@ -256,9 +252,9 @@ public record ClientConfig(
   }
 
   /**
-   * The same, proving itself so.
+   * Returns a copy with fixed credentials.
    *
-   * @param credentials such as an access token; at most 3 KiB
+   * @param credentials for example an access token; at most 3 KiB
    */
   public ClientConfig withCredentials(Payload credentials) {
     Security.requireBounds(credentials);
@@ -266,54 +262,54 @@ public record ClientConfig(
   }
 
   /**
-   * The same, proving itself by credentials that are renewed: connections bring the new ones within
-   * a second, and go on.
+   * Returns a copy with rotating credentials. Open connections send new credentials within a
+   * second.
    *
-   * @param credentials asked for often, and the client waits for them: they should be at hand. See
-   *     {@link TokenFile} for those that something else writes into a file
+   * @param credentials called often and on the event loop, so it must return quickly; {@link
+   *     TokenFile} reads them from a file
    */
   public ClientConfig withCredentials(Supplier<Payload> credentials) {
     return withSecurity(new Security(security.tls(), credentials));
   }
 
-  /** The same, with ends that prove who they are so. */
+  /** Returns a copy with other security settings. */
   public ClientConfig withSecurity(Security security) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
   }
 
-  /** The same with another default deadline. */
+  /** Returns a copy with another default request timeout. */
   public ClientConfig withTimeout(Duration timeout) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
   }
 
-  /** The same, connecting so. */
+  /** Returns a copy with other connection settings. */
   public ClientConfig withConnecting(Connecting connecting) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
   }
 
-  /** The same with other limits. */
+  /** Returns a copy with other limits. */
   public ClientConfig withLimits(Limits limits) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
   }
 
-  /** The same, completing its stages there. */
+  /** Returns a copy with another callback executor. */
   public ClientConfig withCallbacks(Executor callbacks) {
     return new ClientConfig(
         contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
   }
 
-  /** Without the credentials, which belong in no log. */
+  /** Omits the credentials, so the result is safe to log. */
   @Override
   public String toString() {
     return "ClientConfig[contacts=%s, elsewhere=%s, name=%s, timeout=%s, %s, %s]"
         .formatted(contacts, elsewhere, name, timeout, connecting, limits);
   }
 
-  /** A region named twice, or a node said to be of two, would be asked again when it had failed. */
+  /** Rejects duplicate regions and nodes, because failover would return to the one that failed. */
   private static void checkDistinct(
       List<NodeAddress> contacts, List<Elsewhere> elsewhere, List<String> problems) {
     Set<Region> regions = new HashSet<>();

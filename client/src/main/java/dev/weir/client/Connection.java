@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One connection to a node. Within turns only.
+ * One connection to a node. Event loop only.
  *
  * <pre>
  *              socket            WELCOME          DRAINING            last answer
@@ -32,41 +32,36 @@ import java.util.Set;
  *      └─────────────────────┴──────────────┴── broken ──────────┴────────────────────▲
  * </pre>
  *
- * <p>One that is READY may be suspect: see {@link Pulse}.
+ * <p>A READY connection may be suspect: see {@link Pulse}.
  */
 final class Connection implements Wire.End, Pulse.Patient {
 
-  /**
-   * Who is told what becomes of a connection. Requests that it gives back it has nothing more to do
-   * with.
-   */
+  /** Receives a connection's events, and takes over the requests that it returns. */
   interface Owner {
 
-    /** HELLO was answered: requests may be sent. */
+    /** The handshake is complete. */
     void welcomed(Connection connection, Reply.Welcome welcome);
 
-    /** Any frame of the node, before it is acted upon. */
+    /** Called for every frame, before it is processed. */
     void heard(Connection connection, ResponseFrame frame);
 
-    /** A request was answered. */
     void answered(Connection connection, Errand errand, ResponseFrame frame);
 
-    /** The node speaks of who owns what. */
+    /** The node sent a range table. */
     default void told(RangeTable table) {}
 
-    /** A node could not be dialled: its name has no address, or there is no socket for it. */
+    /** Host resolution or socket creation failed. */
     void undialled();
 
-    /** Something is awaited of the node and it is silent; what it was not sent is given back. */
+    /** The node is stalled. */
     void suspected(Connection connection, List<Errand> unsent);
 
-    /** The node is silent no more. */
+    /** A suspect node responded. */
     void trusted(Connection connection);
 
-    /** No further requests are taken; those that were sent may still be answered. */
+    /** The connection accepts no more requests; sent ones may still be answered. */
     void leaving(Connection connection, WeirException cause, List<Errand> unsent);
 
-    /** The connection is no more. */
     void closed(
         Connection connection, WeirException cause, List<Errand> unanswered, List<Errand> unsent);
   }
@@ -106,7 +101,7 @@ final class Connection implements Wire.End, Pulse.Patient {
             timers, place.connecting().pingInterval(), place.connecting().suspectAfter(), this);
   }
 
-  /** Begins to connect; what comes of it is told to the owner. */
+  /** Starts to connect. */
   void connect(InetSocketAddress target) {
     Duration patience = place.connecting().attemptTimeout();
     attempt =
@@ -121,17 +116,16 @@ final class Connection implements Wire.End, Pulse.Patient {
     wire.connect(target);
   }
 
-  /** Whether HELLO was answered and the node takes requests. */
+  /** Whether the handshake is complete and the node accepts requests. */
   boolean isReady() {
     return state == State.READY;
   }
 
-  /** Whether the node is silent though something is awaited of it. */
+  /** Whether the node is stalled. */
   boolean isSuspect() {
     return pulse.isSuspect();
   }
 
-  /** Whether it is ready and not suspect. */
   boolean isTrusted() {
     return isReady() && !isSuspect();
   }
@@ -140,43 +134,44 @@ final class Connection implements Wire.End, Pulse.Patient {
     return address;
   }
 
-  /** Sends a request, at once or as soon as the node takes one more; only where it is ready. */
+  /**
+   * Sends a request, or queues it while the node's window is full. The connection must be ready.
+   */
   void take(Errand errand, boolean forwarded) {
     errand.takenBy(this);
     window.add(new Sending(errand, forwarded));
     fill();
   }
 
-  /** A request is waited for here no longer. A late answer will be passed over. */
+  /** Stops waiting for a request. A late response is ignored. */
   void drop(Errand errand) {
     window.remove(errand.id());
     fill();
     closeIfLeft();
   }
 
-  /** The deadline of a request passed before it was answered. */
   void missed(Errand errand) {
     if (window.isInFlight(errand.id())) {
       pulse.missedSince(errand.sentNanos());
     }
   }
 
-  /** Gives back what waits here for room. */
+  /** Removes and returns the queued requests. */
   List<Errand> takeUnsent() {
     return window.takeUnsent();
   }
 
-  /** What was sent and is not answered. */
+  /** Returns the requests in flight, oldest first. */
   List<Errand> unanswered() {
     return window.unanswered();
   }
 
-  /** Asks for the range table, if there is a newer one, and for every later one. */
+  /** Subscribes to range tables that are newer than {@code known}. */
   void followTable(Optional<Epoch> known) {
     say(--lastOwnId, new Query.FollowTable(known));
   }
 
-  /** Brings the client's credentials, unless the node has them. */
+  /** Sends the credentials if they have changed. */
   void prove(Payload newest) {
     if (state == State.READY && !newest.equals(proof)) {
       proof = newest;
@@ -184,7 +179,7 @@ final class Connection implements Wire.End, Pulse.Patient {
     }
   }
 
-  /** Takes no further requests, and closes after the last answer. */
+  /** Stops accepting requests, and closes after the last response. */
   void retire() {
     if (state == State.READY) {
       leave(failure(ErrorCode.CONNECTION_LOST, "is not needed any more"));
@@ -194,7 +189,7 @@ final class Connection implements Wire.End, Pulse.Patient {
     }
   }
 
-  /** Closes without telling anybody; unanswered requests are the caller's. */
+  /** Closes without notifying the listener. The caller must complete the pending requests. */
   void close() {
     if (state != State.CLOSED) {
       state = State.CLOSED;
@@ -249,7 +244,7 @@ final class Connection implements Wire.End, Pulse.Patient {
     }
   }
 
-  /** Says something of the connection's own, which no caller waits for. */
+  /** Sends a frame that belongs to no request. */
   private void say(long id, Query query) {
     RequestFrame frame = new RequestFrame(id, place.connecting().attemptTimeout(), query);
     Set<Feature> features = query instanceof Query.Hello ? Feature.ALL : Set.of();
@@ -327,7 +322,7 @@ final class Connection implements Wire.End, Pulse.Patient {
   private void answer(ResponseFrame frame) {
     Optional<Errand> asked = window.sent(frame.id());
     if (asked.isEmpty()) {
-      // A pong, or an answer that came after its deadline: nobody waits for it.
+      // A pong, or a response after its deadline.
       return;
     }
     Errand errand = asked.get();
@@ -345,7 +340,7 @@ final class Connection implements Wire.End, Pulse.Patient {
     closeIfLeft();
   }
 
-  /** The node speaks of the connection as a whole. */
+  /** Handles an error that concerns the whole connection. */
   private void refuse(Reply.Refused refused) {
     if (refused.code() == ErrorCode.DRAINING) {
       leave(drains(refused));

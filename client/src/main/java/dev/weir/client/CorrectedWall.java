@@ -6,29 +6,28 @@ import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The machine's wall clock, held back where it is ahead of the nodes' clocks: a message that a
- * wrong clock dates into the future takes along the clocks of all its readers.
+ * The wall clock, corrected when it is ahead of the nodes' clocks. A message with a future
+ * timestamp would otherwise advance the clocks of all its readers.
  *
- * <p>An answer carries its node's time, and arrives later than that. So the difference to the
- * machine's time is at least how far the machine is ahead; the least difference of the latest
- * minutes is the best estimate. It counts beyond {@link #TOLERATED_MICROS} only, so that the way of
- * an answer never holds back a clock that is right. A clock that is behind needs no correction
- * here: {@link SeenClock} advances it.
+ * <p>Each response carries its node's time. Local time minus that time is the clock offset plus the
+ * network delay. The minimum over the last one to two minutes is therefore the best estimate. Only
+ * the part beyond {@link #TOLERATED_MICROS} is corrected, so network delay never holds back an
+ * accurate clock. {@link SeenClock} advances a clock that is behind.
  *
- * <p>{@link #heard} is for one thread at a time, the time for any.
+ * <p>One thread at a time may call {@link #heard}; any thread may read the time.
  */
 final class CorrectedWall implements InstantSource {
 
-  /** How far ahead of the nodes' clocks the time may be. */
+  /** How far the time may be ahead of the nodes' clocks. */
   static final long TOLERATED_MICROS = TimeUnit.MILLISECONDS.toMicros(500);
 
   /**
-   * Beyond it nothing is corrected: the nodes' clocks may as well be wrong, and if it is the
-   * machine's, nodes refuse what it dates.
+   * Larger offsets are not corrected, because the nodes' clocks may be the wrong ones. If the local
+   * clock is wrong, nodes reject its timestamps.
    */
   private static final long MOST_AHEAD_MICROS = TimeUnit.SECONDS.toMicros(61);
 
-  /** The wall clock moved by more than this against the ticker: it was set. */
+  /** A larger jump relative to the ticker means that the wall clock was set. */
   private static final long SET_MICROS = TimeUnit.MILLISECONDS.toMicros(100);
 
   private static final long WINDOW_MICROS = TimeUnit.MINUTES.toMicros(1);
@@ -37,19 +36,19 @@ final class CorrectedWall implements InstantSource {
   private final InstantSource wall;
   private final Ticker ticker;
 
-  /** Wall time less ticker, when an answer was last heard. */
+  /** Wall time minus ticker time at the last response. */
   private long basisMicros;
 
   private long windowBeganMicros;
 
-  /** The least difference of the present window, and of the one before. */
+  /** The minimum offset in the current window. */
   private long leastMicros = UNKNOWN;
 
   private long leastBeforeMicros = UNKNOWN;
 
   private volatile long correctionMillis;
 
-  /** The nodes' time less ticker, by the latest answer. */
+  /** Node time minus ticker time at the last response. */
   private volatile long nodesBasisMicros;
 
   CorrectedWall(InstantSource wall, Ticker ticker) {
@@ -57,7 +56,7 @@ final class CorrectedWall implements InstantSource {
     this.ticker = ticker;
   }
 
-  /** An answer says that this was its node's time when it was sent. */
+  /** Records the node time of a response. */
   void heard(long nodeMicros) {
     long wallMicros = TimeUnit.MILLISECONDS.toMicros(wall.millis());
     long ticksMicros = TimeUnit.NANOSECONDS.toMicros(ticker.nanos());
@@ -80,7 +79,7 @@ final class CorrectedWall implements InstantSource {
         corrects ? TimeUnit.MICROSECONDS.toMillis(aheadMicros - TOLERATED_MICROS) : 0;
   }
 
-  /** The nodes' time when the ticker showed this; rather too early, by the way of an answer. */
+  /** Converts ticker time to node time. The result is early by the network delay. */
   long nodesMillis(long ticksNanos) {
     return TimeUnit.MICROSECONDS.toMillis(
         nodesBasisMicros + TimeUnit.NANOSECONDS.toMicros(ticksNanos));

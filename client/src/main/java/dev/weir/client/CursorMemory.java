@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the {@link Progress} of each {@code newer} cursor for as long as the program holds that
- * cursor. Two cursors with the same id are two followers, who may have had different messages; so
- * cursors are told apart as objects. Safe for any thread.
+ * Keeps the {@link Progress} of each {@code newer} cursor while the application references the
+ * cursor. Keys compare by identity, because two followers at the same id may have received
+ * different messages. Thread-safe.
  */
 final class CursorMemory {
 
   private final Map<Object, Progress> entries = new ConcurrentHashMap<>();
   private final ReferenceQueue<Slice.After> dropped = new ReferenceQueue<>();
 
-  /** The key of an entry. */
+  /** The stored key of an entry. */
   private static final class Held extends WeakReference<Slice.After> {
 
     private final int hash;
@@ -39,7 +39,7 @@ final class CursorMemory {
     }
   }
 
-  /** Finds the entry of a cursor. */
+  /** A temporary key that matches the stored key of the same cursor. */
   private record Probe(Slice.After cursor) {
 
     @Override
@@ -66,7 +66,6 @@ final class CursorMemory {
     return Optional.ofNullable(entries.get(new Probe(cursor)));
   }
 
-  /** Cursors that are remembered. */
   int size() {
     return entries.size();
   }

@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which messages a follower has had. Immutable: adding messages copies the latest ids, and all ids
- * once for every {@value #LATEST} messages.
+ * The ids of the messages that a follower has received. Immutable: each addition copies the latest
+ * ids, and every {@value #LATEST} messages all ids are copied.
  */
 final class DeliveredIds {
 
-  /** Ids that are remembered. If a channel has more in two minutes, the lowest are forgotten. */
+  /** The capacity. If a channel has more messages in two minutes, the lowest ids are dropped. */
   static final int MAX = 1 << 16;
 
   private static final int LATEST = 256;
@@ -18,7 +18,7 @@ final class DeliveredIds {
 
   static final DeliveredIds NONE = new DeliveredIds(EMPTY, EMPTY, Long.MIN_VALUE);
 
-  /** Sorted, as are the latest. */
+  /** Sorted, like {@code latest}. */
   private final long[] most;
 
   private final long[] latest;
@@ -30,7 +30,7 @@ final class DeliveredIds {
     this.forgotten = forgotten;
   }
 
-  /** Ids up to this one may be forgotten. */
+  /** Ids up to this one may have been dropped. */
   long forgotten() {
     return forgotten;
   }
@@ -40,10 +40,10 @@ final class DeliveredIds {
   }
 
   /**
-   * These ids, and those of more messages.
+   * Returns a copy with the ids of more messages.
    *
    * @param messages newest first
-   * @param lowest ids up to this one need not be kept
+   * @param lowest ids up to this one may be dropped
    */
   DeliveredIds with(List<Message> messages, long lowest) {
     if (messages.isEmpty()) {

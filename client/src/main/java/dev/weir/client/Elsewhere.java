@@ -8,16 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Another region, and where its nodes may be reached.
+ * A remote region and its contact points.
  *
- * @param region its name, as its nodes say it: one that says another name is not asked anything
- * @param contacts nodes to connect to, in order of preference; 1 to {@value
- *     ClientConfig#MAX_CONTACTS}
+ * @param region the region's name; the client rejects nodes that report another one
+ * @param contacts nodes in order of preference; 1 to {@value ClientConfig#MAX_CONTACTS}
  */
 public record Elsewhere(Region region, List<NodeAddress> contacts) {
 
   /**
-   * Checks the contacts.
+   * Validates the contact points.
    *
    * @throws WeirException CONFIG_INVALID
    */

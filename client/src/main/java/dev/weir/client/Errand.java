@@ -22,9 +22,9 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * One request on its way: encoded once, sent as often as connections break or fall silent under it,
- * answered once. Made by the asking thread, afterwards touched within turns only, but for its
- * {@link #outcome}.
+ * A request in progress: encoded once, sent again when connections break or stall, and completed
+ * once. The calling thread creates it. After that, everything but {@link #outcome} is confined to
+ * the event loop.
  */
 final class Errand {
 
@@ -49,11 +49,11 @@ final class Errand {
   private Runnable completion = () -> {};
 
   /**
-   * Encodes a request, with nothing left of its deadline until it is sent.
+   * Encodes a request. The remaining time is filled in when the frame is sent.
    *
-   * @param only the one node that it is for; empty if any may get it
-   * @param callbacks where the outcome is completed
-   * @param spare where it is if they refuse
+   * @param only the node that must serve it; empty for any node
+   * @param callbacks completes the outcome
+   * @param spare completes the outcome if {@code callbacks} rejects the task
    * @throws WeirException INVALID_ARGUMENT or FRAME_TOO_LARGE
    */
   Errand(
@@ -88,22 +88,21 @@ final class Errand {
     return deadline;
   }
 
-  /** The one node that it is for; empty if any may get it. */
   Optional<NodeId> only() {
     return only;
   }
 
-  /** The channel whose owner is to be asked; empty if any node does as well. */
+  /** The channel whose owner should serve the request; empty for any node. */
   Optional<ChannelId> routingKey() {
     return query instanceof Query.Ask ask ? ask.request().routingKey() : Optional.empty();
   }
 
-  /** Whether the caller wants it served where it arrives, wherever that is. */
+  /** Whether the receiving node must serve the request itself. */
   boolean isForwarded() {
     return query instanceof Query.Ask ask && ask.forwarded();
   }
 
-  /** Whether it may go to any of the nodes that a hot channel is spread over. */
+  /** Whether the request may go to any node that a hot channel is spread over. */
   boolean isSpreadable() {
     return query instanceof Query.Ask ask
         && !ask.forwarded()
@@ -111,12 +110,11 @@ final class Errand {
         && (ask.request() instanceof History || ask.request() instanceof Get);
   }
 
-  /** Whether it may leave something behind. */
   boolean isWrite() {
     return query instanceof Query.Ask ask && ask.request().isWrite();
   }
 
-  /** Whether a reply is of a kind that it asks for. */
+  /** Whether the reply's type matches the request. */
   boolean isAnsweredBy(Reply reply) {
     if (reply instanceof Reply.Answered answered) {
       return query instanceof Query.Ask ask
@@ -129,35 +127,32 @@ final class Errand {
             && (query instanceof Query.LeaseWorker || query instanceof Query.LeaseForNode));
   }
 
-  /** Bytes of the frame. */
+  /** The frame's size in bytes. */
   int size() {
     return size;
   }
 
-  /** Completed once, with whatever the node replied, or a {@link WeirException}. */
+  /** Completes with the node's reply or a {@link WeirException}. */
   CompletableFuture<Reply> outcome() {
     return outcome;
   }
 
-  /** How often it was sent. */
   int tries() {
     return tries;
   }
 
-  /** When it was sent last, on the ticker. */
+  /** The ticker time of the last attempt. */
   long sentNanos() {
     return sentNanos;
   }
 
   /**
-   * The connections that have it: none while it waits for one, more than one if the first fell
-   * silent.
+   * The connections that hold the request: none while it waits, several if the first one stalled.
    */
   List<Connection> carriers() {
     return carriers;
   }
 
-  /** Whether no node that has it has given a sign of life of late. */
   boolean hasOnlySilentCarriers() {
     return carriers.stream().allMatch(Connection::isSuspect);
   }
@@ -171,25 +166,24 @@ final class Errand {
     tries++;
   }
 
-  /** A connection is of no more use to it. */
   void putDownBy(Connection connection) {
     carriers = carriers.stream().filter(other -> other != connection).toList();
   }
 
-  /** Every connection is given up at once. The request may have been served there. */
+  /** Detaches all connections. Their nodes may have served the request. */
   void putDown() {
     mayBeKept |= tries > 0;
     carriers = List.of();
   }
 
-  /** The client failed at it; returns whether that happened before. */
+  /** Records that the event loop failed on this request; returns whether it had failed before. */
   boolean failsAgain() {
     boolean again = failedBefore;
     failedBefore = true;
     return again;
   }
 
-  /** It counts for the limit of requests. Before it is on its way. */
+  /** Counts the request against the in-flight limit. Call before submitting it. */
   void limit() {
     limited = true;
   }
@@ -198,26 +192,26 @@ final class Errand {
     return limited;
   }
 
-  /** Whether it counts as under way until now; from now on it does not. */
+  /** Marks the request as released; returns true only the first time. */
   boolean release() {
     boolean first = !released;
     released = true;
     return first;
   }
 
-  /** The node there would not or could not answer it: others come first from now on. */
+  /** Records a failed node, so that routing prefers others. */
   void failedAt(NodeAddress address) {
     if (!failedAt.contains(address)) {
       failedAt = Stream.concat(failedAt.stream(), Stream.of(address)).toList();
     }
   }
 
-  /** A node had the request and may have served it. */
+  /** Records that a node may have served the request without responding. */
   void leftUnanswered() {
     mayBeKept = true;
   }
 
-  /** Whether a node has or had it that did not say what became of it. */
+  /** Whether any attempt has an unknown outcome. */
   boolean mayBeKept() {
     return mayBeKept || !carriers.isEmpty();
   }
@@ -226,16 +220,16 @@ final class Errand {
     return failedAt.contains(address);
   }
 
-  /** Whether a node refused to name a message because it lacks a worker's number. */
+  /** Whether the node could not generate an id because it has no worker lease. */
   boolean isUnnamed(Reply.Refused refused) {
     return query instanceof Query.NameMessage && refused.code() == ErrorCode.UNAVAILABLE;
   }
 
   /**
-   * Why its deadline passed.
+   * Explains why the deadline passed.
    *
-   * @param anyReady whether a node takes requests
-   * @param lost says that no node can be reached
+   * @param anyReady whether any node accepts requests
+   * @param lost the error to use if none does
    */
   WeirException late(boolean anyReady, WeirException lost) {
     if (tries == 0 && !anyReady) {
@@ -250,12 +244,12 @@ final class Errand {
     return new WeirException(ErrorCode.DEADLINE_EXCEEDED, why);
   }
 
-  /** The bytes to send now. */
+  /** Returns the frame, stamped with the remaining time. */
   ByteBuffer frame(long nowNanos, boolean forwarded) {
     if (done) {
       return FrameOutput.Outgoing.NOTHING;
     }
-    // Another connection may be in the middle of the shared bytes, with another flag.
+    // Another connection may be partway through the shared bytes, with a different flag.
     ByteBuffer bytes =
         carriers.size() > 1 ? ByteBuffer.allocate(size).put(frame.duplicate()).flip() : frame;
     Codec.restamp(bytes, Duration.ofNanos(deadline.leftNanos(() -> nowNanos)), forwarded);
@@ -277,18 +271,17 @@ final class Errand {
     tell();
   }
 
-  /** Whether it has an outcome, which was told unless a failure of the turn came between. */
+  /** Whether the outcome is decided. A failed turn may have left the caller unnotified. */
   boolean isDone() {
     return done;
   }
 
-  /** Tells the outcome. A second time does nothing. */
+  /** Completes the outcome. Idempotent. */
   void tell() {
     try {
       callbacks.execute(completion);
     } catch (RuntimeException | Error e) {
-      // The executor was shut down before the client, or fails: whoever waits must hear all the
-      // same.
+      // The executor is shut down or broken, but the caller must still be notified.
       spare.execute(completion);
     }
   }

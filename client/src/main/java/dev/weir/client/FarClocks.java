@@ -3,23 +3,23 @@ package dev.weir.client;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which clock is wrong when a node's is more than a minute ahead of the machine's. If a
- * node agreed with the machine in the last minute, it is that other node's. If none did for some
- * seconds, in which a client connects to all nodes, it is the machine's. For one thread at a time.
+ * Decides which clock is wrong when a node's is more than a minute ahead of the local one. If any
+ * node agreed with the local clock in the last minute, the fast node is wrong. If none agrees for 5
+ * s, enough to connect to all nodes, the local clock is wrong. Not thread-safe.
  */
 final class FarClocks {
 
-  /** What a node's time means to the client. */
+  /** Whether to trust a node's clock. */
   enum Verdict {
-    /** The client follows it. */
+    /** The client follows the node's clock. */
     RIGHT,
-    /** Too few nodes were heard yet. */
+    /** Too few nodes have responded to decide. */
     UNKNOWN,
-    /** The client goes by its own clock. */
+    /** The client keeps its own time. */
     AHEAD
   }
 
-  /** As far ahead as nodes accept what writers date. */
+  /** Nodes accept timestamps up to this far in the future. */
   static final long NEAR_MICROS = TimeUnit.MINUTES.toMicros(1);
 
   private static final long AGREED_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -29,14 +29,14 @@ final class FarClocks {
   private long agreedNanos;
   private boolean anyFar;
 
-  /** Since when every node was far ahead. */
+  /** Since when every node has been far ahead. */
   private long farNanos;
 
   /**
-   * An answer came.
+   * Classifies the clock of a response.
    *
-   * @param aheadMicros how far its node's clock is ahead of the machine's
-   * @param nowNanos on a ticker
+   * @param aheadMicros node time minus local time
+   * @param nowNanos ticker time
    */
   Verdict heard(long aheadMicros, long nowNanos) {
     if (aheadMicros <= NEAR_MICROS) {

@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Cuts what a connection receives into frames. Holds no more than one frame beside its usual
- * buffer, and grows for a frame only after its length was found within bounds.
+ * Splits received bytes into frames. Holds at most one large frame besides the default buffer, and
+ * checks a frame's length before allocating for it.
  */
 final class FrameInput {
 
-  /** Reads of one connection before others have their turn. */
+  /** Keeps one busy connection from starving the others. */
   private static final int READS_PER_TURN = 16;
 
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
@@ -23,23 +23,23 @@ final class FrameInput {
   private ByteBuffer usual = NONE;
   private ByteBuffer buffer = NONE;
 
-  /** What one turn of reading found. */
+  /** The number of bytes read, and whether the stream ended. */
   record Turn(int bytes, boolean ended) {}
 
   /**
-   * An input that costs nothing until something is read.
+   * Allocates nothing until the first read.
    *
-   * @param buffers gives it one, with room for a frame's length at least
+   * @param buffers supplies a buffer that holds at least the length prefix
    */
   FrameInput(Supplier<ByteBuffer> buffers) {
     this.buffers = buffers;
   }
 
   /**
-   * Reads what is there and hands each whole frame on, without its length. Never blocks.
+   * Reads the available bytes and passes on each complete frame, without its length prefix. Never
+   * blocks.
    *
-   * @throws CodecException if a frame is announced larger than any may be, or the consumer throws
-   *     it
+   * @throws CodecException if a frame is too large, or if the consumer throws it
    */
   Turn readFrom(ReadableByteChannel channel, Consumer<ByteBuffer> frames) throws IOException {
     if (usual.capacity() == 0) {

@@ -8,19 +8,18 @@ import java.util.Queue;
 import java.util.function.Supplier;
 
 /**
- * What a connection has still to write. Small frames are gathered, so that many share one system
- * call; one whose sender has given up before its first byte went out is not written at all. Its
- * bounds are those of the requests in flight.
+ * A connection's write queue. Small frames are batched into one system call. A frame is skipped if
+ * its request completes before the first byte is staged. The in-flight limit bounds the queue.
  */
 final class FrameOutput {
 
   /** A frame to be written. */
   interface Outgoing {
 
-    /** In place of a frame that nobody wants any more. */
+    /** Replaces a cancelled frame. */
     ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-    /** The bytes, asked for when their turn has come. */
+    /** Returns the bytes; called just before they are written. */
     ByteBuffer frame(long nowNanos);
   }
 
@@ -29,11 +28,7 @@ final class FrameOutput {
   private ByteBuffer stage = Outgoing.NOTHING;
   private ByteBuffer current = Outgoing.NOTHING;
 
-  /**
-   * An output that costs nothing until something is written.
-   *
-   * @param buffers gives it one
-   */
+  /** Allocates no buffer until the first write. */
   FrameOutput(Supplier<ByteBuffer> buffers) {
     this.buffers = buffers;
   }

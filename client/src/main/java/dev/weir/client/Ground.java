@@ -15,152 +15,149 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * What a client stands on: time, chance, turns to work in, and sockets. In production the
- * machine's. A simulation brings its own, and then everything above is decided by it alone: a
- * client reads no clock, starts no thread and draws no number but through here.
+ * The platform that a client runs on: clocks, randomness, event loop, sockets and DNS. A client
+ * uses these only through this interface, so a simulator can run it deterministically.
  *
- * <p>Given to {@link WeirClient#on}, {@link Peers#on} and {@link RegionLink#on}, each of which asks
- * for one {@link Driver}. So one ground may carry several clients.
+ * <p>{@link WeirClient#on}, {@link Peers#on} and {@link RegionLink#on} each create one {@link
+ * Driver}. Several clients may share a platform.
  */
 public interface Ground {
 
   /**
-   * The machine's own, for as many clients as wanted: a daemon thread for each, the system's
-   * sockets and clocks, and chance that is drawn on any thread and never repeats itself.
+   * Returns the system platform: real sockets and clocks, a daemon thread per client, and a
+   * thread-safe secure random generator.
    */
   static Ground machine() {
     return MachineGround.unique();
   }
 
-  /** The same, but what goes over its sockets is encrypted, and nodes prove who they are. */
+  /** Returns a platform whose sockets use TLS and verify the nodes' certificates. */
   default Ground withTls(Tls tls) {
     return new TlsGround(this, tls);
   }
 
-  /** For durations: deadlines, timers, silence. */
+  /** The monotonic clock for deadlines and timers. */
   Ticker ticker();
 
-  /** For dates: the names and times of messages. */
+  /** The wall clock for message ids and timestamps. */
   InstantSource wall();
 
   /**
-   * Drawn from within turns, and by the thread that makes a client, before the first one.
+   * The source of randomness. Used on the event loop, and by the constructing thread before the
+   * first turn.
    *
-   * <p>The name under which a {@link WeirClient} leases numbers is drawn here, too: two clients
-   * that drew the same one would give the same ids.
+   * <p>A {@link WeirClient} also draws its lease holder id here. Two clients with the same holder
+   * id would generate the same message ids.
    */
   RandomGenerator random();
 
-  /** Completes what a client's own executor refuses to: whoever waits must hear all the same. */
+  /** Runs TLS handshake tasks, and callbacks that the configured executor rejects. */
   Executor spare();
 
-  /** Finds the addresses of hosts; the client closes it. */
+  /** Returns a host resolver, which the client closes. */
   Names names();
 
-  /** Somebody who will give these turns, once he is started. */
+  /** Returns a driver that runs {@code turns} once it is started. */
   Driver driver(Turns turns);
 
   /**
-   * A client's work, done in turns: one at a time, each seen by the next one. A thread of its own
-   * is one way, the only thread of a simulation another.
+   * The body of a client's event loop. A turn is one iteration. Turns never overlap, and each
+   * happens-before the next, but they may run on different threads.
    */
   interface Turns {
 
-    /** Nothing is to be done before somebody calls {@link Driver#wake}. */
+    /** No turn is due until {@link Driver#wake} is called. */
     long NEVER = Long.MAX_VALUE;
 
     /**
-     * Does what has come due, and writes what has gathered. To be called soon after {@link
-     * Driver#wake}, after a {@link Watcher} was told something, and when {@link #leftNanos} are
-     * over; called in vain it does nothing.
+     * Runs due tasks and timers, then flushes writes. Call it soon after {@link Driver#wake}, after
+     * a {@link Watcher} event, and when {@link #leftNanos} have passed. Extra calls are harmless.
      */
     void turn();
 
-    /** How long until a turn is due, 0 or more; {@link #NEVER} if none is. Between turns only. */
+    /**
+     * The time until the next turn is due, 0 or more, or {@link #NEVER}. Call only between turns.
+     */
     long leftNanos();
 
-    /** In place of all further turns: fails what is under way, and closes every socket. */
+    /** Ends the loop: fails pending requests and closes every socket. */
     void end();
   }
 
-  /** Gives turns to one client. */
+  /** Runs the event loop of one client. */
   interface Driver {
 
-    /** Begins to. */
+    /** Starts the loop. */
     void start();
 
     /**
-     * Asks for a turn soon. May give it before this returns, but never within another one. Any
-     * thread.
+     * Requests a turn. The turn may run before this returns, but never inside another turn.
+     * Thread-safe.
      */
     void wake();
 
     /**
-     * Calls {@link Turns#end}, at once or when the present turn is over, and never again anything.
-     * Any thread; returns when that is done, unless it is called within a turn. A second call does
-     * nothing.
+     * Calls {@link Turns#end} after the current turn, and nothing after that. Waits for the end
+     * unless called inside a turn. Thread-safe and idempotent.
      */
     void stop();
 
-    /** Whether the calling thread would wait for itself if it waited for a turn. */
+    /** Whether the calling thread would deadlock by waiting for a turn. */
     boolean mustNotWait();
 
     /**
-     * A socket to nobody yet. Within a turn only.
+     * Creates an unconnected socket. Event loop only.
      *
-     * @param watcher told about it, and never after it is closed
-     * @throws IOException if there is none to be had
+     * @param watcher receives the socket's events until it is closed
+     * @throws IOException if no socket can be created
      */
     Socket socket(Watcher watcher) throws IOException;
   }
 
   /**
-   * One end of a connection. Never blocks: {@code read} returns 0 while nothing is there and −1
-   * after the other end has closed, {@code write} takes what there is room for. Within turns only,
-   * or what a watcher is told.
+   * A non-blocking socket. {@code read} returns 0 if no data is available and −1 at the end of the
+   * stream. {@code write} accepts as much as fits. Use only in turns and watcher events.
    */
   interface Socket extends ByteChannel {
 
     /**
-     * Begins to connect.
+     * Starts to connect.
      *
-     * @return whether it is connected already; then its watcher is not told so
+     * @return true if already connected; the watcher is then not notified
      */
     boolean connect(InetSocketAddress target) throws IOException;
 
-    /** Whether its watcher is to be told, from now on, when there is room to write. */
+    /** Enables or disables {@link Watcher#writable} events. */
     void awaitRoom(boolean wanted);
 
-    /**
-     * A new buffer of a size that suits it, for what goes one way. Of any size; a frame that is
-     * larger is read all the same.
-     */
+    /** Allocates a buffer for one direction. Frames may be larger than the buffer. */
     ByteBuffer buffer();
   }
 
-  /** Is told what becomes of a socket: between turns, with a turn to follow. */
+  /** Receives a socket's events. They arrive between turns, and a turn follows them. */
   interface Watcher {
 
-    /** It is connected. */
+    /** The socket has connected. */
     void connected();
 
-    /** It could not be connected, or is of no more use. */
+    /** The socket failed to connect, or broke. */
     void failed(IOException cause);
 
-    /** Bytes can be read, or the end. Told again as long as that is so. */
+    /** Data or the end of the stream is available. Repeats until it is read. */
     void readable();
 
-    /** There is room to write, as awaited. */
+    /** The socket can accept more data. */
     void writable();
   }
 
-  /** Finds the addresses of hosts. */
+  /** Resolves host names. */
   interface Names extends AutoCloseable {
 
     /**
-     * Answers once, on any thread, perhaps before this returns; perhaps not after it is closed.
+     * Calls one of the callbacks once, on any thread, possibly before returning. A closed resolver
+     * may call neither.
      *
-     * @param found told one address or more
+     * @param found receives one or more addresses
      */
     void lookUp(
         String host, Consumer<List<InetAddress>> found, Consumer<UnknownHostException> unknown);

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** The clocks of the nodes that answered in the last minute. For any thread. */
+/** Tracks the clock offsets of the nodes that responded in the last minute. Thread-safe. */
 final class HeardClocks {
 
   private static final long LASTING_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long OFTEN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** A node's time less the ticker's: setting this machine's clock does not change it. */
+  /** Node time minus ticker time, which is independent of the local wall clock. */
   private record Heard(long basisMicros, long atNanos) {}
 
   private final Ticker ticker;
@@ -29,7 +29,6 @@ final class HeardClocks {
     this.wall = wall;
   }
 
-  /** A node answered. */
   void heard(NodeAddress node, ResponseFrame frame) {
     long nowNanos = ticker.nanos();
     Heard before = nodes.get(node);
@@ -39,7 +38,7 @@ final class HeardClocks {
     }
   }
 
-  /** How far each node's clock is ahead of this machine's now; below zero, behind. */
+  /** How far each node's clock is ahead of the local one; negative if behind. */
   List<Duration> leads() {
     long nowNanos = ticker.nanos();
     long wallMicros = TimeUnit.MILLISECONDS.toMicros(wall.millis());

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Channels so hot that nodes advise to spread their reads, and which node of the spread this client
- * reads them from: always the same one, drawn by lot, so that each node merges the reads of its own
- * part of all clients. Holds the {@value #MAX_CHANNELS} channels advised last. Within turns only.
+ * Remembers the hot channels whose reads should be spread over several nodes. Each client sticks to
+ * one randomly chosen node, so each node coalesces the reads of a part of the clients. Holds the
+ * last {@value #MAX_CHANNELS} channels. Event loop only.
  */
 final class HotChannels {
 
@@ -29,7 +29,7 @@ final class HotChannels {
     this.lot = random.nextInt() & Integer.MAX_VALUE;
   }
 
-  /** A node said so of this channel; the latest advice holds. */
+  /** Records a node's advice, replacing any earlier advice for the channel. */
   void advise(ChannelId channel, Spread spread) {
     channels.remove(channel);
     if (channels.size() >= MAX_CHANNELS) {
@@ -38,7 +38,7 @@ final class HotChannels {
     channels.put(channel, new Hot(spread.nodes(), timers.nowNanos() + spread.lasting().toNanos()));
   }
 
-  /** Where to read the channel while it is hot; empty if that is its owner, as ever. */
+  /** The node to read a hot channel from; empty for the owner. */
   Optional<Member> readerOf(ChannelId channel, RangeTable table) {
     Hot hot = channels.get(channel);
     if (hot == null) {
@@ -56,7 +56,7 @@ final class HotChannels {
         : Optional.of(table.members().get((owner + steps) % members));
   }
 
-  /** How many channels are remembered, hot or not so any more. */
+  /** The number of entries, including expired ones. */
   int size() {
     return channels.size();
   }

@@ -11,33 +11,32 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What is done in one turn: tasks from any thread, then timers, then what is to go out together.
- * Knows nothing of requests. Who gives the turns, and what a socket is, is the {@link Ground}'s.
+ * The client's event loop. Each turn runs submitted tasks, then due timers, then batched writes.
+ * The {@link Ground} provides the thread and the sockets.
  *
- * <p>Nothing that fails in a turn ends the loop: not a defect, nor the stack of a caller that
- * overflows while the caller gives the turn. Such a turn may have left anything undone, so the next
- * one begins anew: what was to be done later is forgotten, sockets are given up, and the {@link
- * Renewal} takes over.
+ * <p>No failure ends the loop, not even a stack overflow of a caller that runs a turn. A failed
+ * turn may leave any state inconsistent, so the next turn restarts. It drops timers and sockets,
+ * and calls the {@link Renewal}.
  */
 final class IoLoop implements Ground.Turns {
 
-  /** Tasks of other threads between two looks at the sockets. */
+  /** Keeps submitted tasks from starving the sockets. */
   private static final int TASKS_PER_TURN = 1_024;
 
-  /** Not more often than this does the loop begin anew. */
+  /** The minimum time between restarts. */
   private static final long RENEWAL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Begins anew after a failure, within a turn. */
+  /** Restores the client's state after a failed turn. Runs on the event loop. */
   interface Renewal {
 
-    /** Takes the place of what worked in turns until now. {@code failed} is the task at hand. */
+    /** Rebuilds all state. {@code failed} is the task that was running. */
     void renew(Runnable failed);
 
     /**
-     * A turn has failed, perhaps one that began anew, and the next one may fail as well: ends what
-     * has no time left.
+     * Fails requests whose deadline has passed. Called after every failed turn, because recovery
+     * may keep failing too.
      *
-     * @param waiting tasks for later turns, of which those that are over are taken out
+     * @param waiting queued tasks; the method removes those that it completes
      */
     default void expire(Collection<Runnable> waiting, Throwable cause) {}
   }
@@ -55,7 +54,6 @@ final class IoLoop implements Ground.Turns {
   private long renewsAtNanos;
   private volatile boolean ended;
 
-  /** A loop that is not running yet. */
   IoLoop(Ground ground, Timers timers) {
     this.ground = ground;
     this.timers = timers;
@@ -66,10 +64,10 @@ final class IoLoop implements Ground.Turns {
   private static void nothing() {}
 
   /**
-   * Begins to take turns.
+   * Starts the loop.
    *
-   * @param again takes over after a failure
-   * @param last runs last, whatever ended the loop
+   * @param again called after a failure
+   * @param last runs when the loop ends, for any reason
    */
   void start(Renewal again, Runnable last) {
     renewal = again;
@@ -78,8 +76,8 @@ final class IoLoop implements Ground.Turns {
   }
 
   /**
-   * Has {@code task} run in a turn, in the order of the calls; perhaps before this returns, unless
-   * it is called within one. Any thread.
+   * Runs {@code task} on the loop, in submission order. Outside a turn, the task may run before
+   * this returns. Thread-safe.
    *
    * @return false if the loop has ended and the task will not run
    */
@@ -93,19 +91,18 @@ final class IoLoop implements Ground.Turns {
   }
 
   /**
-   * Ends the loop after its present turn, and waits for that, unless it is called within the turn.
-   * Any thread.
+   * Ends the loop after the current turn. Waits for that unless called inside a turn. Thread-safe.
    */
   void stop() {
     driver.stop();
   }
 
-  /** Whether this thread would wait for itself if it waited for a turn. */
+  /** Whether the calling thread would deadlock by waiting for a turn. */
   boolean mustNotWait() {
     return driver.mustNotWait();
   }
 
-  /** A socket to nobody yet. Within a turn only. */
+  /** Creates an unconnected socket. Event loop only. */
   Ground.Socket socket(Ground.Watcher watcher) throws IOException {
     Guard guard = new Guard(watcher, renewals);
     Ground.Socket socket = driver.socket(guard);
@@ -113,19 +110,17 @@ final class IoLoop implements Ground.Turns {
     return socket;
   }
 
-  /** Finds the addresses of hosts, for whoever closes it. */
+  /** Returns a host resolver, which the caller must close. */
   Ground.Names names() {
     return ground.names();
   }
 
-  /** Completes what another executor refuses to. */
+  /** Runs callbacks that the configured executor rejects. */
   Executor spare() {
     return ground.spare();
   }
 
-  /**
-   * Has {@code task} run once before the loop waits again: to gather what should go out together.
-   */
+  /** Runs {@code task} once at the end of this turn, to batch writes. */
   void atTurnEnd(Runnable task) {
     turnEnd.add(task);
   }
@@ -152,18 +147,18 @@ final class IoLoop implements Ground.Turns {
     try {
       renewal.expire(inbox, cause);
     } catch (RuntimeException | Error e) {
-      // Of this turn's failure the process knows. The next one that fails tries this again.
+      // The turn's failure is already reported. The next failed turn tries again.
       failed = true;
     }
   }
 
-  /** Tells the process of a failure that nobody else hears of. */
+  /** Passes a failure to the thread's uncaught-exception handler. */
   static void report(Throwable failure) {
     Thread thread = Thread.currentThread();
     try {
       thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
     } catch (RuntimeException | Error e) {
-      // A handler may fail. The client must not end because of it.
+      // A failing handler must not end the client.
     }
   }
 
@@ -183,7 +178,7 @@ final class IoLoop implements Ground.Turns {
   }
 
   private void endTurn() {
-    // Not for-each: what a task breaks may make another one send, which adds to the list.
+    // No for-each: a failed write can cause a retry, which appends to the list.
     for (int i = 0; i < turnEnd.size(); i++) {
       turnEnd.get(i).run();
     }
@@ -202,9 +197,9 @@ final class IoLoop implements Ground.Turns {
   }
 
   /**
-   * A task is put in before {@code ended} is looked at, and {@code ended} is set before the inbox
-   * is emptied: so each task either runs here or is handed back to who put it in. After a failure
-   * the renewal still takes up the task at hand, for {@code atEnd} must know of it.
+   * {@link #execute} enqueues before it reads {@code ended}, and this method sets {@code ended}
+   * before it drains. So each task either runs here or is rejected. After a failure, recovery still
+   * runs, because {@code atEnd} must see the failed task's request.
    */
   @Override
   public void end() {
@@ -239,7 +234,7 @@ final class IoLoop implements Ground.Turns {
     }
   }
 
-  /** Lets a watcher fail without harm to who gives the turn, and hear nothing after a renewal. */
+  /** Catches a watcher's failures, and drops its events after a restart. */
   private final class Guard implements Ground.Watcher {
 
     private final Ground.Watcher watcher;
@@ -297,7 +292,7 @@ final class IoLoop implements Ground.Turns {
           socket.get().close();
         }
       } catch (IOException e) {
-        // Nothing is lost with a socket that is given up.
+        // The socket is abandoned anyway.
       }
       return false;
     }

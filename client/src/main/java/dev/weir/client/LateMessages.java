@@ -25,27 +25,27 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Reads pages, and lets a program that follows a channel by {@link Page#newer} miss no message:
+ * Reads pages so that an application following {@link Page#newer} misses no message. The race:
  *
  * <pre>
- *  1. m1 is named, and its append takes a while
- *  2. m2 is named, and kept
- *  3. the program reads m2, and the cursor "after m2"
- *  4. m1 is kept: its id is below the cursor
+ *  1. m1 gets its id, but its append is slow
+ *  2. m2 gets a higher id, and is stored
+ *  3. the application reads m2 and the cursor "after m2"
+ *  4. m1 is stored, below the cursor
  * </pre>
  *
- * <p>A cursor that comes back is known here with its {@link Progress}. Beside the next page, the
- * client then reads the latest part of the channel again, and adds what was not delivered. Any
- * other {@link Slice.After}, like one made of an id, means the messages above that id and no more.
+ * <p>Each returned cursor has a {@link Progress}. With the next page, the client rescans the recent
+ * part of the channel and adds undelivered messages. A {@link Slice.After} that the application
+ * built from an id yields only the messages above that id.
  *
- * <p>Safe for any thread, never blocks.
+ * <p>Thread-safe and non-blocking.
  */
 final class LateMessages {
 
-  /** A page waits so long for the sweeps beside it. One that fails is repeated later. */
+  /** How long a page waits for its rescans. A failed rescan is repeated later. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  /** Sends a query to the node that is best for it. */
+  /** Sends a query to the best node. */
   @FunctionalInterface
   interface Asking {
     CompletableFuture<Reply> submit(Query query, Deadline deadline, Executor callbacks);
@@ -58,10 +58,10 @@ final class LateMessages {
   private final CursorMemory cursors = new CursorMemory();
 
   /**
-   * Nothing is followed yet.
+   * Creates a reader.
    *
-   * @param sweeps takes nothing from the limit of requests, which is the program's
-   * @param nodeMillis the nodes' time at a moment of the ticker
+   * @param sweeps sends rescans, which are exempt from the application's in-flight limit
+   * @param nodeMillis converts ticker time to node time
    */
   LateMessages(Asking pages, Asking sweeps, Ticker ticker, LongUnaryOperator nodeMillis) {
     this.pages = pages;
@@ -71,10 +71,10 @@ final class LateMessages {
   }
 
   /**
-   * Asks for a page.
+   * Reads a page.
    *
    * @param callbacks completes the outcome
-   * @param receipts gets the tokens of sweeps
+   * @param receipts receives the session tokens of rescans
    */
   CompletableFuture<Reply> ask(
       History asked, Call call, Executor callbacks, Consumer<Receipt> receipts) {
@@ -109,7 +109,6 @@ final class LateMessages {
     return outcome;
   }
 
-  /** The same end, with a failure that is in no wrapper. */
   private static void end(CompletableFuture<Reply> stage, CompletableFuture<Reply> outcome) {
     CompletableFuture<Reply> unused =
         stage.whenComplete((reply, failure) -> {
@@ -127,7 +126,7 @@ final class LateMessages {
         : Optional.empty();
   }
 
-  /** Reads again what a sweep is to read; nothing if that fails. */
+  /** Completes with an empty result if the read fails. */
   private CompletableFuture<Optional<Found>> read(
       Sweep sweep, ChannelId channel, Call call, Executor callbacks) {
     Deadline patience = Deadline.in(PATIENCE, ticker);
@@ -149,7 +148,7 @@ final class LateMessages {
     return Stream.concat(some.stream(), another.stream()).toList();
   }
 
-  /** What the session has seen on the way. Whether it is degraded, the page's own receipt says. */
+  /** Keeps only the session token. The page's own receipt reports degradation. */
   private static Receipt tokenOf(Found found) {
     return new Receipt(found.receipt().token(), Optional.empty(), Optional.empty());
   }

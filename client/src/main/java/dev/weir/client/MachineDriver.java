@@ -10,20 +10,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Gives turns on a thread of its own, which waits for sockets and for time to pass. While it sleeps
- * whoever asks for a turn gives it himself: a thread that must be woken to write a request costs
- * more than writing it. (Flat combining does the same with a data structure: Hendler, Incze, Shavit
- * and Tzafrir, 2010.)
+ * Runs the event loop on a selector thread. While that thread sleeps, the caller of {@link #wake}
+ * runs the turn itself, because waking a thread costs more than writing a request. The idea is flat
+ * combining (Hendler, Incze, Shavit and Tzafrir, 2010).
  *
- * <p>A turn that was asked for is never forgotten. Whoever asks says so first, and only then leaves
- * it to the thread if that is awake, or to another one if he has the turn; those look after their
- * turn whether somebody has asked meanwhile.
+ * <p>No wake-up is lost. A caller sets {@code turnRequested} before it checks whether another
+ * thread is active. Every thread checks the flag after its turn.
  */
 final class MachineDriver implements Ground.Driver {
 
   private static final long LONGEST_SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** After a turn that failed. */
+  /** The delay after a failed turn. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Ground.Turns turns;
@@ -31,14 +29,14 @@ final class MachineDriver implements Ground.Driver {
   private final Selector selector;
   private final Thread thread;
 
-  /** Held by who gives a turn, or tells watchers. */
+  /** Held while running a turn or notifying watchers. */
   private final ReentrantLock turn = new ReentrantLock();
 
   private volatile boolean asked;
   private volatile boolean asleep;
   private volatile boolean stopping;
 
-  /** When the thread looks for what is due, by itself. */
+  /** When the selector thread wakes up by itself. */
   private long wakesAtNanos;
 
   private boolean ended;
@@ -72,7 +70,7 @@ final class MachineDriver implements Ground.Driver {
         selector.wakeup();
       }
     } catch (RuntimeException | Error e) {
-      // Perhaps this caller's stack is at its end: the thread gives the turn again, on its own.
+      // The caller's stack may be exhausted, so the selector thread repeats the turn.
       asked = true;
       IoLoop.report(e);
     } finally {
@@ -107,7 +105,7 @@ final class MachineDriver implements Ground.Driver {
     return new MachineSocket(selector, watcher, this::lookAgain);
   }
 
-  /** What is awaited of sockets has changed, which a selector that waits does not notice. */
+  /** A blocked selector does not notice changed interest sets. */
   private void lookAgain() {
     if (asleep) {
       selector.wakeup();
@@ -121,7 +119,7 @@ final class MachineDriver implements Ground.Driver {
           sleep();
           tellAndGiveTurn();
         } catch (RuntimeException | Error e) {
-          // A client that ended here would fail all that is ever asked of it.
+          // Ending the thread would fail every future request.
           IoLoop.report(e);
           LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -154,7 +152,7 @@ final class MachineDriver implements Ground.Driver {
     asleep = false;
   }
 
-  /** Returns when the next one is due. */
+  /** Returns the ticker time at which the next turn is due. */
   private long giveTurn() {
     asked = false;
     turns.turn();

@@ -8,17 +8,17 @@ import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
- * The ground of production: a daemon thread for each client, and the system's sockets. Its clocks
- * and chance can be others, for tests.
+ * The production platform: NIO sockets and one daemon thread per client. Tests can replace the
+ * clocks and the randomness.
  */
 record MachineGround(Ticker ticker, InstantSource wall, RandomGenerator random) implements Ground {
 
-  /** The machine's own, with chance that never repeats itself: what is drawn must be unique. */
+  /** Uses secure randomness, as needed for unique lease holder ids. */
   static MachineGround unique() {
     return new MachineGround(System::nanoTime, InstantSource.system(), new SecureRandom());
   }
 
-  /** The machine's own, with chance that is good enough for pauses. */
+  /** Uses cheap randomness, sufficient for jitter. */
   static MachineGround usual() {
     return new MachineGround(System::nanoTime, InstantSource.system(), new SplittableRandom());
   }
@@ -38,7 +38,7 @@ record MachineGround(Ticker ticker, InstantSource wall, RandomGenerator random) 
     return new MachineDriver(turns, ticker);
   }
 
-  /** A hash of the object itself, not of its value. Decides nothing but places in hash tables. */
+  /** The identity hash. Use it only for hash table slots, because it is not deterministic. */
   static int identityOf(Object object) {
     return System.identityHashCode(object);
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Looks hosts up in the system, on threads of its own, because that blocks. */
+/** Resolves hosts on separate threads, because the system resolver blocks. */
 final class MachineNames implements Ground.Names {
 
   private static final int MAX_LOOK_UPS = 8;
@@ -16,7 +16,7 @@ final class MachineNames implements Ground.Names {
   private final ThreadPoolExecutor threads;
 
   MachineNames() {
-    // No more look-ups can wait than there are contacts.
+    // The queue holds at most one lookup per endpoint.
     threads =
         new ThreadPoolExecutor(
             MAX_LOOK_UPS,
@@ -34,7 +34,7 @@ final class MachineNames implements Ground.Names {
     try {
       threads.execute(() -> answer(host, found, unknown));
     } catch (OutOfMemoryError e) {
-      // There is no thread to be had at this moment. The host is looked up again at the next try.
+      // No thread can be started. The next connection attempt resolves the host again.
       unknown.accept(new UnknownHostException("%s: %s".formatted(host, e.getMessage())));
     }
   }

@@ -10,10 +10,10 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 
-/** A socket of the system, watched by the selector of a {@link MachineDriver}. */
+/** An NIO socket, registered with the selector of a {@link MachineDriver}. */
 final class MachineSocket implements Ground.Socket {
 
-  /** Of what is read at once, and of small frames that are written together. */
+  /** The size of the read buffer and of the write buffer. */
   static final int BUFFER_BYTES = 64 << 10;
 
   private final Selector selector;
@@ -24,9 +24,9 @@ final class MachineSocket implements Ground.Socket {
   private boolean awaitsRoom;
 
   /**
-   * A socket to nobody yet.
+   * Creates an unconnected socket.
    *
-   * @param changed told whenever the selector is to wait for something else
+   * @param changed called when the interest set changes
    */
   MachineSocket(Selector selector, Ground.Watcher watcher, Runnable changed) throws IOException {
     this.selector = selector;
@@ -64,7 +64,7 @@ final class MachineSocket implements Ground.Socket {
     }
   }
 
-  /** The selector found something to do. */
+  /** Dispatches the key's ready operations. */
   void selected(SelectionKey own) {
     int ready = own.readyOps();
     if ((ready & SelectionKey.OP_CONNECT) != 0) {
@@ -121,7 +121,7 @@ final class MachineSocket implements Ground.Socket {
     }
   }
 
-  /** Memory for buffers passes and comes back: its lack breaks this connection alone. */
+  /** A lack of direct memory is temporary, so it breaks only this connection. */
   private static IOException shortage(OutOfMemoryError e) {
     return new IOException("no memory for its buffers: " + e.getMessage(), e);
   }

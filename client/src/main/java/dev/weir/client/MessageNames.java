@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Names for new messages, which sort after all that the client has read: by the client itself while
- * it has the lease of a worker's number, else by a node. For any thread.
+ * Provides message ids that sort after everything the client has read. The client generates them
+ * while it holds a worker lease, and otherwise requests them from a node. Thread-safe.
  */
 final class MessageNames {
 
@@ -26,9 +26,9 @@ final class MessageNames {
   }
 
   /**
-   * After so many names of nodes a client asks for a number of its own. A region has {@value
-   * MessageId#IMPORT_WORKER} numbers, and each lease lasts minutes: processes that only read, or
-   * write a few messages, must not use them up.
+   * The client requests its own lease after this many ids. A region has {@value
+   * MessageId#IMPORT_WORKER} worker numbers and a lease lasts minutes, so occasional writers must
+   * not use them up.
    */
   static final int NAMES_BEFORE_LEASE = 8;
 
@@ -39,9 +39,9 @@ final class MessageNames {
   private final AtomicInteger namedByNodes = new AtomicInteger();
 
   /**
-   * No message is named yet.
+   * Creates the source.
    *
-   * @param lease begins to ask for a worker's number; run once
+   * @param lease starts acquiring a worker lease; called once
    */
   MessageNames(MessageNamer namer, SeenClock seen, Asking asking, Runnable lease) {
     this.namer = namer;
@@ -50,12 +50,12 @@ final class MessageNames {
     this.lease = lease;
   }
 
-  /** A name by the client's own lease, if it has one. */
+  /** Empty if the client holds no valid lease. */
   Optional<MessageId> own() {
     return namer.next();
   }
 
-  /** A name that a node gives. Completes on {@code callbacks}. */
+  /** Completes on {@code callbacks}. */
   CompletableFuture<MessageId> ofNode(Deadline deadline, Executor callbacks) {
     if (namedByNodes.incrementAndGet() == NAMES_BEFORE_LEASE) {
       lease.run();
@@ -71,8 +71,8 @@ final class MessageNames {
           if (id.value() > read) {
             name.complete(id);
           } else {
-            // The node's number is lower than that of the last message's writer, and the
-            // millisecond is the same: a name of the next one sorts after it.
+            // The last message read has the same millisecond and a higher worker number. An id of
+            // the next millisecond sorts after it.
             long end = SeenClock.endOfMilli(new MessageId(read).unixMicros());
             ask(end, deadline, callbacks, name, name::complete);
           }

@@ -14,12 +14,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The other nodes of a node's region, each of which can be asked by name to serve a request itself.
- * Keeps a connection to every member of the newest table that it was told, but to its own node.
- * Safe for any thread.
+ * A node's client for its peers, the other nodes of its region. Keeps a connection to every other
+ * member of the latest range table. Thread-safe.
  *
- * <p>Nothing here waits for a connection or sends again: whoever asks a peer can serve the request
- * itself, and does so as soon as the peer does not.
+ * <p>Requests never wait for a connection and are never retried, because the calling node can serve
+ * them itself.
  */
 public final class Peers implements AutoCloseable {
 
@@ -33,36 +32,35 @@ public final class Peers implements AutoCloseable {
     this.engine = new Engine(Setup.of(config), ground, clocks::heard);
   }
 
-  /** Peers that are told no table yet, and so not connected to anybody. Does not block. */
+  /** Starts a client, which connects once it is given a range table. Does not block. */
   public static Peers start(PeersConfig config) {
     return on(config, MachineGround.usual());
   }
 
-  /** The same, on somebody else's time, chance and sockets. */
+  /** As {@link #start}, on the given platform. */
   public static Peers on(PeersConfig config, Ground ground) {
     return new Peers(config, ground);
   }
 
   /**
-   * Takes over who is there and where, unless a newer table is known: begins to connect to new
-   * members, and leaves those that are members no more once nothing is under way to them. Does not
-   * block.
+   * Applies a range table, unless a newer one is known. Connects to new members, and disconnects
+   * from removed ones after their last response. Does not block.
    */
   public void learn(RangeTable table) {
     engine.learn(table);
   }
 
   /**
-   * Asks this node and no other, which serves the request itself. Never blocks or throws; the stage
-   * fails with a {@link WeirException}, by the call's deadline at the latest:
+   * Sends a request to one node, which serves it without forwarding. Never blocks or throws.
+   * Failures arrive as a {@link WeirException}, no later than the deadline:
    *
    * <ul>
-   *   <li>NOT_CONNECTED at once, if there is no connection to the node or it is silent, and
-   *       connecting goes on; nothing was sent
-   *   <li>CONNECTION_LOST if the connection breaks or falls silent, for {@link
-   *       ClientConfig.Connecting#suspectAfter} at most; a write may have been kept
-   *   <li>DRAINING, and whatever else the node refuses with
-   *   <li>TOO_MANY_REQUESTS if too much is under way, CLIENT_CLOSED after {@link #close}
+   *   <li>NOT_CONNECTED immediately if the node is disconnected or stalled; nothing was sent, and
+   *       reconnecting continues
+   *   <li>CONNECTION_LOST if the connection breaks, or stalls for {@link
+   *       ClientConfig.Connecting#suspectAfter}; a write may have been applied
+   *   <li>DRAINING, or any other error of the node
+   *   <li>TOO_MANY_REQUESTS at the in-flight limit, CLIENT_CLOSED after {@link #close}
    * </ul>
    */
   public <A extends Answer> CompletionStage<Served<A>> ask(
@@ -74,23 +72,22 @@ public final class Peers implements AutoCloseable {
   }
 
   /**
-   * How far the clock of each node that answered in the last minute is ahead of this machine's;
-   * below zero, behind. Too late by the way of an answer. Never blocks.
+   * How far each node's clock is ahead of the local one; negative if behind. Covers nodes that
+   * responded in the last minute, and is too low by the network delay. Never blocks.
    */
   public List<Duration> clockLeads() {
     return clocks.leads();
   }
 
   /**
-   * Fails what is under way with CLIENT_CLOSED, closes every connection and waits for the thread to
-   * end. A second call does nothing.
+   * Fails pending requests with CLIENT_CLOSED, closes all connections and waits for the I/O thread.
+   * Idempotent.
    */
   @Override
   public void close() {
     engine.close();
   }
 
-  /** Requests under way. */
   int inFlight() {
     return engine.inFlight();
   }

@@ -4,13 +4,13 @@ import dev.weir.topology.NodeId;
 import java.util.concurrent.Executor;
 
 /**
- * How a node talks to its peers. Immutable.
+ * Settings of a node's client for its peers. Immutable.
  *
- * @param self the node itself, which it never connects to
- * @param connecting how connections are made and watched; {@code timeout} means nothing here
- * @param limits how much may be under way to all peers together; {@code tries} means nothing here
- * @param callbacks completes the stages. Whoever gives {@code Runnable::run} attaches nothing that
- *     blocks: it runs on the thread that does all input and output, or on the asking one
+ * @param self the local node, to which no connection is made
+ * @param connecting connection settings; {@code timeout} is ignored
+ * @param limits limits for all peers together; {@code tries} is ignored
+ * @param callbacks completes the stages. With {@code Runnable::run}, callbacks run on the I/O
+ *     thread or the calling thread and must not block
  */
 public record PeersConfig(
     NodeId self,
@@ -18,25 +18,23 @@ public record PeersConfig(
     ClientConfig.Limits limits,
     Executor callbacks) {
 
-  /**
-   * The peers of this node, with every default; stages are completed by whoever gets the answer.
-   */
+  /** Returns the defaults, which run callbacks directly on the event loop. */
   public static PeersConfig of(NodeId self) {
     return new PeersConfig(
         self, ClientConfig.Connecting.DEFAULT, ClientConfig.Limits.DEFAULT, Runnable::run);
   }
 
-  /** The same, connecting so. */
+  /** Returns a copy with other connection settings. */
   public PeersConfig withConnecting(ClientConfig.Connecting connecting) {
     return new PeersConfig(self, connecting, limits, callbacks);
   }
 
-  /** The same with other limits. */
+  /** Returns a copy with other limits. */
   public PeersConfig withLimits(ClientConfig.Limits limits) {
     return new PeersConfig(self, connecting, limits, callbacks);
   }
 
-  /** The same, completing its stages there. */
+  /** Returns a copy with another callback executor. */
   public PeersConfig withCallbacks(Executor callbacks) {
     return new PeersConfig(self, connecting, limits, callbacks);
   }

@@ -17,22 +17,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * What a program has had of a channel when it holds a certain {@code newer} cursor. A message may
- * be kept after others with greater ids were read; so the progress is the cursor's position and the
- * ids below it that were delivered. Immutable.
+ * The state behind a {@code newer} cursor: its position, and the delivered ids below it. The ids
+ * are needed because a message can be stored after higher ids were read. Immutable.
  *
  * <pre>
- *            long sweep         short sweep        position
- *  ──────────────┼───────────────────┼────────────────┼──────────►  ids
- *    settled     │ read again every 30 s │ every second │ still to come
+ *        long rescan            short rescan      position
+ * ────────────┼──────────────────────┼───────────────┼──────────►  ids
+ *   settled   │  re-read every 30 s  │ every second  │ not read yet
  * </pre>
  */
 final class Progress {
 
-  /** What a sweep found. */
+  /** The page that a rescan read. */
   record Found(Sweep sweep, Page page, Receipt receipt) {
 
-    /** The page holds everything from the sweep's beginning up to this id. */
+    /** The page is complete from the rescan's start up to this id. */
     private long readTo() {
       boolean whole = page.messages().size() < History.MAX_LIMIT && !page.partial();
       return whole
@@ -41,10 +40,10 @@ final class Progress {
     }
   }
 
-  /** A page for the program, and its progress after it; empty if no message can arrive late. */
+  /** A page for the application, with its cursor's state if messages can still arrive late. */
   record Step(Page page, Optional<Progress> progress) {}
 
-  /** A database that is too slow for sweeps would otherwise hold up each page. */
+  /** Keeps a database that is too slow for rescans from delaying every page. */
   private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ChannelId channel;
@@ -59,7 +58,7 @@ final class Progress {
     this.sweeps = sweeps;
   }
 
-  /** A page that continues no other one. */
+  /** Starts tracking with a first page. */
   static Step begin(History asked, Page page, Moment sent) {
     if (page.newer().isEmpty() || isSettled(page.newer().get(), sent)) {
       return new Step(page, Optional.empty());
@@ -77,7 +76,7 @@ final class Progress {
     return cursor.id().value() <= Reach.LONG.settled(now);
   }
 
-  /** Below a page, nothing is new to its reader. */
+  /** Messages below the first page never count as late. */
   private static long beginning(History asked, Page page) {
     return asked.slice() instanceof Slice.After after
         ? after.id().value()
@@ -109,18 +108,18 @@ final class Progress {
     return channel;
   }
 
-  /** What to read again beside the next page. */
+  /** The rescans to run with the next page. */
   List<Sweep> due(long nowNanos) {
     return sweeps.stream().filter(sweep -> sweep.isDue(position, nowNanos)).toList();
   }
 
   /**
-   * Adds late messages to the next page. The page keeps to its limit: the earliest messages come
-   * first, the others with the following page.
+   * Adds late messages to the next page. If they exceed the limit, the newest messages move to the
+   * following page.
    *
-   * @param asked the request for what is above the position
+   * @param asked the request for messages above the position
    * @param news its answer
-   * @param found what sweeps read meanwhile
+   * @param found the results of the concurrent rescans
    */
   Step next(History asked, Page news, List<Found> found, Moment sent) {
     if (news.newer().isEmpty()) {
@@ -158,7 +157,7 @@ final class Progress {
     return failed ? sweep.again(sent.nanos() + PAUSE_AFTER_FAILURE_NANOS) : sweep;
   }
 
-  /** Messages up to the position that were not delivered, newest first. */
+  /** The undelivered messages up to the position, newest first. */
   private List<Message> late(List<Found> found) {
     NavigableMap<MessageId, Message> late = new TreeMap<>();
     for (Found one : found) {

@@ -4,39 +4,36 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Judges the silence of a connection's other end. Any byte received breaks it.
+ * Detects a stalled or dead node from the silence of its connection. Any received byte ends the
+ * silence.
  *
  * <ul>
- *   <li>An end that owes something and is silent for half of {@code suspectAfter} is pinged; silent
- *       for the other half too, it is suspect until the next byte. So a slow answer is told from a
+ *   <li>With requests pending, the node is pinged after half of {@code suspectAfter}. After the
+ *       other half it is suspect until the next byte. This distinguishes a slow response from a
  *       frozen node within a fraction of a second.
- *   <li>An end silent for long is pinged also if it owes nothing, and given up as dead after two
- *       pings. Where a request passed its deadline the pings follow each other ten times as fast.
+ *   <li>An idle node is pinged after the ping interval, and is dead after two unanswered pings.
+ *       After a request times out, pings are ten times as frequent.
  * </ul>
  *
- * <p>Silence is judged only after the socket was read: in a busy process the thread that reads
- * answers may get no processor while callers give turns. A judgement that comes late by as much as
- * it allows says that this process was stalled, not the other end, and is put off once more. Within
- * turns only.
+ * <p>The detector reads the socket before each verdict, because a busy process may starve the
+ * selector thread while callers run turns. A check that runs late by its own period indicates a
+ * local pause, and is postponed. Event loop only.
  */
 final class Pulse {
 
-  /** What a judgement makes happen. */
+  /** The monitored connection. */
   interface Patient {
 
-    /** Reads what it has said until now, which may lie there unread. */
+    /** Reads any bytes that wait in the socket. */
     void listen();
 
-    /** Is to be asked for a sign of life. */
     void ping();
 
-    /** Owes something, was asked for a sign of life and gave none. */
+    /** The node has pending requests and did not answer a ping. */
     void suspect();
 
-    /** Is suspect no more. */
     void trust();
 
-    /** Is given up. */
     void dead();
   }
 
@@ -81,7 +78,6 @@ final class Pulse {
     return suspect;
   }
 
-  /** A request was sent: something is to come. */
   void sent() {
     if (!owes) {
       owes = true;
@@ -91,9 +87,9 @@ final class Pulse {
   }
 
   /**
-   * Bytes came.
+   * Records received bytes.
    *
-   * @param more whether something is still to come
+   * @param more whether responses are still pending
    */
   void heard(boolean more) {
     heardNanos = timers.nowNanos();
@@ -112,7 +108,7 @@ final class Pulse {
     }
   }
 
-  /** A request sent then passed its deadline: if nothing came since, asks now, and faster. */
+  /** Starts fast pings if nothing has arrived since a timed-out request was sent. */
   void missedSince(long sentNanos) {
     if (!hurried && timer.isPresent() && heardNanos - sentNanos < 0) {
       timer.ifPresent(timers::cancel);
@@ -121,7 +117,7 @@ final class Pulse {
     }
   }
 
-  /** One timer for all requests: where it finds that something came it is set anew. */
+  /** One timer serves all requests. It reschedules itself if bytes arrived meanwhile. */
   private void watchFor(long delayNanos) {
     if (watch.isEmpty() && !suspect) {
       long atNanos = timers.nowNanos() + delayNanos;
@@ -156,7 +152,7 @@ final class Pulse {
   private void check() {
     patient.listen();
     if (timer.isEmpty()) {
-      // What was there to read ended the connection.
+      // The read closed the connection.
       return;
     }
     long silentNanos = timers.nowNanos() - heardNanos;

@@ -21,12 +21,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Another region, as a node sees it: asked to serve a request itself, and to ask no other region.
- * Keeps a connection to some node there, follows that region's table, and goes straight to owners,
- * as clients do. Safe for any thread.
+ * A node's client for a remote region, which serves the requests without further failover. Like any
+ * client, it follows the region's range table and sends directly to owners. Thread-safe.
  *
- * <p>Nothing here waits for a connection: whoever asks has other regions to ask. A request whose
- * connection breaks, drains or falls silent is sent to another node of the region, once.
+ * <p>Requests never wait for a connection, because the caller can try other regions. If a
+ * connection breaks, drains or stalls, the request is retried once on another node.
  */
 public final class RegionLink implements Room, AutoCloseable {
 
@@ -35,7 +34,6 @@ public final class RegionLink implements Room, AutoCloseable {
   private final HeardClocks clocks;
   private final Engine engine;
 
-  /** A link that begins to connect. */
   RegionLink(Region region, Setup setup, Executor callbacks, Ground ground) {
     this.region = region;
     this.callbacks = callbacks;
@@ -44,12 +42,12 @@ public final class RegionLink implements Room, AutoCloseable {
   }
 
   /**
-   * A link that begins to connect. Does not block.
+   * Starts a client, which connects in the background.
    *
-   * @param region whose nodes alone are asked: a contact of another one counts as failing
-   * @param contacts nodes of it, 1 to {@value ClientConfig#MAX_CONTACTS}
-   * @param callbacks completes the stages. Whoever gives {@code Runnable::run} attaches nothing
-   *     that blocks: it runs on the thread that does all input and output, or on the asking one
+   * @param region the remote region; a contact point in another region counts as failed
+   * @param contacts 1 to {@value ClientConfig#MAX_CONTACTS} of its nodes
+   * @param callbacks completes the stages. With {@code Runnable::run}, callbacks run on the I/O
+   *     thread or the calling thread and must not block
    * @throws WeirException CONFIG_INVALID
    */
   public static RegionLink start(Region region, List<NodeAddress> contacts, Executor callbacks) {
@@ -57,7 +55,7 @@ public final class RegionLink implements Room, AutoCloseable {
   }
 
   /**
-   * The same, on somebody else's time, chance and sockets.
+   * As {@link #start}, on the given platform.
    *
    * @throws WeirException CONFIG_INVALID
    */
@@ -66,22 +64,22 @@ public final class RegionLink implements Room, AutoCloseable {
     return new RegionLink(region, Setup.of(new Elsewhere(region, contacts)), callbacks, ground);
   }
 
-  /** The region that is asked. */
+  /** The remote region. */
   public Region region() {
     return region;
   }
 
   /**
-   * Asks the region, which serves the request itself. Never blocks or throws; the stage fails with
-   * a {@link WeirException}, by the call's deadline at the latest:
+   * Sends a request to the region. Never blocks or throws. Failures arrive as a {@link
+   * WeirException}, no later than the deadline:
    *
    * <ul>
-   *   <li>NOT_CONNECTED at once, if no node there is connected and heard, and connecting goes on;
-   *       nothing was sent
-   *   <li>CONNECTION_LOST if the connections to two nodes break or fall silent, or to one and there
-   *       is no other; silence is seen within a second. A write may have been kept
-   *   <li>DRAINING if the only node drains, and whatever else a node refuses with
-   *   <li>TOO_MANY_REQUESTS if too much is under way, CLIENT_CLOSED after {@link #close}
+   *   <li>NOT_CONNECTED immediately if no connection is healthy; nothing was sent, and reconnecting
+   *       continues
+   *   <li>CONNECTION_LOST if two connections, or the only one, break or stall for a second; a write
+   *       may have been applied
+   *   <li>DRAINING if the only node is draining, or any other error of a node
+   *   <li>TOO_MANY_REQUESTS at the in-flight limit, CLIENT_CLOSED after {@link #close}
    * </ul>
    */
   @Override
@@ -93,11 +91,11 @@ public final class RegionLink implements Room, AutoCloseable {
   }
 
   /**
-   * Asks a node there for the lease of a worker's number of that region, for a node of this one.
-   * The node there asks no other region. Fails as {@link #pass} does.
+   * Leases a worker number of the remote region for the local node. The request is not passed to a
+   * third region. Fails like {@link #pass}.
    *
-   * @param holder drawn at random by the node that is to have the number
-   * @param kept the number of a lease that is to last longer
+   * @param holder the local node's random holder id
+   * @param kept the worker number to renew, if any
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
     return WeirClient.mapped(
@@ -110,19 +108,19 @@ public final class RegionLink implements Room, AutoCloseable {
     return new WorkerGrant(leased.lease(), leased.left());
   }
 
-  /** Whether a node there is connected, takes requests, and is not silent. Never blocks. */
+  /** Whether a connection to the region is healthy. Never blocks. */
   public boolean isReachable() {
     return engine.regions().get(0).reachable();
   }
 
-  /** Why a connection broke or could not be made last; empty if none ever did. Never blocks. */
+  /** The last connection failure, if any. Never blocks. */
   public Optional<String> lastFailure() {
     return engine.lastFailure().map(WeirException::getMessage);
   }
 
   /**
-   * Other contacts take the place of those given before; connections to members of the region's
-   * table stay. Does not block.
+   * Replaces the contact points. Connections to members of the range table stay open. Does not
+   * block.
    *
    * @param contacts 1 to {@value ClientConfig#MAX_CONTACTS}
    * @throws WeirException CONFIG_INVALID
@@ -131,22 +129,22 @@ public final class RegionLink implements Room, AutoCloseable {
     engine.contacts(new Elsewhere(region, contacts).contacts());
   }
 
-  /** Requests under way. */
+  /** The number of pending requests. */
   public int inFlight() {
     return engine.inFlight();
   }
 
   /**
-   * How far the clock of each node that answered in the last minute is ahead of this machine's;
-   * below zero, behind. Too late by the way of an answer. Never blocks.
+   * How far each node's clock is ahead of the local one; negative if behind. Covers nodes that
+   * responded in the last minute, and is too low by the network delay. Never blocks.
    */
   public List<Duration> clockLeads() {
     return clocks.leads();
   }
 
   /**
-   * Fails what is under way with CLIENT_CLOSED, closes every connection and waits for the thread to
-   * end. A second call does nothing.
+   * Fails pending requests with CLIENT_CLOSED, closes all connections and waits for the I/O thread.
+   * Idempotent.
    */
   @Override
   public void close() {

@@ -4,11 +4,11 @@ import dev.weir.topology.Region;
 import java.util.Optional;
 
 /**
- * What a client makes of a region at a moment.
+ * A snapshot of a client's view of one region.
  *
- * @param region its name; empty while none of its nodes has said it, nor the configuration
- * @param home whether it is the client's own
- * @param reachable whether a node of it is connected, takes requests, and is not silent
- * @param share of all channels that the client asks it for, in percent; 0 to 100
+ * @param region its name; empty until the configuration or a node provides it
+ * @param home whether it is the client's home region
+ * @param reachable whether a connection to it is healthy
+ * @param share the percentage of channels that the client sends there, 0 to 100
  */
 public record RegionState(Optional<Region> region, boolean home, boolean reachable, int share) {}

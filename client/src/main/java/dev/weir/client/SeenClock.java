@@ -19,20 +19,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Keeps the client's clock from running behind what answers show, so that what is written after
- * something was read sorts after it; nor behind the clock of a process whose sessions go on here.
- * Safe for any thread.
+ * Advances the client's hybrid clock from responses and resumed sessions, so that a write sorts
+ * after everything read before it. The event loop observes responses; the other methods are
+ * thread-safe.
  *
- * <p>Every answer's clock counts, unless it is far ahead of the machine's and {@link FarClocks}
- * finds the node's clock wrong: the client could write nothing at the other nodes. What a message
- * shows counts unless it lies further ahead of the nodes' clocks than nodes accept from any writer:
- * one message imported with a wrong date would otherwise date every later write of its readers.
+ * <p>A node's clock is ignored if {@link FarClocks} finds it wrong, because the other nodes would
+ * reject the client's writes. A message's timestamp is ignored if it is further ahead than nodes
+ * accept. One wrongly dated import would otherwise shift all later writes of its readers.
  */
 final class SeenClock {
 
   private static final long MICROS_PER_MILLI = TimeUnit.MILLISECONDS.toMicros(1);
 
-  /** Beyond it nothing can be written; far enough before what overflows. */
+  /** The latest writable time, well below any overflow. */
   private static final Instant END_OF_TIME = MessageId.MAX.time();
 
   private final HybridClock clock;
@@ -42,16 +41,16 @@ final class SeenClock {
   private final AtomicLong seenMicros = new AtomicLong();
   private final AtomicLong readId = new AtomicLong(Long.MIN_VALUE);
 
-  /** The latest time of any node whose clock counts: a node that is behind hides no message. */
+  /** The maximum over trusted nodes, so that one slow clock cannot make messages look too new. */
   private long latestNodeMicros;
 
-  /** The latest messages of which nothing remains to be seen: many readers get the same ones. */
+  /** The last fully observed list. Coalesced reads return the same list many times. */
   private List<Message> observed = List.of();
 
   /**
-   * Nothing is seen yet.
+   * Creates the observer.
    *
-   * @param wall the clock's, which learns the nodes' time
+   * @param wall the wall clock behind {@code clock}, which receives the nodes' time
    */
   SeenClock(HybridClock clock, CorrectedWall wall, Ticker ticker) {
     this.ticker = ticker;
@@ -60,37 +59,36 @@ final class SeenClock {
   }
 
   /**
-   * For a node that names a message: the latest time that any answer showed, in microseconds since
-   * 1970; 0 before the first. Never a whole millisecond, which a node reads as its end.
+   * The latest observed time in microseconds since 1970, or 0, for a node that generates an id.
+   * Never a whole millisecond, because a node reads that as the millisecond's end.
    */
   long seenMicros() {
     long seen = seenMicros.get();
     return seen > 0 && seen % MICROS_PER_MILLI == 0 ? seen + 1 : seen;
   }
 
-  /** The greatest id that any answer showed; below all ids before the first. */
+  /** The highest observed id, or {@code Long.MIN_VALUE}. */
   long readId() {
     return readId.get();
   }
 
-  /** The last microsecond of a time's millisecond: whatever is named after it is greater. */
+  /** The last microsecond of a millisecond. Ids generated after it sort after that millisecond. */
   static long endOfMilli(long micros) {
     return micros / MICROS_PER_MILLI * MICROS_PER_MILLI + MICROS_PER_MILLI - 1;
   }
 
   /**
-   * A session goes on here, of a client whose clock had given or seen this time: what is written
-   * now comes after what was written there. Counts as what a message shows.
+   * Observes the clock of a resumed session, so that new writes sort after its earlier ones. A time
+   * too far ahead is ignored.
    */
   void goOnFrom(long micros) {
     seeUnlessFarAhead(micros, clock.latestMicros());
   }
 
   /**
-   * A lease, unless it begins further ahead than nodes accept what writers date: a client that held
-   * it could write nothing until then.
+   * Rejects a lease that starts too far ahead, because its holder could not write until then.
    *
-   * @throws WeirException {@code UNAVAILABLE}: the clock of the node that gave it is wrong
+   * @throws WeirException {@code UNAVAILABLE} if the granting node's clock is wrong
    */
   WorkerGrant near(WorkerGrant grant) {
     if (isFarAhead(grant.lease().fromMicros())) {
@@ -99,7 +97,7 @@ final class SeenClock {
     return grant;
   }
 
-  /** Whether a time lies further ahead of the client's than nodes accept from writers. */
+  /** Whether a time is further ahead of the client's clock than nodes accept. */
   boolean isFarAhead(long micros) {
     return micros - clock.latestMicros() > FarClocks.NEAR_MICROS;
   }
@@ -129,7 +127,7 @@ final class SeenClock {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // Comparing them would take longer than looking at them.
+  @SuppressWarnings("ReferenceEquality") // equals() would cost more than observing again.
   private void observe(List<Message> messages, long now) {
     if (messages != observed) {
       boolean all = true;
@@ -140,7 +138,7 @@ final class SeenClock {
     }
   }
 
-  /** Whether nothing was too far ahead to be seen yet. */
+  /** Returns false if a timestamp was too far ahead to observe. */
   private boolean observe(Message message, long now) {
     boolean seen = observe(message.id(), now);
     Optional<Instant> edited = message.editedAt();

@@ -15,25 +15,24 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The tokens that a session must send, by channel, so that it never reads backwards: whatever
- * begins after all of a channel's tokens began after everything that was ever answered about it.
+ * A session's tokens by channel, which give it monotonic reads. A query that starts after all of a
+ * channel's tokens sees everything the session has seen there.
  *
- * <p>Answers overtake each other, so an answer's token takes the place of those alone that were
- * known when its request was sent:
+ * <p>Responses can overtake each other. So a response's token replaces only the tokens known when
+ * its request was sent:
  *
  * <ol>
- *   <li>read 1 is sent, after token A;
- *   <li>read 2 is sent, after token A;
- *   <li>read 2 is answered with token B, and A is taken out;
- *   <li>read 1 is answered with token C, which may be older than B: B stays, because read 1 did not
- *       know it.
+ *   <li>Read 1 is sent with token A.
+ *   <li>Read 2 is sent with token A.
+ *   <li>Read 2 returns token B, which replaces A.
+ *   <li>Read 1 returns token C, which may be older than B. B stays, because read 1 did not know it.
  * </ol>
  *
- * <p>Holds {@value #MAX_CHANNELS} channels. What is known of the least recently used one moves to
- * the account of its range, which counts for each channel there. One node owns a whole range, so
- * few tokens say it all, however many channels and nodes there are.
+ * <p>Holds {@value #MAX_CHANNELS} channels. Tokens of the least recently used channel move to its
+ * range, and then apply to every channel in that range. A range has one owner, so it needs few
+ * tokens.
  *
- * <p>Safe for any thread; the lock is never held over anything but the accounts.
+ * <p>Thread-safe. The lock covers only the maps.
  */
 final class SeenTokens {
 
@@ -43,15 +42,15 @@ final class SeenTokens {
   private final int maxChannels;
   private final Object lock = new Object();
 
-  // Guarded by lock; the channel used last comes last.
+  // In access order. Guarded by {@code lock}.
   private final Map<ChannelId, Sightings> channels = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Of channels that have no account any more, by the index of their range. */
+  /** Tokens of evicted channels, by range index. */
   private final Map<Integer, Sightings> ranges = new HashMap<>();
 
   private Sightings carried;
 
-  /** An account that begins with what somebody else saw just now. */
+  /** Starts with tokens that count as just received. */
   SeenTokens(Ticker ticker, Tokens seen) {
     this(ticker, seen, MAX_CHANNELS);
   }
@@ -61,9 +60,9 @@ final class SeenTokens {
   }
 
   /**
-   * An account that begins with what somebody else saw.
+   * Starts with the tokens of a resumed session.
    *
-   * @param carried of which channels is not known, so it counts for all
+   * @param carried applies to all channels
    */
   SeenTokens(Ticker ticker, Sightings carried, int maxChannels) {
     this.ticker = ticker;
@@ -71,7 +70,7 @@ final class SeenTokens {
     this.carried = carried;
   }
 
-  /** What a read of the channel must not begin before. */
+  /** The tokens to send with a read of the channel. */
   Tokens of(ChannelId channel) {
     long nowNanos = ticker.nanos();
     synchronized (lock) {
@@ -88,11 +87,10 @@ final class SeenTokens {
   }
 
   /**
-   * An answer came.
+   * Records a response.
    *
-   * @param token the answer's
-   * @param known what was known of the channel when its request was sent, and the answer is sure
-   *     not to be older than
+   * @param token the response's token
+   * @param known the channel's tokens when the request was sent; the response is at least as new
    */
   void answered(ChannelId channel, Token token, Tokens known) {
     long nowNanos = ticker.nanos();
@@ -120,16 +118,16 @@ final class SeenTokens {
     return ChannelRange.indexOf(channel, ChannelRange.DEFAULT_COUNT);
   }
 
-  /** What a read of any channel must not begin before, to be after all that was seen of any. */
+  /** The tokens of all channels together. */
   Tokens ofAll() {
     return all(ticker.nanos()).tokens();
   }
 
-  /** The same for another process, whose session goes on there. */
+  /** Exports all tokens, to resume the session in another process. */
   SessionString carried(HybridClock clock) {
     long nowNanos = ticker.nanos();
     Sightings all = all(nowNanos);
-    // To the end of its millisecond: what is named there sorts after what was read here.
+    // Round up, so that ids generated there sort after the messages read here.
     long last = clock.lastMicros();
     long clockMicros = last == 0 ? 0 : SeenClock.endOfMilli(last);
     long moreMicros =
@@ -153,7 +151,7 @@ final class SeenTokens {
     return all.recent(nowNanos);
   }
 
-  /** How many channels have an account of their own. */
+  /** The number of channels with their own entry. */
   int size() {
     synchronized (lock) {
       return channels.size();

@@ -17,9 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * One reader's view of the messages, which only ever moves forward: what was answered to it is
- * remembered as a few tokens, and sent along with its next reads. Made by {@link
- * WeirClient#session()}.
+ * One user's consistent view of the messages. The session keeps a few tokens from its responses and
+ * sends them with later reads. Create one with {@link WeirClient#session()}.
  *
  * <pre>{@code
  * Session session = weir.session();
@@ -28,29 +27,28 @@ import java.util.function.Consumer;
  * String carried = session.token();
  * }</pre>
  *
- * <p>What a session promises, for each channel, to reads of level {@link ReadLevel#SESSION} that
- * begin after the answer came:
+ * <p>Per channel, {@link ReadLevel#SESSION} reads that start after a response has arrived have two
+ * guarantees:
  *
  * <ul>
- *   <li>it reads its own writes: what {@code append}, {@code edit} or {@code delete} acknowledged
- *       is in every later read;
- *   <li>it never reads backwards: what one read showed, later ones show too, or what became of it;
- *   <li>both hold whichever node answers, also while channels change their owners, and for
- *       everybody who goes on with the session's {@link #token}.
+ *   <li>Read your writes: they reflect every {@code append}, {@code edit} and {@code delete}
+ *       acknowledged to the session.
+ *   <li>Monotonic reads: they show what an earlier read showed, or a newer state.
  * </ul>
  *
- * <p>A write that failed may be kept or not, and nothing is promised about it. {@link
- * ReadLevel#EVENTUAL} reads take no part in this: nothing is promised to them, nor is what they
- * show promised to later reads, as one replica may have shown what the others do not hold yet.
- * {@link ReadLevel#STRONG} reads see every acknowledged write of anybody, or fail.
+ * <p>Both hold on every node, during ownership changes, and in sessions resumed from {@link
+ * #token}.
  *
- * <p>Other regions keep their own copy. Where a session has seen one region and is answered by
- * another, the answer may lack what was acknowledged there a moment ago; it comes all the same, and
- * its receipt says that it is {@link Degraded}: {@link #whenDegraded} hears of it.
+ * <p>A failed write may or may not have been applied. {@link ReadLevel#EVENTUAL} reads get neither
+ * guarantee. Later reads may miss what they showed, because one replica can be ahead of the others.
+ * {@link ReadLevel#STRONG} reads see every acknowledged write of any session, or fail.
  *
- * <p>Safe for any thread; requests may overlap. It needs no closing, holds a bounded amount of
- * memory, and gives a process that reads for many people one thing to keep for each of them. People
- * who share a session see what any of them did, at the price that fewer of their reads are merged.
+ * <p>Each region has its own replicas. After a session moves to another region, an answer may lack
+ * recent writes of the first one. Its receipt is then marked {@link Degraded}; see {@link
+ * #whenDegraded}.
+ *
+ * <p>Thread-safe; requests may overlap. A session needs no closing and uses bounded memory. Users
+ * who share a session see each other's writes, but fewer of their reads are coalesced.
  */
 public final class Session implements Room {
 
@@ -63,40 +61,40 @@ public final class Session implements Room {
     this.seen = seen;
   }
 
-  /** The operations of one channel, in this session. */
+  /** Returns a handle for one channel in this session. */
   public Channel channel(ChannelId id) {
     return new Channel(client, this, id);
   }
 
-  /** The operations of one channel, in this session. */
+  /** Returns a handle for one channel in this session. */
   public Channel channel(long id) {
     return channel(new ChannelId(id));
   }
 
   /**
-   * What was seen so far, as a string for a URL, a header or a cookie: at most 376 characters. A
-   * session that {@link WeirClient#session(String)} makes of it, in any process, goes on from here;
-   * there it counts for all channels. It holds no secret and is not signed. Take it only from those
-   * whom you trust not to make one up: a forged one can make nodes share older reads with others
-   * for as long as clocks may drift.
+   * Serializes the session for a URL, header or cookie, in at most 376 characters. {@link
+   * WeirClient#session(String)} resumes it in any process, where its tokens apply to all channels.
+   *
+   * <p>The string holds no secret and is not signed. Accept it only from trusted sources. A forged
+   * one can make nodes serve stale coalesced reads to others, for as long as the allowed clock
+   * drift.
    */
   public String token() {
     return seen.carried(client.clock()).toString();
   }
 
   /**
-   * Tells somebody of each answer that is less than was asked for, before the answer is handed out:
-   * on the thread that waits for it, or on {@link ClientConfig#callbacks}. There is one listener;
-   * the next one takes its place. What it throws goes to its thread's handler of uncaught
-   * exceptions, and the answer to whoever asked.
+   * Sets the listener for degraded answers, replacing the previous one. It runs before the answer
+   * is returned, on the waiting thread or on {@link ClientConfig#callbacks}. Its exceptions go to
+   * the thread's uncaught-exception handler and do not affect the answer.
    */
   public void whenDegraded(Consumer<Degraded> listener) {
     whenDegraded = listener;
   }
 
   /**
-   * As {@link WeirClient#pass}, in this session: for deadlines of one's own, for messages that were
-   * named beforehand, or to see receipts. Tokens that the call brings are sent as well.
+   * As {@link WeirClient#pass}, in this session. Use it for custom deadlines, pre-generated ids or
+   * receipts. The call's own tokens are sent too.
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
@@ -104,16 +102,16 @@ public final class Session implements Room {
     return client.pass(request, asked.call(), receipt -> received(asked, receipt));
   }
 
-  /** Asks and blocks until the answer. */
+  /** Sends a request and blocks for the answer. */
   <A extends Answer> A ask(Request<A> request, Call call) {
     Asked asked = asked(request, call);
     return client.ask(request, asked.call(), receipt -> received(asked, receipt));
   }
 
   /**
-   * A request as it was sent.
+   * The session's state when a request was sent.
    *
-   * @param known what its answer stands for
+   * @param known the tokens that the response's token replaces
    */
   private record Asked(Optional<ChannelId> channel, Tokens known, Call call) {}
 
@@ -136,7 +134,7 @@ public final class Session implements Room {
     }
   }
 
-  /** A listener that fails must not keep the answer from whoever waits for it. */
+  /** A failing listener must not fail the request. */
   private void tell(Degraded degraded) {
     try {
       whenDegraded.accept(degraded);

@@ -9,17 +9,15 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * What a session has seen as a string, to be carried to another process: base64url without padding,
- * of a version byte, the more flag, the clock i64, and each token as region u8, incarnation i64,
- * sequence i64.
+ * A session in portable form. The string is unpadded base64url of: version u8, {@code more} flag
+ * u8, clock i64, then region u8, incarnation i64 and sequence i64 per token.
  *
- * <p>The last token may be a date in disguise: its sequence says when a token was last forgotten
- * for the more flag. Its incarnation is the clock, masked, so that the date counts only in the
- * string that it was written for. Clients that know of no date take it for the token of a node that
- * nothing under way knows; the more flag means the same to them.
+ * <p>The last token may be a pseudo token whose sequence is {@code moreMicros}. Its incarnation is
+ * the masked clock, so it is valid only in the string that it was written for. Older clients read
+ * it as the token of an unknown node, which has the same effect as the {@code more} flag.
  *
- * @param clockMicros the latest time that its client's clock had given or seen, from 0 on
- * @param moreMicros when a token was last forgotten for the more flag; the clock if that is unknown
+ * @param clockMicros the client's hybrid clock, 0 or more
+ * @param moreMicros when a token was last dropped for lack of space; {@code clockMicros} if unknown
  */
 record SessionString(Tokens tokens, long clockMicros, long moreMicros) {
 
@@ -28,10 +26,9 @@ record SessionString(Tokens tokens, long clockMicros, long moreMicros) {
   private static final int TOKEN = 1 + 2 * Long.BYTES;
   private static final int MAX_SHOWN = 40;
 
-  /** Of the incarnation that marks a date. Part of the format. */
+  /** Marks the pseudo token's incarnation. Part of the format. */
   private static final long DATE_MASK = 0x7765_6972_6d6f_7265L;
 
-  /** A string that says no more than its clock about when tokens were forgotten. */
   SessionString(Tokens tokens, long clockMicros) {
     this(tokens, clockMicros, clockMicros);
   }
@@ -39,7 +36,7 @@ record SessionString(Tokens tokens, long clockMicros, long moreMicros) {
   @Override
   public String toString() {
     List<Token> written = new ArrayList<>(tokens.listed());
-    // Without room for the date there are as many young tokens as fit: the flag is young as well.
+    // A full list has no space for the pseudo token. Its tokens are recent, so the flag is too.
     if (tokens.more()
         && moreMicros < clockMicros
         && !written.isEmpty()
@@ -55,9 +52,9 @@ record SessionString(Tokens tokens, long clockMicros, long moreMicros) {
   }
 
   /**
-   * Reads what {@link #toString} wrote.
+   * Parses the result of {@link #toString}.
    *
-   * @throws WeirException INVALID_ARGUMENT if it is something else
+   * @throws WeirException INVALID_ARGUMENT for any other text
    */
   static SessionString parse(String text) {
     ByteBuffer bytes = bytesOf(text);

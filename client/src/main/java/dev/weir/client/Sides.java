@@ -13,16 +13,15 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The regions that an engine knows, the home first, and which of them a request goes to: {@link
- * Homing} decides, here it is told what it decides by. Within turns only, but for {@link #states}
- * and {@link #lastFailure}.
+ * The connection pools of all regions, home region first. Feeds their state to the {@link Homing}
+ * and applies its choice. Event loop only, except for {@link #states} and {@link #lastFailure}.
  */
 final class Sides implements Side.Watcher {
 
-  /** A client that starts gives its home so long to answer, before another region will do. */
+  /** How long a starting client waits for its home region before it accepts a remote one. */
   private static final Duration HEAD_START = Duration.ofSeconds(1);
 
-  /** Of advice that is in force, and of steps on the way home. */
+  /** The refresh interval during an evacuation or a gradual return. */
   private static final Duration WATCH = Duration.ofSeconds(1);
 
   private final Timers timers;
@@ -35,12 +34,6 @@ final class Sides implements Side.Watcher {
   private boolean closed;
   private volatile List<RegionState> states;
 
-  /**
-   * Sides without a connection yet.
-   *
-   * @param owner is told what connections tell
-   * @param firstWelcome as {@link Dispatcher#firstWelcome}
-   */
   Sides(
       Setup setup,
       IoLoop loop,
@@ -71,7 +64,6 @@ final class Sides implements Side.Watcher {
     }
   }
 
-  /** Closes every connection. From now on no region is reachable. */
   void close() {
     closed = true;
     sides.forEach(Side::close);
@@ -82,43 +74,41 @@ final class Sides implements Side.Watcher {
     return sides.get(Homing.HOME);
   }
 
-  /** What is made of each region, the home first; up to a second old. Any thread. */
+  /** The state of each region, home region first; up to a second old. Thread-safe. */
   List<RegionState> states() {
     return states;
   }
 
-  /** Why a connection broke or could not be made, rather one to home. Any thread. */
+  /** The last connection failure, preferring the home region's. Thread-safe. */
   Optional<WeirException> lastFailure() {
     return sides.stream().flatMap(side -> side.lastFailure().stream()).findFirst();
   }
 
-  /** Whether a node of any region takes requests, silent or not. */
+  /** Whether any connection accepts requests, even a suspect one. */
   boolean isAnyReady() {
     return sides.stream().anyMatch(Side::isReady);
   }
 
-  /** Whether a node of any region may well answer this request that has not failed it before. */
+  /** Whether any region has a healthy node that has not failed this request. */
   boolean isFreshFor(Errand errand) {
     return sides.stream().anyMatch(side -> side.isFreshFor(errand));
   }
 
   /**
-   * Whether nodes take requests, but each of them has failed this one, and home has no other to
-   * connect to. If it has, connects to it.
+   * Whether every connected node has failed this request and the home region has no other. If it
+   * has one, starts connecting to it.
    */
   boolean seekInVainFor(Errand errand) {
     return isAnyReady() && !isFreshFor(errand) && !home().seekFor(errand);
   }
 
-  /** The connections of all regions whose nodes are silent. */
   List<Connection> suspects() {
     return sides.stream().flatMap(side -> side.suspects().stream()).toList();
   }
 
   /**
-   * The best way at this moment; empty if no connection takes requests. A request that is sent for
-   * the last time goes to another region if one can be reached, though home may have more nodes:
-   * they fell silent one after another.
+   * Chooses a connection; empty if none accepts requests. The last attempt prefers a remote region,
+   * because the home region's nodes have failed one after another.
    */
   Optional<Route.Way> wayOf(Errand errand) {
     Side side =
@@ -188,7 +178,9 @@ final class Sides implements Side.Watcher {
     }
   }
 
-  /** A home that is asked for nothing would never say whether its advice is still in force. */
+  /**
+   * Pings the home region, which otherwise could not renew its advice while it gets no requests.
+   */
   private void watch() {
     watching = false;
     if (homing.isAdvised(timers.nowNanos())) {

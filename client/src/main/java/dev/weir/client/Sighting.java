@@ -3,8 +3,8 @@ package dev.weir.client;
 import dev.weir.messages.Token;
 
 /**
- * A token and when it came, so that it can be forgotten once nothing under way is as old.
+ * A session token with its arrival time, which decides when it expires.
  *
- * @param atNanos on the client's ticker; not before the token's own point, as far as clocks agree
+ * @param atNanos ticker time; no earlier than the token's creation, as far as clocks agree
  */
 record Sighting(Token token, long atNanos) {}

@@ -8,33 +8,30 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a session has seen, of one channel or of all that it keeps no account of: the latest token
- * of each incarnation. Immutable, and bounded: the one too many is forgotten for {@code more}, and
- * is never the greatest sequence of its region. A sequence is a time, so whoever is in another
- * region can still be told up to when writes of this one may be missing.
+ * The latest session token of each node incarnation, with arrival times. Immutable and bounded: an
+ * excess token is dropped and sets {@code more}. The highest sequence of each region always stays.
+ * Sequences are timestamps, so a remote region can still report up to when writes may be missing.
  *
- * @param listed at most {@value Tokens#MAX}, one of each incarnation
- * @param more whether some were forgotten too early
- * @param moreNanos when the latest of those came, on the client's ticker
+ * @param listed at most {@value Tokens#MAX}, one per incarnation
+ * @param more whether tokens were dropped before they expired
+ * @param moreNanos ticker time at which the latest dropped token arrived
  */
 record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
 
   /**
-   * Nothing that may be joined began longer ago. A node lets reads join for 30 seconds at most, and
-   * what they join may have joined another node's read. The other minute is for clocks that differ.
+   * No joinable flight is older. A node lets reads join for at most 30 s, and that flight may have
+   * joined another node's. The second minute covers clock skew.
    */
   static final Duration MEMORY = Duration.ofMinutes(2);
 
   private static final Duration FORGOTTEN = MEMORY.plusSeconds(1);
 
-  /** Nothing. */
   static final Sightings NONE = new Sightings(List.of(), false, 0);
 
   Sightings {
     listed = List.copyOf(listed);
   }
 
-  /** These, all seen at one time. */
   static Sightings of(Tokens tokens, long nowNanos) {
     return new Sightings(
         tokens.listed().stream().map(token -> new Sighting(token, nowNanos)).toList(),
@@ -43,10 +40,10 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
   }
 
   /**
-   * What another process's session had seen, each as old as its date says: a carried session is
-   * made anew at each request, and would never forget what it took for new each time.
+   * Restores a resumed session's tokens with their real age. A session that is resumed for every
+   * request would otherwise never expire them.
    *
-   * @param nowMicros the present of the nodes, or earlier: what seems younger is kept for longer
+   * @param nowMicros the nodes' time or earlier; an earlier time only keeps tokens longer
    */
   static Sightings of(SessionString carried, long nowMicros, long nowNanos) {
     Tokens tokens = carried.tokens();
@@ -58,7 +55,7 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
         nowNanos - ageNanos(carried.moreMicros(), nowMicros));
   }
 
-  /** Between 0 and a little more than {@link #MEMORY}: older than that is all the same. */
+  /** Clamped between 0 and slightly more than {@link #MEMORY}. */
   private static long ageNanos(long sinceMicros, long nowMicros) {
     long micros = Math.min(nowMicros - sinceMicros, FORGOTTEN.toNanos() / 1_000);
     return TimeUnit.MICROSECONDS.toNanos(Math.max(0, micros));
@@ -68,14 +65,13 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
     return listed.isEmpty() && !more;
   }
 
-  /** What a read must not begin before. */
   Tokens tokens() {
     return isEmpty()
         ? Tokens.NONE
         : new Tokens(listed.stream().map(Sighting::token).toList(), more);
   }
 
-  /** These and one more; of two of one incarnation the greater sequence, which is the later. */
+  /** Adds a token. Within an incarnation the higher sequence wins. */
   Sightings and(Sighting sighting) {
     List<Sighting> next = new ArrayList<>(listed);
     for (int i = 0; i < next.size(); i++) {
@@ -96,7 +92,6 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
     return new Sightings(next, true, latestMore(true, forgotten.atNanos()));
   }
 
-  /** These and those. */
   Sightings and(Sightings others) {
     if (others.isEmpty()) {
       return this;
@@ -112,7 +107,7 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
         all.listed, all.more || others.more, all.latestMore(others.more, others.moreNanos));
   }
 
-  /** Without those of a region that a request knew when it was sent: its answer stands for them. */
+  /** Removes a region's tokens that a request knew, because its response supersedes them. */
   Sightings without(int region, Tokens known) {
     List<Sighting> left = new ArrayList<>(listed.size());
     for (Sighting each : listed) {
@@ -125,9 +120,8 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
   }
 
   /**
-   * Without what is older than {@link #MEMORY}, but for the greatest sequence of each region: no
-   * read under way is as old, but the databases of two regions may be as far apart, and who is
-   * asked next may be in another one.
+   * Removes tokens older than {@link #MEMORY}, except the highest of each region. No flight is that
+   * old, but replication to a remote region can lag that much.
    */
   Sightings recent(long nowNanos) {
     boolean stillMore = more && isRecent(moreNanos, nowNanos);
@@ -154,9 +148,7 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
     return more && moreNanos - otherNanos > 0 ? moreNanos : otherNanos;
   }
 
-  /**
-   * The smallest sequence that is not its region's greatest: there are more tokens than regions.
-   */
+  /** The lowest sequence that is not its region's highest. One exists: tokens outnumber regions. */
   private static int leastNeeded(List<Sighting> sightings) {
     int least = -1;
     for (int i = 0; i < sightings.size(); i++) {
@@ -170,7 +162,7 @@ record Sightings(List<Sighting> listed, boolean more, long moreNanos) {
     return least;
   }
 
-  /** Of equals the first counts as the greatest. */
+  /** The first of equal sequences counts as the highest. */
   private static boolean isGreatestOfItsRegion(List<Sighting> sightings, int at) {
     Token token = sightings.get(at).token();
     for (int i = 0; i < sightings.size(); i++) {

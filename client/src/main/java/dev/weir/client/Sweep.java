@@ -5,22 +5,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reads a part of a channel again that a follower has had, because messages may still arrive there.
+ * A periodic re-read of ids that a follower has passed, because messages may still arrive there.
  *
- * @param from ids up to this one are not read again
- * @param dueNanos when to read the next time, on the ticker
+ * @param from the exclusive lower bound
+ * @param dueNanos ticker time of the next read
  */
 record Sweep(Reach reach, long from, long dueNanos) {
 
-  /** How late a message may arrive to be found, and how often the sweep reads. */
+  /** How far back and how often a rescan reads. */
   enum Reach {
 
     /** Finds nearly all late messages, within about a second. */
     SHORT(Duration.ofSeconds(4), Duration.ofSeconds(1)),
 
     /**
-     * Finds the others. 130 s are the longest deadline (60 s), the default of {@code
-     * limits.clock-drift} (60 s), and 10 s for differing clocks of nodes and for shared reads.
+     * Finds the rest. 130 s is the longest deadline (60 s), plus the default {@code
+     * limits.clock-drift} (60 s), plus 10 s for node clock skew and coalescing.
      */
     LONG(Duration.ofSeconds(130), Duration.ofSeconds(30));
 
@@ -32,7 +32,7 @@ record Sweep(Reach reach, long from, long dueNanos) {
       this.intervalNanos = interval.toNanos();
     }
 
-    /** No message up to this id arrives any more. In whole seconds, so that followers ask alike. */
+    /** The highest id below the window. In whole seconds, so that followers' reads coalesce. */
     long settled(Moment now) {
       long seconds = TimeUnit.MILLISECONDS.toSeconds(now.nodeMillis() - windowMillis);
       return MessageId.floor(TimeUnit.SECONDS.toMillis(Math.max(0, seconds))).value() - 1;
@@ -42,25 +42,24 @@ record Sweep(Reach reach, long from, long dueNanos) {
   /**
    * When a request was sent.
    *
-   * @param nodeMillis by the nodes' clocks, since 1970
-   * @param nanos on the ticker
+   * @param nodeMillis node time since 1970
+   * @param nanos ticker time
    */
   record Moment(long nodeMillis, long nanos) {}
 
-  /** The first sweep of a follower who has just read everything above {@code from}. */
+  /** The first rescan of a follower that has just read everything above {@code from}. */
   static Sweep begin(Reach reach, long from, Moment sent) {
     return new Sweep(
         reach, Math.max(from, reach.settled(sent)), sent.nanos() + reach.intervalNanos);
   }
 
-  /** Whether there is something to read again below the follower's position, now. */
   boolean isDue(long position, long nowNanos) {
     return from < position && nowNanos - dueNanos >= 0;
   }
 
   /**
-   * The sweep after a read of everything above {@link #from} and up to {@code readTo}. A read that
-   * ended early goes on with the follower's next request.
+   * Advances past a read that covered ids up to {@code readTo}. An incomplete read continues with
+   * the follower's next request.
    */
   Sweep after(long readTo, Moment sent) {
     long settled = reach.settled(sent);
@@ -68,12 +67,11 @@ record Sweep(Reach reach, long from, long dueNanos) {
     return new Sweep(reach, Math.max(from, Math.min(settled, readTo)), next);
   }
 
-  /** The same sweep, due at another time. */
   Sweep again(long atNanos) {
     return new Sweep(reach, from, atNanos);
   }
 
-  /** The same sweep, from {@code least} on at the lowest. */
+  /** Raises the lower bound to at least {@code least}. */
   Sweep above(long least) {
     return least <= from ? this : new Sweep(reach, least, dueNanos);
   }

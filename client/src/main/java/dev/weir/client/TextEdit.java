@@ -18,12 +18,12 @@ import java.util.concurrent.CompletionStage;
  * An edit that keeps the message's payload. The database stores text and payload in one cell, so
  * the payload is read and written back.
  *
- * <p>The edit is dated before the read. Edits that one caller starts in a row therefore keep their
- * order, whichever read ends first.
+ * <p>The edit gets its timestamp before the read. Consecutive edits of one caller therefore keep
+ * their order, whichever read ends first.
  *
  * @param edit the new text, with an empty payload
  * @param write the edit's call; the first read shares its deadline
- * @param halfway ends the second read, so that the edit has time left
+ * @param halfway the second read's deadline, which leaves time for the edit
  */
 record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
 

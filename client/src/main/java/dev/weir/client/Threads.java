@@ -8,23 +8,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Threads for what may block, shared by all clients of the process. A task gets an idle thread, or
- * a new one up to a maximum; only beyond that does it wait. The common pool will not do: it has one
- * thread where there are two processors, and anything else in the process may block it. A fork-join
- * pool, because it takes a task in a tenth of the time that others need to wake a thread.
+ * Executors for tasks that may block, shared by all clients of the process. They grow to a maximum
+ * before tasks queue. The common pool is unsuitable: it has one thread on two processors, and other
+ * code may block it. Fork-join pools accept a task in a tenth of the time that other pools need to
+ * wake a thread.
  */
 final class Threads {
 
-  /** The most callbacks that may block at a time without holding up others. */
+  /** How many callbacks may block without delaying others. */
   static final int MAX_CALLBACKS = 64;
 
   private static final int MAX_CHORES = 16;
   private static final Duration IDLE = Duration.ofSeconds(5);
 
-  /** Completes stages where no other executor was configured. */
+  /** The default callback executor. */
   static final Executor CALLBACKS = growing("weir-callback", MAX_CALLBACKS);
 
-  /** Reads and checks certificates, and does what a configured executor refuses to. */
+  /** Reads and verifies certificates, and runs callbacks that the configured executor rejects. */
   static final Executor CHORES = growing("weir-client-chore", MAX_CHORES);
 
   private Threads() {}
@@ -41,7 +41,7 @@ final class Threads {
     return new ForkJoinPool(
         max,
         threads,
-        null, // What a task throws is reported as of any thread.
+        null, // The default uncaught-exception handler.
         true,
         0,
         max,

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * What is to be done later. A tree, not a heap: almost every timer is cancelled, because almost
- * every request is answered in time. Within turns only.
+ * The event loop's timers. Uses a tree instead of a heap, because almost every deadline timer is
+ * cancelled. Event loop only.
  */
 final class Timers {
 
-  /** Something to do at a time; told apart from others of the same time by its number. */
+  /** A scheduled task. {@code number} orders timers with the same time. */
   record Timer(long atNanos, long number, Runnable task) {}
 
   private static final Comparator<Timer> ORDER =
@@ -34,7 +34,7 @@ final class Timers {
     return ticker.nanos();
   }
 
-  /** Has {@code task} run at a time of the ticker, or right afterwards. */
+  /** Schedules {@code task} for a ticker time. */
   Timer at(long atNanos, Runnable task) {
     Timer timer = new Timer(atNanos, count++, task);
     pending.add(timer);
@@ -45,12 +45,12 @@ final class Timers {
     return at(ticker.nanos() + delayNanos, task);
   }
 
-  /** As {@link #after}, of what {@link #renew} does not forget. */
+  /** As {@link #after}, but the timer survives {@link #renew}. */
   void lasting(long delayNanos, Runnable task) {
     lasting.add(after(delayNanos, task));
   }
 
-  /** Forgets all timers but those that last. */
+  /** Drops all timers except the persistent ones. */
   void renew() {
     TreeSet<Timer> kept = new TreeSet<>(ORDER);
     kept.addAll(lasting);
@@ -66,12 +66,11 @@ final class Timers {
     return pending.isEmpty();
   }
 
-  /** Nanoseconds until the first timer, not below 0; only where there is one. */
+  /** The time until the first timer, 0 or more. There must be a timer. */
   long leftNanos() {
     return Math.max(0, pending.first().atNanos - ticker.nanos());
   }
 
-  /** Runs what is due. */
   void runDue() {
     long now = ticker.nanos();
     while (!pending.isEmpty() && pending.first().atNanos - now <= 0) {

@@ -7,9 +7,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /**
- * Gives the turns of another driver, and before each of them what was worked out elsewhere:
- * certificates take milliseconds to read and to check, which no request of another connection is to
- * wait for.
+ * Wraps a driver to run certificate work in the background and deliver its results before each
+ * turn. That work takes milliseconds and must not delay other connections.
  */
 final class TlsDriver implements Ground.Driver, Ground.Turns, TlsSocket.Elsewhere {
 
@@ -18,7 +17,7 @@ final class TlsDriver implements Ground.Driver, Ground.Turns, TlsSocket.Elsewher
   private final Executor spare;
   private final Ground.Driver driver;
 
-  /** At most one of each socket that is being connected. */
+  /** At most one entry per connecting socket. */
   private final Queue<Runnable> done = new ConcurrentLinkedQueue<>();
 
   TlsDriver(Ground ground, Tls tls, Ground.Turns turns) {

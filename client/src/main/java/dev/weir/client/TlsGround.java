@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
-/** Another ground, whose sockets speak TLS. Whoever stands on it notices nothing else. */
+/** Wraps a platform so that its sockets use TLS. */
 record TlsGround(Ground ground, Tls tls) implements Ground {
 
   @Override

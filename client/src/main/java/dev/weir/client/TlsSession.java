@@ -12,25 +12,25 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 
 /**
- * The records of one connection: the handshake, then what is encrypted and decrypted. Holds a few
- * records of each direction, and no more. Never blocks.
+ * Runs one connection's TLS handshake, then encrypts and decrypts its records. Buffers a few
+ * records per direction. Never blocks.
  */
 final class TlsSession {
 
-  /** What a handshake needs to go on. */
+  /** What the handshake is waiting for. */
   enum Need {
-    /** A task that takes long: see {@link #task}. */
+    /** A slow task: see {@link #task}. */
     WORK,
-    /** Bytes of the other end, or room for ours. */
+    /** The socket must become readable or writable. */
     SOCKET,
-    /** Nothing: it is over. */
+    /** The handshake is complete. */
     NOTHING
   }
 
-  /** More than any record takes, whatever its padding. */
+  /** Larger than any record, including padding. */
   private static final int RECORD_BYTES = 18 << 10;
 
-  /** As many as hold what a connection gathers for one system call. */
+  /** Enough records for one batch of writes. */
   private static final int RECORDS = 5;
 
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
@@ -38,13 +38,13 @@ final class TlsSession {
   private final SSLEngine engine;
   private final ByteChannel socket;
 
-  /** From the other end, between position and limit. */
+  /** Encrypted input, between position and limit. */
   private final ByteBuffer received = ByteBuffer.allocate(RECORDS * RECORD_BYTES).limit(0);
 
-  /** One record that was decrypted, between position and limit. */
+  /** One decrypted record, between position and limit. */
   private final ByteBuffer opened = ByteBuffer.allocate(RECORD_BYTES).limit(0);
 
-  /** For the other end, before the position. */
+  /** Encrypted output, before the position. */
   private final ByteBuffer sealed = ByteBuffer.allocate(RECORDS * RECORD_BYTES);
 
   private boolean ended;
@@ -55,7 +55,7 @@ final class TlsSession {
     this.socket = socket;
   }
 
-  /** Takes what the socket has, once, as far as there is room. */
+  /** Reads from the socket once, as much as fits. */
   void receive() throws IOException {
     received.compact();
     try {
@@ -67,9 +67,9 @@ final class TlsSession {
   }
 
   /**
-   * Goes on with the handshake as far as it goes.
+   * Advances the handshake as far as possible.
    *
-   * @throws IOException if one end does not accept the other
+   * @throws IOException if either side rejects the other
    */
   Need shake() throws IOException {
     if (engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
@@ -97,17 +97,17 @@ final class TlsSession {
     }
   }
 
-  /** What the handshake waits for. To be run by any one thread. */
+  /** The handshake's pending task, which any one thread may run. */
   Optional<Runnable> task() {
     return Optional.ofNullable(engine.getDelegatedTask());
   }
 
-  /** Whether a whole record may have been received and not been read. */
+  /** Whether a complete record may be buffered and unread. */
   boolean hasMore() {
     return opened.hasRemaining() || !drained;
   }
 
-  /** As a channel reads: 0 if nothing is there, −1 after the other end has closed. */
+  /** Returns 0 if no data is available, and −1 at the end of the stream. */
   int read(ByteBuffer target) throws IOException {
     while (!opened.hasRemaining()) {
       if (!unseal()) {
@@ -122,7 +122,7 @@ final class TlsSession {
     return length;
   }
 
-  /** As a channel writes: what there is room for. */
+  /** Encrypts as much as fits, and returns the number of bytes consumed. */
   int write(ByteBuffer source) throws IOException {
     int before = source.remaining();
     while (source.hasRemaining() && hasRoom()) {
@@ -132,12 +132,11 @@ final class TlsSession {
     return before - source.remaining();
   }
 
-  /** Whether the socket has not taken all that was written. */
   boolean hasUnsent() {
     return sealed.position() > 0;
   }
 
-  /** Gives the socket what it takes. */
+  /** Writes as much buffered output as the socket accepts. */
   void flush() throws IOException {
     if (hasUnsent()) {
       sealed.flip();
@@ -149,7 +148,7 @@ final class TlsSession {
     }
   }
 
-  /** Says farewell, or why the other end was not accepted, if the socket has room for it. */
+  /** Sends close_notify or a pending alert, if there is space for it. */
   void close() {
     engine.closeOutbound();
     try {
@@ -158,7 +157,7 @@ final class TlsSession {
         flush();
       }
     } catch (IOException e) {
-      // Nobody is there to be told.
+      // The other side has already disconnected.
     }
   }
 
@@ -176,7 +175,7 @@ final class TlsSession {
     }
   }
 
-  /** Decrypts the next record; false if no whole one is there. */
+  /** Decrypts the next record; returns false if none is complete. */
   private boolean unseal() throws IOException {
     opened.clear();
     try {
@@ -189,7 +188,7 @@ final class TlsSession {
     }
   }
 
-  /** The other end may change its keys at any time, and wait for ours. */
+  /** The other side may update its keys at any time and expect a response. */
   private void answerNewKeys() throws IOException {
     for (Optional<Runnable> task = task(); task.isPresent(); task = task()) {
       task.get().run();

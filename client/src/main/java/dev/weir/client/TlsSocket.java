@@ -7,21 +7,20 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A socket that speaks TLS over another one. Its watcher hears that it is connected once the node
- * has proved who it is.
+ * TLS on top of another socket. It reports being connected once the node's certificate is verified.
  *
  * <pre>
  *   connect ──► certificates read ──► socket connected ──► handshake ◄──► certificates checked
- *               (elsewhere)                                    │          (elsewhere)
+ *               (background)                                   │          (background)
  *                                                              └────► open
  * </pre>
  */
 final class TlsSocket implements Ground.Socket, Ground.Watcher {
 
-  /** Where work is done that no turn should wait for. */
+  /** Moves slow work off the event loop. */
   interface Elsewhere {
 
-    /** Runs {@code work}, and after it {@code then}, within a turn. */
+    /** Runs {@code work} in the background, and afterwards {@code then} on the event loop. */
     void run(Runnable work, Runnable then);
   }
 
@@ -40,7 +39,6 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
   private boolean delivering;
   private boolean roomWanted;
 
-  /** A socket to nobody yet. */
   TlsSocket(Tls tls, Ground.Driver driver, Ground.Watcher watcher, Elsewhere elsewhere)
       throws IOException {
     this.tls = tls;
@@ -51,7 +49,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
 
   @Override
   public boolean connect(InetSocketAddress target) {
-    // There may be no thread to be had.
+    // Guarded, because starting a thread can fail.
     guarded(() -> elsewhere.run(() -> prepare(target), () -> connectPrepared(target)));
     return false;
   }
@@ -138,7 +136,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
     }
   }
 
-  /** Whoever reads may stop before all is read; no socket would tell him of the rest. */
+  /** Repeats the event until the buffer is empty, because the selector cannot see buffered data. */
   private void deliver() {
     delivering = true;
     try {
@@ -187,7 +185,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
     socket.close();
   }
 
-  /** There is one as soon as there is a connection. */
+  /** Present once the socket is connected. */
   private TlsSession session() {
     return session.orElseThrow();
   }
@@ -201,7 +199,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
     } catch (IOException e) {
       watcher.failed(e);
     } catch (RuntimeException | Error e) {
-      // A channel throws unchecked what a wrong kind of address makes it throw.
+      // A channel throws unchecked exceptions for unsupported address types.
       watcher.failed(new IOException(e.toString(), e));
     }
   }

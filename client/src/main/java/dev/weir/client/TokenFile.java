@@ -10,18 +10,17 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /**
- * An access token in a file, which something else replaces before it expires: for {@link
- * ClientConfig#withCredentials(Supplier)}. Read each time, so it should be on a disk of this
- * machine.
+ * Supplies an access token from a file that another process rotates; see {@link
+ * ClientConfig#withCredentials(Supplier)}. Every call reads the file, so keep it on a local disk.
  *
- * @param path holds the token, and perhaps white space around it
+ * @param path holds the token; surrounding white space is ignored
  */
 public record TokenFile(Path path) implements Supplier<Payload> {
 
   private static final long MAX_BYTES = 64 << 10;
 
   /**
-   * The token that is there now.
+   * Reads the current token.
    *
    * @throws WeirException FILE_UNREADABLE
    */

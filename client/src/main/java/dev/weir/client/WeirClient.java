@@ -36,8 +36,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * A client of one region's nodes, and of other regions while its own cannot be reached. Make one
- * for each process, share it among its threads, and close it at the end.
+ * The Weir client. Create one per process, share it among threads, and close it at the end.
  *
  * <pre>{@code
  * try (WeirClient weir = WeirClient.connect(ClientConfig.of("localhost:7400"))) {
@@ -48,33 +47,32 @@ import java.util.random.RandomGenerator;
  * }
  * }</pre>
  *
- * <p>Each request goes straight to the node that owns its channel, once a node has told who owns
- * what; requests are pipelined over one connection to each node; one daemon thread reads the
- * answers, and a request is written by the thread that makes it, or together with others. If a
- * connection breaks, or its node falls silent, requests under way are sent again, to another node
- * if there is one: each has the effect of one, because it names its message and its time. Every
- * request ends by its deadline.
+ * <p><b>Routing.</b> Once the client has the range table, each request goes directly to its
+ * channel's owner. Requests are pipelined over one connection per node. If a connection breaks or
+ * stalls, its requests are retried, preferably on another node. Retries are safe, because each
+ * write carries its message id and timestamp. Every request completes by its deadline.
  *
- * <p>A client that was told of other regions keeps a connection to each. While no node of its home
- * can be reached it asks the next one, at once; it comes home by itself, in steps, once home has
- * been back for a while. {@link #regions()} tells where it is. Errors that nodes answer never make
- * it leave: where a region's database fails, its nodes ask another region's themselves.
+ * <p><b>Failover.</b> The client keeps a connection to every configured region. While no home node
+ * is reachable, requests go to the next region immediately. They return gradually once the home
+ * region is stable; {@link #regions()} shows the state. Error responses never cause a failover,
+ * because nodes fail over by themselves when their database fails.
  *
- * <p>A client reads its own writes and never reads backwards, whichever node of the region answers:
- * its {@link #channel channels} belong to a {@link Session} of its own, which says what is
- * promised. A process that serves many people does well to make a {@link #session()} for each of
- * them, so that each waits for what he has seen alone, and can carry it to another process or
- * region. Requests that are passed to the client itself belong to no session.
+ * <p><b>Consistency.</b> The client's {@link #channel channels} share one default {@link Session},
+ * which provides read-your-writes and monotonic reads. A process with many users should create a
+ * {@link #session()} per user. Each user's reads then depend only on that user's history, and the
+ * session can move to another process or region. Requests sent through the client itself belong to
+ * no session.
  *
- * <p>Stages are completed on {@link ClientConfig#callbacks}, so what is attached to them may block
- * without holding up other requests.
+ * <p><b>Threads.</b> One daemon thread reads the responses. The calling thread writes a request
+ * itself, or it is batched with others. Stages complete on {@link ClientConfig#callbacks}, so
+ * callbacks may block without delaying other requests.
  */
 public final class WeirClient implements Room, AutoCloseable {
 
-  /** For a worker's number, which no caller waits for, however hurried the requests are. */
+  /** Independent of the request timeout, because no caller waits for a lease. */
   private static final Duration LEASE_PATIENCE = Duration.ofSeconds(10);
 
-  /** This client among all that lease numbers. */
+  /** Identifies this client in worker leases. */
   private final UUID holder;
 
   private final ClientConfig config;
@@ -87,7 +85,6 @@ public final class WeirClient implements Room, AutoCloseable {
   private final LateMessages late;
   private final Session own;
 
-  /** A client that begins to connect. */
   private WeirClient(ClientConfig config, Ground ground) {
     RandomGenerator random = ground.random();
     this.holder = new UUID(random.nextLong(), random.nextLong());
@@ -107,12 +104,12 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * Connects; blocks until a node of the home region has answered HELLO, or one of another region
-   * if all contacts of home fail or keep silent for a second; for {@link
-   * ClientConfig.Connecting#timeout} at most.
+   * Connects, and blocks until a node of the home region answers HELLO. A remote region suffices if
+   * all home contact points fail, or stay silent for a second. Waits at most {@link
+   * ClientConfig.Connecting#timeout}.
    *
-   * @throws WeirException NOT_CONNECTED if no contact could be reached, with the last one's reason;
-   *     UNSUPPORTED_VERSION or UNAUTHENTICATED, at once, if a contact refused so
+   * @throws WeirException NOT_CONNECTED, with the last failure, if no node is reachable;
+   *     UNSUPPORTED_VERSION or UNAUTHENTICATED as soon as a home node reports it
    */
   public static WeirClient connect(ClientConfig config) {
     WeirClient client = on(config, MachineGround.unique());
@@ -121,51 +118,50 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * A client on somebody else's time, chance and sockets, that begins to connect. Does not block:
-   * requests wait for the first node to answer, until their deadline.
+   * Starts a client on the given platform. Does not block: requests wait for a connection until
+   * their deadline.
    *
-   * <p>On a ground of one thread only what returns a stage can be asked, and {@link
-   * ClientConfig#callbacks} should be {@code Runnable::run}, or an executor of that ground.
+   * <p>On a single-threaded platform, use only the asynchronous methods. Set {@link
+   * ClientConfig#callbacks} to {@code Runnable::run} or to an executor of that platform.
    */
   public static WeirClient on(ClientConfig config, Ground ground) {
     return new WeirClient(config, ground);
   }
 
   /**
-   * Asks a node anything about messages, in no session: {@link Session#pass} does it in one. Never
-   * blocks or throws; the stage fails with a {@link WeirException}, by the call's deadline at the
-   * latest.
+   * Sends any request outside a session; see also {@link Session#pass}. Never blocks or throws.
+   * Failures arrive as a {@link WeirException}, no later than the deadline.
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
     return pass(request, call, receipt -> {});
   }
 
-  /** A call with the configured timeout, from now. */
+  /** Returns call options whose deadline is the configured timeout from now. */
   public Call call() {
     return Call.by(Deadline.in(config.timeout(), ticker));
   }
 
-  /** A session that has seen nothing yet. */
+  /** Creates an empty session. */
   public Session session() {
     return session(Sightings.NONE);
   }
 
   /**
-   * A session that goes on from where another one was, perhaps of another process or region.
+   * Resumes a session, possibly from another process or region.
    *
-   * @param token of {@link Session#token}
-   * @throws WeirException INVALID_ARGUMENT if it is something else
+   * @param token the result of {@link Session#token}
+   * @throws WeirException INVALID_ARGUMENT for any other text
    */
   public Session session(String token) {
     SessionString carried = SessionString.parse(token);
     seen.goOnFrom(carried.clockMicros());
-    // The earlier of two clocks: one that is ahead would have the session forget too early.
+    // Use the earlier clock, because a fast one would expire tokens too early.
     long nowMicros = Math.min(clock.wallMicros(), seen.seenMicros());
     return session(Sightings.of(carried, nowMicros, ticker.nanos()));
   }
 
-  /** The operations of one channel, in the session that all channels of the client itself share. */
+  /** Returns a handle for one channel in the client's default session. */
   public Channel channel(ChannelId id) {
     return own.channel(id);
   }
@@ -176,18 +172,17 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /**
-   * A name for a new message, which sorts after everything that the client has read. Whoever names
-   * a message before appending it may ask again under the same name after any failure. Given by the
-   * client itself while it has the lease of a worker's number, which it asks for after a few
-   * messages, else by a node, within the configured timeout.
+   * Generates a message id that sorts after everything the client has read. An append with this id
+   * can be retried after any failure. After a few messages the client leases a worker number and
+   * generates ids locally. Without a lease, a node generates the id within the configured timeout.
    */
   public CompletionStage<MessageId> nameMessage() {
     return nameMessage(call());
   }
 
   /**
-   * A time for an edit or a deletion: microseconds since 1970, later than every time given before
-   * or shown by any answer.
+   * Returns a timestamp for an edit or deletion, in microseconds since 1970. It is later than every
+   * timestamp that the client has issued or observed.
    */
   public long nextMicros() {
     return clock.nextMicros();
@@ -198,23 +193,21 @@ public final class WeirClient implements Room, AutoCloseable {
     return Deadline.in(config.timeout().dividedBy(2), ticker);
   }
 
-  /** What the client dates things with. */
   HybridClock clock() {
     return clock;
   }
 
   /**
-   * What the client makes of its regions at this moment, the home first, then the others in the
-   * order of failover; up to a second old. Does not block.
+   * Returns the state of the home region, then of the remote regions in failover order. Up to a
+   * second old. Does not block.
    */
   public List<RegionState> regions() {
     return engine.regions();
   }
 
   /**
-   * Fails what is under way with CLIENT_CLOSED, closes every connection and waits for the client's
-   * thread to end. A second call does nothing. The client tells a node that its worker's number is
-   * free, and does not wait for the answer.
+   * Fails pending requests with CLIENT_CLOSED, closes all connections and waits for the I/O thread.
+   * Releases the worker lease without waiting for the response. Idempotent.
    */
   @Override
   public void close() {
@@ -222,7 +215,7 @@ public final class WeirClient implements Room, AutoCloseable {
     engine.close();
   }
 
-  /** As {@link #pass(Request, Call)}, with somebody who gets the receipt before the answer. */
+  /** As {@link #pass(Request, Call)}; {@code receipts} runs before the stage completes. */
   <A extends Answer> CompletionStage<Served<A>> pass(
       Request<A> request, Call call, Consumer<Receipt> receipts) {
     return mapped(
@@ -234,14 +227,14 @@ public final class WeirClient implements Room, AutoCloseable {
         });
   }
 
-  /** Asks and blocks until the answer, whose receipt is told last. */
+  /** Blocks for the answer. Its receipt is the last one passed to {@code receipts}. */
   <A extends Answer> A ask(Request<A> request, Call call, Consumer<Receipt> receipts) {
     Served<A> served = servedOf(request, await(submit(request, call, Runnable::run, receipts)));
     receipts.accept(served.receipt());
     return served.answer();
   }
 
-  /** Names a message and blocks until it has the name. */
+  /** Blocks if a node has to generate the id. */
   MessageId name(Call call) {
     return names.own().orElseGet(() -> await(names.ofNode(call.deadline(), Runnable::run)));
   }
@@ -253,12 +246,11 @@ public final class WeirClient implements Room, AutoCloseable {
         .orElseGet(() -> names.ofNode(call.deadline(), config.callbacks()));
   }
 
-  /** The number that messages are named with; none while nodes name them. */
+  /** The worker lease; empty while nodes generate the ids. */
   Optional<WorkerLease> lease() {
     return namer.lease();
   }
 
-  /** Requests under way. */
   int inFlight() {
     return engine.inFlight();
   }
@@ -287,7 +279,7 @@ public final class WeirClient implements Room, AutoCloseable {
         : engine.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
   }
 
-  /** Asks any node for a lease. Takes nothing from the limit of requests, which is its user's. */
+  /** Requests a worker lease, exempt from the application's in-flight limit. */
   private CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept) {
     Query.AboutWorker query = new Query.LeaseWorker(holder, kept);
     Deadline deadline = Deadline.in(LEASE_PATIENCE, ticker);
@@ -332,7 +324,7 @@ public final class WeirClient implements Room, AutoCloseable {
         : new WeirException(ErrorCode.INTERNAL, String.valueOf(e.getMessage()), e);
   }
 
-  /** The outcome's answer; a failure stays as it is, in no wrapper. */
+  /** Like {@code thenApply}, but does not wrap failures. */
   static <A> CompletionStage<A> mapped(
       CompletableFuture<Reply> outcome, Function<Reply, A> answerOf) {
     CompletableFuture<A> answer = new CompletableFuture<>();

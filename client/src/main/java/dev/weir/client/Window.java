@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a connection has taken on: requests in flight, no more than its node takes at once, and
- * behind them those that wait for room, in their order. So a node that is full holds back nobody
- * who goes elsewhere. Bounded by the client's limit of requests under way.
+ * One connection's requests: those in flight, up to the node's limit, and a FIFO backlog. A
+ * saturated node therefore delays no requests to other nodes. The client's in-flight limit bounds
+ * the backlog.
  */
 final class Window {
 
@@ -16,7 +16,7 @@ final class Window {
   private final Map<Long, Sending> backlog = new LinkedHashMap<>();
   private int max;
 
-  /** No request is sent before the node has said how many it takes. */
+  /** Sets the node's limit. Nothing is sent before this call. */
   void open(int maxInFlight) {
     max = maxInFlight;
   }
@@ -25,7 +25,7 @@ final class Window {
     backlog.put(sending.errand().id(), sending);
   }
 
-  /** The next one to send, which is in flight from now on; empty if there is none or no room. */
+  /** Moves the next request into flight; empty if there is none or the window is full. */
   Optional<Sending> next() {
     if (inFlight.size() >= max || backlog.isEmpty()) {
       return Optional.empty();
@@ -40,7 +40,7 @@ final class Window {
     return inFlight.containsKey(id);
   }
 
-  /** Whether nothing that was sent is unanswered. */
+  /** Whether no request is in flight. */
   boolean isQuiet() {
     return inFlight.isEmpty();
   }
@@ -55,19 +55,17 @@ final class Window {
     backlog.remove(id);
   }
 
-  /** What was sent and is not answered, the oldest first. */
+  /** The requests in flight, oldest first. */
   List<Errand> unanswered() {
     return inFlight.values().stream().map(Sending::errand).toList();
   }
 
-  /** Gives back all that was not sent. */
   List<Errand> takeUnsent() {
     List<Errand> unsent = backlog.values().stream().map(Sending::errand).toList();
     backlog.clear();
     return unsent;
   }
 
-  /** Gives back all that was sent and not answered. */
   List<Errand> takeUnanswered() {
     List<Errand> unanswered = unanswered();
     inFlight.clear();

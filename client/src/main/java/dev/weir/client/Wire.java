@@ -5,24 +5,23 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
 /**
- * The bytes of one connection: a socket that never blocks, the frames cut from what it receives,
- * and those gathered until it takes them. Knows nothing of what they say. Within turns only.
+ * Reads and writes length-prefixed frames on a non-blocking socket, without interpreting them.
+ * Event loop only.
  */
 final class Wire implements Ground.Watcher {
 
-  /** Who is told what comes over the wire. */
+  /** Receives the socket's frames and events. */
   interface End {
 
-    /** It is connected: bytes may come and go. */
     void opened();
 
-    /** A whole frame came, without its length. */
+    /** Receives a complete frame, without its length prefix. */
     void received(ByteBuffer frame);
 
-    /** All that there was to read was received. */
+    /** Called after the frames of one read. */
     void read(FrameInput.Turn turn);
 
-    /** It is of no more use; told again, perhaps, while it is not closed. */
+    /** The socket is broken. May be called repeatedly until it is closed. */
     void broken(Exception cause);
   }
 
@@ -40,7 +39,6 @@ final class Wire implements Ground.Watcher {
   private boolean closed;
   private boolean flushing;
 
-  /** A wire to nobody yet. */
   Wire(IoLoop loop, Timers timers, End end) throws IOException {
     this.loop = loop;
     this.timers = timers;
@@ -50,7 +48,6 @@ final class Wire implements Ground.Watcher {
     this.output = new FrameOutput(socket::buffer);
   }
 
-  /** Begins to connect. */
   void connect(InetSocketAddress target) {
     guarded(() -> {
       if (socket.connect(target)) {
@@ -73,7 +70,7 @@ final class Wire implements Ground.Watcher {
     }
   }
 
-  /** Reads all that is there, though nobody has said that anything is. */
+  /** Reads all available bytes without waiting for a selector event. */
   void listen() {
     guarded(() -> {
       FrameInput.Turn turn;
@@ -90,7 +87,7 @@ final class Wire implements Ground.Watcher {
     try {
       socket.close();
     } catch (IOException e) {
-      // Nothing is lost with a socket that is given up.
+      // The socket is abandoned anyway.
     }
   }
 
@@ -121,7 +118,7 @@ final class Wire implements Ground.Watcher {
     end.opened();
   }
 
-  /** Writes as much as the socket takes, and is told of room for the rest. */
+  /** Writes as much as possible, and requests a writable event for the rest. */
   private void flush() throws IOException {
     socket.awaitRoom(!output.writeTo(socket, timers.nowNanos()));
   }
@@ -133,8 +130,8 @@ final class Wire implements Ground.Watcher {
     try {
       step.run();
     } catch (IOException | RuntimeException e) {
-      // Even a defect of ours breaks one connection only, never the thread that all depend on. And
-      // a channel throws unchecked what a wrong kind of address makes it throw.
+      // A bug breaks only this connection, not the event loop. A channel also throws unchecked
+      // exceptions for unsupported address types.
       end.broken(e);
     }
   }

@@ -1,4 +1,4 @@
 package dev.weir.messages;
 
-/** The write is kept: a quorum of the region's replicas has it. */
+/** The answer to a write: a quorum of the region's replicas has stored it. */
 public record Acknowledged() implements Answer {}

@@ -1,5 +1,5 @@
 package dev.weir.messages;
 
-/** What a success says; failures are {@link WeirException}s. */
+/** The result of a successful request. Failures are {@link WeirException}s. */
 public sealed interface Answer
     permits Page, Found, Acknowledged, BulkProgress, ChannelPage, ImportDeletions, ChannelNames {}

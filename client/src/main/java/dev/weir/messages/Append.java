@@ -4,7 +4,7 @@ import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Stores a message under the id that its sender chose, at the id's time. */
+/** Stores a message under an id chosen by the sender. The id's time is the write timestamp. */
 public record Append(ChannelId channel, MessageId id, long author, Body body)
     implements Request<Acknowledged> {
 

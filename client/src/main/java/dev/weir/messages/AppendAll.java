@@ -6,17 +6,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores several messages of a channel: for imports and backfills.
+ * Stores several messages of a channel, for imports and backfills.
  *
- * @param messages never edited ones, 1 to {@value #MAX_MESSAGES}, {@link #MAX_BYTES} in all
+ * @param messages 1 to {@value #MAX_MESSAGES} unedited messages, at most {@link #MAX_BYTES} in
+ *     total
  */
 public record AppendAll(ChannelId channel, List<Message> messages)
     implements Request<Acknowledged> {
 
-  /** The most messages in one request. */
+  /** The maximum number of messages per request. */
   public static final int MAX_MESSAGES = 500;
 
-  /** The most bytes of bodies in one request: so that it fits in a frame. */
+  /** The maximum total size of the bodies, so that the request fits in a frame. */
   public static final int MAX_BYTES = 768 * 1024;
 
   public AppendAll {

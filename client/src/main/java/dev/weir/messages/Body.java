@@ -6,26 +6,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message says: its text, and bytes that Weir does not look into. Always replaced as a
- * whole.
+ * A message's text and opaque payload. Always replaced as a whole.
  *
- * <p>A text that came as bytes stays so until somebody reads it: a node hands most messages on
- * without looking at them. Immutable, for any thread.
+ * <p>Text received as bytes is decoded lazily, because a node passes most messages on unread.
+ * Immutable and thread-safe.
  */
 public final class Body {
 
-  /** No deployment may allow more bytes in content and payload together: one fits in any frame. */
+  /** The hard limit on text plus payload, so that a body always fits in a frame. */
   public static final int MAX_BYTES = 512 * 1024;
 
-  /** The text in UTF-8, if it came so; else there is the text itself. */
+  /** The encoded text; null if the body was created from a string. */
   private final @Nullable Payload utf8;
 
   private final Payload payload;
 
-  /** Made when it is first asked for. Two threads may make it at once, and make the same. */
+  /** Decoded on first use. The race between threads is benign. */
   private @Nullable String content;
 
-  /** A body of text and bytes. */
+  /** Creates a body with text and payload. */
   public Body(String content, Payload payload) {
     this.utf8 = null;
     this.content = Objects.requireNonNull(content);
@@ -37,15 +36,15 @@ public final class Body {
     this.payload = payload;
   }
 
-  /** A body of text alone. */
+  /** Creates a body without a payload. */
   public static Body of(String content) {
     return new Body(content, Payload.EMPTY);
   }
 
   /**
-   * A body whose text is not made yet.
+   * Creates a body from encoded text.
    *
-   * @param utf8 the text's bytes, which are known to be UTF-8
+   * @param utf8 must be valid UTF-8
    */
   public static Body ofUtf8(Payload utf8, Payload payload) {
     return new Body(utf8, payload);
@@ -61,12 +60,12 @@ public final class Body {
     return made;
   }
 
-  /** Bytes that Weir does not look into. */
+  /** The application's opaque bytes. */
   public Payload payload() {
     return payload;
   }
 
-  /** The text in UTF-8, if it came so. */
+  /** The encoded text, if the body was created from bytes. */
   public Optional<Payload> utf8() {
     return Optional.ofNullable(utf8);
   }
@@ -99,7 +98,7 @@ public final class Body {
   }
 
   /**
-   * The bytes that a text takes in UTF-8, without encoding it; half a surrogate pair counts one.
+   * Computes a text's UTF-8 length without encoding it. An unpaired surrogate counts as one byte.
    */
   public static int utf8Length(String text) {
     long bytes = 0;

@@ -3,8 +3,8 @@ package dev.weir.messages;
 import java.util.Optional;
 
 /**
- * How far a bulk deletion came.
+ * The answer to one step of a bulk deletion.
  *
- * @param rest what to ask next, with the same time as before; empty when all is done
+ * @param rest the next request, with the same timestamp; empty when the deletion is complete
  */
 public record BulkProgress(Optional<DeleteBulk> rest) implements Answer {}

@@ -3,19 +3,18 @@ package dev.weir.messages;
 import java.util.Optional;
 
 /**
- * How a request is to be served: by when, for a read how fresh, and whether by whoever gets it.
- * Travels with the request through every room and, but for the caller, over the wire.
+ * The options of one request: deadline, consistency and routing. They pass through every handler
+ * and, except for {@code caller}, over the wire.
  *
- * @param forwarded the sender knows what it does: served where it arrives, whoever owns the
- *     channel. So a request makes one hop at most, even between nodes whose tables differ
- * @param regional the sender is of another region and has asked this one instead of its own: served
- *     in the region where it arrives, which asks no other one. So a request goes from region to
- *     region once, even if each takes the other for the better one
- * @param durability of a write; the deployment's own if none is named
- * @param tokens what the answer of a read must not be older than; {@link ReadLevel#EVENTUAL} reads
- *     pass over them
- * @param explained whether the answer is to say how it came about
- * @param caller work for a caller that is gone may be given up
+ * @param forwarded the receiving node serves the request even if it is not the owner. This limits
+ *     forwarding to one hop when range tables differ
+ * @param regional the receiving region serves the request without failing over. This limits
+ *     failover to one hop when two regions each prefer the other
+ * @param durability for writes; empty for the deployment's default
+ * @param tokens session tokens that a read must start after; {@link ReadLevel#EVENTUAL} reads
+ *     ignore them
+ * @param explained whether the answer should include an {@link Explanation}
+ * @param caller lets handlers skip work when the caller has disconnected
  */
 public record Call(
     Deadline deadline,
@@ -27,53 +26,53 @@ public record Call(
     boolean explained,
     Caller caller) {
 
-  /** A call that is served by its channel's owner. */
+  /** Creates options that route to the channel's owner. */
   public Call(Deadline deadline, ReadLevel level) {
     this(deadline, level, false, false, Optional.empty(), Tokens.NONE, false, Caller.STAYS);
   }
 
-  /** A call of the default level. */
+  /** Creates options with the default read level. */
   public static Call by(Deadline deadline) {
     return new Call(deadline, ReadLevel.SESSION);
   }
 
-  /** The same, served where it arrives. */
+  /** Returns a copy with {@code forwarded} set. */
   public Call forward() {
     return new Call(deadline, level, true, regional, durability, tokens, explained, caller);
   }
 
-  /** The same, served in the region where it arrives. */
+  /** Returns a copy with {@code regional} set. */
   public Call stay() {
     return new Call(deadline, level, forwarded, true, durability, tokens, explained, caller);
   }
 
-  /** The same with a durability of its own. */
+  /** Returns a copy with another durability. */
   public Call kept(Durability other) {
     return new Call(
         deadline, level, forwarded, regional, Optional.of(other), tokens, explained, caller);
   }
 
-  /** The same by another deadline. */
+  /** Returns a copy with another deadline. */
   public Call within(Deadline other) {
     return new Call(other, level, forwarded, regional, durability, tokens, explained, caller);
   }
 
-  /** The same at another level. */
+  /** Returns a copy with another read level. */
   public Call at(ReadLevel other) {
     return new Call(deadline, other, forwarded, regional, durability, tokens, explained, caller);
   }
 
-  /** The same after these tokens. */
+  /** Returns a copy with other session tokens. */
   public Call after(Tokens others) {
     return new Call(deadline, level, forwarded, regional, durability, others, explained, caller);
   }
 
-  /** The same, with an answer that says how it came about. */
+  /** Returns a copy with {@code explained} set. */
   public Call explain() {
     return new Call(deadline, level, forwarded, regional, durability, tokens, true, caller);
   }
 
-  /** The same for somebody who may be gone. */
+  /** Returns a copy with another caller. */
   public Call with(Caller other) {
     return new Call(deadline, level, forwarded, regional, durability, tokens, explained, other);
   }

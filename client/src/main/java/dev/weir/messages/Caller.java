@@ -2,22 +2,24 @@ package dev.weir.messages;
 
 import java.util.concurrent.Executor;
 
-/** Whoever waits for an answer, and may be gone before it comes. */
+/** The caller of a request: whether it still waits, and on which thread it wants the answer. */
 @FunctionalInterface
 public interface Caller {
 
-  /** One that waits for as long as its deadline lets it. */
+  /** A caller that waits until its deadline. */
   Caller STAYS = () -> false;
 
-  /** The thread that has something to tell. */
+  /** No preference: runs on the completing thread. */
   Executor ANY_THREAD = Runnable::run;
 
-  /** Whether nobody would hear the answer any more. Quick, never blocks; any thread. */
+  /**
+   * Whether the caller has disconnected or cancelled. Must be fast, non-blocking and thread-safe.
+   */
   boolean isGone();
 
   /**
-   * On which thread it would rather be told. Of many who get the same answer, those who name the
-   * same thread are told in one go. To hear it elsewhere does no harm.
+   * The preferred thread for completion; only a hint. Waiters with the same answer and thread are
+   * completed in one batch.
    */
   default Executor thread() {
     return ANY_THREAD;

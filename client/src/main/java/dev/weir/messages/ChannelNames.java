@@ -6,14 +6,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The names under which tools show channels. A name is a label: requests address a channel by its
- * number.
+ * Display names of channels, for tools. Requests always address a channel by its id.
  *
- * @param names at most {@value #MAX_CHANNELS}, in the order of the channels' numbers
+ * @param names at most {@value #MAX_CHANNELS}, ordered by channel id
  */
 public record ChannelNames(Map<ChannelId, String> names) implements Answer {
 
-  /** The most channels in one request or answer. */
+  /** The maximum number of channels per request or answer. */
   public static final int MAX_CHANNELS = 1_000;
 
   /** The longest name, in bytes of UTF-8. */

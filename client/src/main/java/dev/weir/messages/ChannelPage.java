@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Some channels that hold messages.
+ * A page of channel ids.
  *
- * @param next the channel to ask on from; empty when these were the last
+ * @param next the cursor for the next page; empty on the last page
  */
 public record ChannelPage(List<ChannelId> channels, Optional<ChannelId> next) implements Answer {
 

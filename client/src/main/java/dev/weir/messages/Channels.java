@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks which channels hold messages.
+ * Lists the channels that hold messages.
  *
- * @param after the last channel of the page before
- * @param limit channels, 1 to {@value #MAX_LIMIT}
+ * @param after the previous page's cursor
+ * @param limit 1 to {@value #MAX_LIMIT} channels
  */
 public record Channels(Optional<ChannelId> after, int limit) implements Request<ChannelPage> {
 
-  /** The longest page. */
+  /** The maximum page size. */
   public static final int MAX_LIMIT = 1_000;
 
   public Channels {

@@ -3,22 +3,22 @@ package dev.weir.messages;
 import java.time.Duration;
 
 /**
- * The moment after which nobody waits for the answer, on the {@link Ticker} of this process. Over
- * the wire goes what is left of it, so clocks of two machines never meet.
+ * A request's deadline on this process's {@link Ticker}. Only the remaining time goes over the
+ * wire, so clock skew does not matter.
  *
- * @param atNanos on the process's ticker
+ * @param atNanos ticker time
  */
 public record Deadline(long atNanos) {
 
-  /** What no request may exceed: long enough for any read, far below any clock margin. */
+  /** The maximum timeout of any request. */
   public static final Duration MAX = Duration.ofSeconds(60);
 
-  /** The deadline {@code timeout} from now; more than {@link #MAX} counts as {@link #MAX}. */
+  /** Returns the deadline {@code timeout} from now, capped at {@link #MAX}. */
   public static Deadline in(Duration timeout, Ticker ticker) {
     return after(timeout, ticker.nanos());
   }
 
-  /** The same for somebody who knows what the ticker shows now. */
+  /** As {@link #in}, with a known ticker time. */
   public static Deadline after(Duration timeout, long nowNanos) {
     Duration bounded = timeout.compareTo(MAX) > 0 ? MAX : timeout;
     return new Deadline(nowNanos + bounded.toNanos());

@@ -5,23 +5,24 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What an answer may lack of what was asked for, and up to when.
+ * Marks an answer with weaker guarantees than requested.
  *
- * @param region the number of the region whose writes may be missing, or which does not keep this
- *     one, or {@value #SEVERAL_REGIONS}
- * @param beforeMicros of a read: writes acknowledged there before this time may be missing, in
- *     microseconds since 1970 by that region's clock; later ones were not asked for. Of a write: 0
+ * @param region the number of the region whose writes may be missing, or that lacks this write; or
+ *     {@value #SEVERAL_REGIONS}
+ * @param beforeMicros for a read, writes acknowledged there before this time may be missing; the
+ *     session requires no later ones. In microseconds since 1970 on that region's clock; 0 for a
+ *     write
  */
 public record Degraded(Reason reason, int region, long beforeMicros) {
 
-  /** In place of a region's number: more than one. */
+  /** The value of {@code region} if more than one is affected. */
   public static final int SEVERAL_REGIONS = 255;
 
-  /** Why an answer is less than was asked for. */
+  /** Why the answer is degraded. */
   public enum Reason {
-    /** The reader has seen a region that could not be asked in time. */
+    /** The session depends on a region that did not respond in time. */
     OTHER_REGION(1),
-    /** A write for every region was kept without one that is declared lost. */
+    /** An EVERY_REGION write skipped a region that is declared lost. */
     LOST_REGION(2);
 
     private final int number;
@@ -30,7 +31,7 @@ public record Degraded(Reason reason, int region, long beforeMicros) {
       this.number = number;
     }
 
-    /** The reason on the wire. */
+    /** The wire value. */
     public int number() {
       return number;
     }

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Deletes a message, for ever: neither an edit nor a late repetition brings it back.
+ * Deletes a message permanently. Neither an edit nor a retried append restores it.
  *
- * @param atMicros the writer's time, in microseconds since 1970; later than the id's own time
+ * @param atMicros the write timestamp, in microseconds since 1970; later than the id's time
  */
 public record Delete(ChannelId channel, MessageId id, long atMicros)
     implements Request<Acknowledged> {

@@ -8,18 +8,18 @@ import java.util.concurrent.CompletionStage;
 /**
  * Deletes many messages of a channel.
  *
- * @param atMicros the writer's time, in microseconds since 1970; later than any selected id
+ * @param atMicros the write timestamp, in microseconds since 1970; later than every selected id
  */
 public record DeleteBulk(ChannelId channel, Selection selection, long atMicros)
     implements Request<BulkProgress> {
 
-  /** The most ids in one request. */
+  /** The maximum number of ids per request. */
   public static final int MAX_IDS = 500;
 
-  /** Which messages. */
+  /** The messages to delete. */
   public sealed interface Selection {}
 
-  /** These ones. */
+  /** The messages with these ids. */
   public record Ids(List<MessageId> ids) implements Selection {
     public Ids {
       ids = List.copyOf(ids);
@@ -30,7 +30,7 @@ public record DeleteBulk(ChannelId channel, Selection selection, long atMicros)
     }
   }
 
-  /** Everything below {@code id}, which need not exist. */
+  /** All messages below {@code id}, which need not exist. */
   public record Before(MessageId id) implements Selection {}
 
   public DeleteBulk {

@@ -3,16 +3,16 @@ package dev.weir.messages;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What must hold before a write is acknowledged. */
+/** Where a write must be stored before it is acknowledged. */
 public enum Durability {
   /**
-   * A quorum of one region keeps it. A region that is lost for ever takes along what had not yet
-   * reached the others.
+   * A quorum in one region. If that region is lost permanently, its unreplicated writes are lost
+   * too.
    */
   REGION(1),
   /**
-   * A quorum of every region keeps it, but for regions that an operator has declared lost. While
-   * one that is not declared lost cannot be reached, such writes fail.
+   * A quorum in every region that an operator has not declared lost. Writes fail while such a
+   * region is unreachable.
    */
   EVERY_REGION(2);
 
@@ -22,7 +22,7 @@ public enum Durability {
     this.number = number;
   }
 
-  /** The durability on the wire. */
+  /** The wire value. */
   public int number() {
     return number;
   }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * Replaces a message's body. The latest edit wins.
  *
- * @param atMicros the writer's time, in microseconds since 1970; later than the id's own time
+ * @param atMicros the write timestamp, in microseconds since 1970; later than the id's time
  */
 public record Edit(ChannelId channel, MessageId id, Body body, long atMicros)
     implements Request<Acknowledged> {

@@ -3,8 +3,8 @@ package dev.weir.messages;
 import java.util.Optional;
 
 /**
- * Everything that can go wrong, with a number that never changes its meaning: on the wire, in logs,
- * in {@code weir errors CODE}.
+ * All errors, each with a stable number. The numbers appear on the wire, in logs and in {@code weir
+ * errors CODE}.
  */
 public enum ErrorCode {
   MALFORMED_FRAME(
@@ -199,19 +199,19 @@ public enum ErrorCode {
     return Optional.empty();
   }
 
-  /** The code on the wire. */
+  /** The wire value. */
   public int number() {
     return number;
   }
 
-  /** Whether the same request may be sent again, within its deadline and the retry budget. */
+  /** Whether the request may be retried, within its deadline and the retry budget. */
   public boolean isRetryable() {
     return retryable;
   }
 
   /**
-   * Whether a write that hears this was kept nowhere, and never will be. After any other code it
-   * may have been.
+   * Whether a write that fails with this code was definitely not applied, and never will be. With
+   * other codes the outcome is unknown.
    */
   public boolean isUndone() {
     return switch (this) {
@@ -234,7 +234,7 @@ public enum ErrorCode {
     return meaning;
   }
 
-  /** What to do. */
+  /** What the user can do about the error. */
   public String advice() {
     return advice;
   }

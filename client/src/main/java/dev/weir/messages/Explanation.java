@@ -7,24 +7,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How an answer came about: what each node on its way did, the one that was asked first.
+ * A trace of how a request was served, with one step per node in request order.
  *
  * @param steps at most {@value #MAX_STEPS}
  */
 public record Explanation(List<Step> steps) {
 
-  /** The most nodes on the way of a request: one that was asked, and the owner. */
+  /** A request visits at most the receiving node and the owner. */
   public static final int MAX_STEPS = 2;
 
-  /** Whether a read had company. */
+  /** A read's role in coalescing. */
   public enum Role {
-    /** It began a flight, which others may have joined. */
+    /** The read started a flight, which others may have joined. */
     LED(0),
-    /** It joined a flight that asked the same. */
+    /** The read joined a flight for the same query. */
     FOLLOWED(1),
-    /** It joined a flight that asked for more, and got its part of that. */
+    /** The read joined a larger flight and received a part of its result. */
     SHARED(2),
-    /** It joined nobody, and nobody joined it. */
+    /** The read was not coalesced. */
     ALONE(3);
 
     private final int number;
@@ -33,7 +33,7 @@ public record Explanation(List<Step> steps) {
       this.number = number;
     }
 
-    /** The role on the wire. */
+    /** The wire value. */
     public int number() {
       return number;
     }
@@ -47,11 +47,11 @@ public record Explanation(List<Step> steps) {
   /**
    * What one node did.
    *
-   * @param owner of the channel, by the node's table
-   * @param epoch of that table
-   * @param ageMicros how old the flight was when the read joined it, in microseconds
-   * @param waiters how many got the flight's answer; 1 for a read that was alone
-   * @param consistency of the read at the database; empty if another node was asked
+   * @param owner the channel's owner in the node's range table
+   * @param epoch that table's epoch
+   * @param ageMicros the flight's age when the read joined it
+   * @param waiters how many reads shared the answer; 1 without coalescing
+   * @param consistency the database consistency level; empty if the node forwarded the read
    */
   public record Step(
       NodeId node,

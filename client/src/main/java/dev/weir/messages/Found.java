@@ -2,5 +2,5 @@ package dev.weir.messages;
 
 import java.util.Optional;
 
-/** What {@link Get} found. */
+/** The answer to {@link Get}; empty if the message does not exist or is deleted. */
 public record Found(Optional<Message> message) implements Answer {}

@@ -4,7 +4,7 @@ import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Asks for one message. */
+/** Reads one message. */
 public record Get(ChannelId channel, MessageId id) implements Request<Found> {
 
   @Override

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks for the names of channels. The answer omits channels without a name.
+ * Reads the names of channels. The answer omits channels without a name.
  *
  * @param channels 1 to {@value ChannelNames#MAX_CHANNELS}
  */

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks for a page of a channel.
+ * Reads a page of a channel.
  *
- * @param limit messages, 1 to {@value #MAX_LIMIT}
+ * @param limit 1 to {@value #MAX_LIMIT} messages
  */
 public record History(ChannelId channel, Slice slice, int limit) implements Request<Page> {
 
-  /** The longest page. */
+  /** The maximum page size. */
   public static final int MAX_LIMIT = 1_000;
 
   public History {

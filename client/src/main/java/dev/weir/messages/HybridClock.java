@@ -4,9 +4,9 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A hybrid logical clock (Kulkarni et al., 2014) in microseconds: wall time that never stands,
- * never runs back, and never runs behind what it has seen. What is written after something was read
- * is therefore dated after it, whatever the machines' clocks say.
+ * A hybrid logical clock (Kulkarni et al., 2014) in microseconds. It follows wall time, increases
+ * strictly, and stays ahead of every observed time. A write that follows a read therefore has a
+ * later timestamp, despite clock skew.
  */
 public final class HybridClock {
 
@@ -15,51 +15,50 @@ public final class HybridClock {
   private final InstantSource wall;
   private final AtomicLong last = new AtomicLong(Long.MIN_VALUE);
 
-  /** The greatest id that was read. */
+  /** The highest id that was read. */
   private final AtomicLong lastRead = new AtomicLong(Long.MIN_VALUE);
 
   public HybridClock(InstantSource wall) {
     this.wall = wall;
   }
 
-  /** Microseconds since 1970: greater than every time given or seen before. */
+  /** Returns microseconds since 1970, greater than every time issued or observed so far. */
   public long nextMicros() {
     long now = wallMicros();
     return last.updateAndGet(before -> Math.max(now, before + 1));
   }
 
-  /** The greatest time given or seen, or wall time if that is later. Does not advance the clock. */
+  /** The maximum of wall time and all issued or observed times. Does not advance the clock. */
   public long latestMicros() {
     return Math.max(wallMicros(), last.get());
   }
 
-  /** The greatest time given or seen, whatever the machine's clock says; 0 before the first. */
+  /** The highest issued or observed time, regardless of wall time; initially 0. */
   public long lastMicros() {
     return Math.max(0, last.get());
   }
 
-  /** Wall time in microseconds since 1970, without what was seen. */
+  /** Plain wall time in microseconds since 1970. */
   public long wallMicros() {
     return wall.millis() * MICROS_PER_MILLI;
   }
 
-  /** Never again gives a time at or before {@code micros}. */
+  /** Ensures that later timestamps exceed {@code micros}. */
   public void observe(long micros) {
     if (last.get() < micros) {
       last.accumulateAndGet(micros, Math::max);
     }
   }
 
-  /** Never again gives a time within the id's millisecond, so the next message sorts after it. */
+  /** Advances past the id's millisecond, so the next message sorts after it. */
   public void observe(MessageId id) {
     observe(id.unixMicros() + MICROS_PER_MILLI - 1);
   }
 
   /**
-   * A message was read: every later time is after the message's own, and a {@link MessageNamer} on
-   * this clock gives names that sort after it. The clock advances to the id's time, not beyond its
-   * millisecond: else each message would advance the clocks of its readers by a millisecond, and
-   * many in a millisecond would carry all clocks into the future.
+   * Records that a message was read. Later timestamps, and ids from a {@link MessageNamer} on this
+   * clock, sort after it. The clock advances only to the id's time. Skipping the whole millisecond
+   * would push all clocks into the future on a busy channel.
    */
   public void observeRead(MessageId id) {
     observe(id.unixMicros());

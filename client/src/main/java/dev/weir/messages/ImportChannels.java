@@ -7,17 +7,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Claims many channels for an import at once. Answers those of them in which messages were deleted:
- * {@link ImportInto} tells which. Refused with {@link ErrorCode#IMPORT_UNDER_WAY} if another
- * running import has one of the channels.
+ * Claims many channels for an import. The answer lists those with deleted messages; {@link
+ * ImportInto} returns the deletions. Fails with {@link ErrorCode#IMPORT_UNDER_WAY} if another
+ * running import holds one of the channels.
  *
- * @param importId drawn at random by each run of an import
+ * @param importId the random id of the import run
  * @param channels 1 to {@value #MAX_CHANNELS}
  */
 public record ImportChannels(UUID importId, List<ChannelId> channels)
     implements Request<ChannelPage> {
 
-  /** The most channels in one request. */
+  /** The maximum number of channels per request. */
   public static final int MAX_CHANNELS = 1_000;
 
   public ImportChannels {

@@ -4,22 +4,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Messages that an import must not bring back.
+ * Deleted messages that an import must not restore.
  *
- * @param below everything below this id was deleted
- * @param ids deleted one by one, ascending; at most {@value #MAX_IDS}, and if there are so many,
- *     more may follow
+ * @param below all messages below this id were deleted
+ * @param ids individually deleted ids, ascending; at the maximum of {@value #MAX_IDS}, more may
+ *     follow
  */
 public record ImportDeletions(Optional<MessageId> below, List<MessageId> ids) implements Answer {
 
-  /** The most ids in one answer. */
+  /** The maximum number of ids per answer. */
   public static final int MAX_IDS = 1_000;
 
   public ImportDeletions {
     ids = List.copyOf(ids);
   }
 
-  /** Whether the answer has every deletion from the id on that was asked for. */
+  /** Whether the answer lists all deletions from the requested id on. */
   public boolean isWhole() {
     return ids.size() < MAX_IDS;
   }

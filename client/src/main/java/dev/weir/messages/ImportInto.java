@@ -6,12 +6,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Claims a channel for an import, and asks which of its messages were deleted. Refused with {@link
- * ErrorCode#IMPORT_UNDER_WAY} while another import that has the channel runs. The claim lasts as
- * long as {@link ImportProgress} keeps the import running.
+ * Claims a channel for an import and returns its deletions. Fails with {@link
+ * ErrorCode#IMPORT_UNDER_WAY} while another running import holds the channel. {@link
+ * ImportProgress} keeps the claim alive.
  *
- * @param importId drawn at random by each run of an import
- * @param from the lowest message that the import will store in the channel from now on
+ * @param importId the random id of the import run
+ * @param from the lowest id that the import will still store in the channel
  */
 public record ImportInto(ChannelId channel, UUID importId, MessageId from)
     implements Request<ImportDeletions> {

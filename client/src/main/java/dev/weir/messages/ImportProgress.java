@@ -6,15 +6,15 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells the database how far an import came. An import that runs says so every ten seconds: after a
- * minute of silence other imports may have its channels.
+ * Records an import's progress. A running import sends it every 10 s; its claims expire after a
+ * minute without it.
  *
- * @param importId drawn at random by each run of an import
- * @param previous the interrupted run that this one continues. Refused with {@link
- *     ErrorCode#IMPORT_UNKNOWN} unless the database knows that it came to {@code done}
- * @param done lines of the source whose messages are stored or rejected, 0 or more
- * @param running false at the end: the channels are free at once. With {@code done} 0 the database
- *     forgets the import
+ * @param importId the random id of the import run
+ * @param previous the interrupted run that this one resumes. Fails with {@link
+ *     ErrorCode#IMPORT_UNKNOWN} unless that run is known to have reached {@code done}
+ * @param done the number of source lines stored or rejected, 0 or more
+ * @param running false at the end, which releases the channels. If {@code done} is also 0, the
+ *     import's record is deleted
  */
 public record ImportProgress(UUID importId, Optional<UUID> previous, long done, boolean running)
     implements Request<Acknowledged> {

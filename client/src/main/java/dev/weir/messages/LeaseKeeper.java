@@ -10,20 +10,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a process's lease of a worker's number: asks for one, asks again at half of its time, and
- * after a failure again and again, ever more slowly. Clients and nodes keep theirs alike.
+ * Acquires and renews a worker lease, for clients and nodes. Renews at half of the lease's
+ * duration, and retries failures with exponential backoff.
  *
  * <pre>
- *   asking ──granted──► holding, for half of what is left ──► asking, to keep it ──► …
+ *   request ──granted──► hold for half of the duration ──► request renewal ──► …
  *     │  ▲
- *   failed, or too late to be of use
+ *   failed, or already expired
  *     ▼  │
- *   pausing: 0 to 1 s, to 2 s, to 4 s … to 30 s, at random
+ *   random delay: up to 1 s, 2 s, 4 s … 30 s
  * </pre>
  *
- * <p>That a lease ends is not this class's care: {@link MessageNamer} refuses by itself.
- *
- * <p>Everything but {@link #start} runs where {@link Later} runs its tasks, one at a time.
+ * <p>{@link MessageNamer} enforces the expiry. Everything except {@link #start} runs serially on
+ * the {@link Later} scheduler.
  */
 public final class LeaseKeeper {
 
@@ -31,22 +30,22 @@ public final class LeaseKeeper {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
   private static final int MAX_DOUBLINGS = 5;
 
-  /** However short a lease is, and however many were useless: no hot loop. */
+  /** Prevents a busy loop when leases are very short or arrive expired. */
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
 
-  /** Gives leases; fails with a {@link WeirException}. */
+  /** Grants leases. Fails with a {@link WeirException}. */
   @FunctionalInterface
   public interface Lessor {
 
     /**
-     * A lease for {@code holder}; its stage may complete anywhere, but must.
+     * Requests a lease for {@code holder}. The stage must complete eventually, on any thread.
      *
-     * @param kept the number that is to be kept
+     * @param kept the worker number to renew, if any
      */
     CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept);
   }
 
-  /** Runs tasks later, one at a time. */
+  /** A scheduler that runs tasks one at a time. */
   @FunctionalInterface
   public interface Later {
     void after(Duration delay, Runnable task);
@@ -62,10 +61,10 @@ public final class LeaseKeeper {
   private int failures;
 
   /**
-   * Asks for nothing yet.
+   * Creates an idle instance.
    *
-   * @param holder this process, and no other: two of the same name would share their numbers
-   * @param namer gets each lease
+   * @param holder must be unique, because processes with the same id would share a worker number
+   * @param namer receives each lease
    */
   public LeaseKeeper(
       UUID holder,
@@ -82,7 +81,7 @@ public final class LeaseKeeper {
     this.random = random;
   }
 
-  /** Begins; call it once. The stage completes when the first lease is held. */
+  /** Requests the first lease, and completes when it is held. Call it once. */
   public CompletableFuture<WorkerLease> start() {
     ask();
     return first;
@@ -90,8 +89,8 @@ public final class LeaseKeeper {
 
   private void ask() {
     Optional<WorkerLease> kept = namer.lease();
-    // Before the question, not after the answer: however long the answer took, the lease ends no
-    // later here than where it was given.
+    // Counting from before the request ensures that the lease expires here no later than at the
+    // grantor.
     long askedNanos = ticker.nanos();
     CompletionStage<WorkerGrant> unused =
         lessor

@@ -4,14 +4,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A message as it stands now.
+ * The current state of a message.
  *
- * @param author whoever the user's own system means by this number
- * @param editedAt when it was last edited, in microseconds; empty if never
+ * @param author an id defined by the application
+ * @param editedAt the time of the last edit, with microsecond precision; empty if unedited
  */
 public record Message(MessageId id, long author, Body body, Optional<Instant> editedAt) {
 
-  /** A message that was never edited. */
+  /** Creates an unedited message. */
   public static Message created(MessageId id, long author, Body body) {
     return new Message(id, author, body, Optional.empty());
   }

@@ -3,7 +3,7 @@ package dev.weir.messages;
 import java.time.Instant;
 
 /**
- * A message's name and place: a 64-bit snowflake as Discord's, ordered by time.
+ * A time-ordered 64-bit message id in the style of Discord's snowflakes.
  *
  * <pre>
  *  63                                        22 21   19 18        10 9          0
@@ -12,8 +12,8 @@ import java.time.Instant;
  * └────────────────────────────────────────────┴───────┴────────────┴────────────┘
  * </pre>
  *
- * <p>Messages older than 2015 have negative ids; ids compare as signed numbers. An id dates from
- * 1970 at the earliest, because its time in microseconds is also the write's timestamp.
+ * <p>Messages older than 2015 have negative ids; ids compare as signed numbers. Valid ids date from
+ * 1970 or later, because the id's time is also the write timestamp.
  */
 public record MessageId(long value) implements Comparable<MessageId> {
 
@@ -26,16 +26,16 @@ public record MessageId(long value) implements Comparable<MessageId> {
   /** Workers of a region are numbered 0 to 511. */
   public static final int MAX_WORKER = 511;
 
-  /** The worker that names imported messages, in region 0; never given to a client. */
+  /** The worker number of imported messages, in region 0. It is never leased. */
   public static final int IMPORT_WORKER = MAX_WORKER;
 
-  /** A worker names up to 1,024 messages a millisecond. */
+  /** A worker generates up to 1,024 ids per millisecond. */
   public static final int MAX_SEQUENCE = 1_023;
 
-  /** The lowest id there is: of 1970-01-01T00:00Z. */
+  /** The lowest valid id, at 1970-01-01T00:00Z. */
   public static final MessageId MIN = new MessageId(-EPOCH_MILLIS << 22);
 
-  /** The highest id there is. */
+  /** The highest id. */
   public static final MessageId MAX = new MessageId(Long.MAX_VALUE);
 
   private static final int TIME_SHIFT = 22;
@@ -43,10 +43,10 @@ public record MessageId(long value) implements Comparable<MessageId> {
   private static final int WORKER_SHIFT = 10;
 
   /**
-   * The id with these parts.
+   * Builds an id from its parts.
    *
-   * @param unixMillis milliseconds since 1970-01-01T00:00Z, not before it
-   * @throws IllegalArgumentException if a part is out of its bounds
+   * @param unixMillis milliseconds since 1970-01-01T00:00Z, 0 or more
+   * @throws IllegalArgumentException if a part is out of range
    */
   public static MessageId of(long unixMillis, int region, int worker, int sequence) {
     requireWithin("region", region, MAX_REGION);
@@ -59,7 +59,7 @@ public record MessageId(long value) implements Comparable<MessageId> {
             | sequence);
   }
 
-  /** The lowest id of a millisecond: everything before that time is below it. */
+  /** Returns the lowest id of a millisecond. All earlier messages sort below it. */
   public static MessageId floor(long unixMillis) {
     long sinceEpoch = unixMillis - EPOCH_MILLIS;
     if (unixMillis < 0 || sinceEpoch > Long.MAX_VALUE >> TIME_SHIFT) {
@@ -69,12 +69,12 @@ public record MessageId(long value) implements Comparable<MessageId> {
     return new MessageId(sinceEpoch << TIME_SHIFT);
   }
 
-  /** When the message was named, in milliseconds since 1970-01-01T00:00Z. */
+  /** The id's time in milliseconds since 1970-01-01T00:00Z. */
   public long unixMillis() {
     return (value >> TIME_SHIFT) + EPOCH_MILLIS;
   }
 
-  /** The timestamp that the message's creation is written with, in microseconds since 1970. */
+  /** The write timestamp of the message's append, in microseconds since 1970. */
   public long unixMicros() {
     return unixMillis() * 1_000;
   }
@@ -95,7 +95,7 @@ public record MessageId(long value) implements Comparable<MessageId> {
     return (int) value & MAX_SEQUENCE;
   }
 
-  /** Whether the id dates from 1970 or later: the only ones that a store takes. */
+  /** Whether the id dates from 1970 or later. Stores reject other ids. */
   public boolean isValid() {
     return value >= MIN.value;
   }

@@ -5,19 +5,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names messages with the worker's number that its process has leased: ids that nobody else gives,
- * and that follow the hybrid clock, so a message named after reading another one sorts after it.
+ * Generates unique message ids from a leased worker number. Ids follow the hybrid clock, so they
+ * sort after every message read before.
  *
- * <p>Two fences end a lease. No id is dated outside of it, whatever this machine's clock says: that
- * alone keeps ids unique, because an id carries its date. A thread that was stopped between naming
- * and sending, for however long, sends an id that is dated within the lease, and nobody else's ever
- * is. And nothing is named once the lease's time is over on the ticker, so that a wall clock that
- * stood still or was set back does not go on dating messages in the past.
+ * <p>Two checks enforce the lease. First, every id's time lies within the lease period. This alone
+ * keeps ids unique, despite wrong clocks or long pauses before sending. Second, generation stops
+ * when the lease expires on the ticker. A wall clock that stopped or was set back therefore cannot
+ * keep producing old ids.
  *
- * <p>Places in time are counted once for all leases of a process: what follows on a lease, with
- * another number or the same, never gives an id twice.
- *
- * <p>Beyond 1,024 names in a millisecond the clock is pushed on rather than waited for.
+ * <p>One counter spans all leases of a process, so a new lease never repeats an id. Beyond 1,024
+ * ids per millisecond, the generator advances the clock instead of waiting.
  */
 public final class MessageNamer {
 
@@ -30,33 +27,32 @@ public final class MessageNamer {
   private final HybridClock clock;
   private final Ticker ticker;
 
-  /** Guards what follows: a name's lease and its place belong together. */
+  /** Guards the fields below, because lease and counter must change together. */
   private final Object lock = new Object();
 
-  /** How many bits of the sequence this namer counts; what is above them stays as it is. */
+  /** The number of low sequence bits that this generator counts in. */
   private int countedBits = SEQUENCE_BITS;
 
   private int firstSequence;
 
-  /** Has the other half of the sequence, and the same leases. */
+  /** The generator with the other half of the sequence and the same leases. */
   private @Nullable MessageNamer other;
 
-  /** The last place given: milliseconds since 1970, then the sequence, which carries over. */
+  /** The counter: milliseconds since 1970 in the high bits, the sequence in the low bits. */
   private long last = Long.MIN_VALUE;
 
   private @Nullable Held held;
   private boolean retired;
 
-  /** A namer without a lease yet. */
+  /** Creates a generator without a lease. */
   public MessageNamer(HybridClock clock, Ticker ticker) {
     this.clock = clock;
     this.ticker = ticker;
   }
 
   /**
-   * A second namer on another clock, which names by the same leases and never gives a name of this
-   * one: each has half of the 1,024 names of a millisecond. Split a namer once, and before its
-   * first lease.
+   * Creates a second generator with another clock and the same leases. Each gets half of the 1,024
+   * ids per millisecond, so they never collide. Call it once, before the first lease.
    */
   public MessageNamer split(HybridClock othersClock) {
     synchronized (lock) {
@@ -72,19 +68,19 @@ public final class MessageNamer {
   }
 
   /**
-   * Names by this lease from here on.
+   * Switches to a lease.
    *
-   * @param end when its time is over, on the ticker
+   * @param end the lease's expiry on the ticker
    */
   public void hold(WorkerLease lease, Deadline end) {
     synchronized (lock) {
       if (retired) {
         return;
       }
-      // Up to the end of that millisecond, so that the next id's whole one is within the lease.
+      // Round up, so that the next id's millisecond starts within the lease.
       clock.observe(lease.fromMicros() + MICROS_PER_MILLI - 1);
       if (held != null && !sameNumber(held.lease, lease)) {
-        // Within a millisecond ids are in the order of their numbers: begin with the next one.
+        // Ids of one millisecond sort by worker number, so skip to the next millisecond.
         last = endOfMilli();
       }
       held = new Held(lease, end);
@@ -95,10 +91,9 @@ public final class MessageNamer {
   }
 
   /**
-   * Names nothing from here on, whatever lease it is still given.
+   * Stops generating ids permanently, and ignores later leases.
    *
-   * @return the rest of the lease, in which no name is dated: others may have the number for that
-   *     time; empty if there is no lease, or nothing left of it
+   * @return the unused period, which can be released; empty if there is none
    */
   public Optional<WorkerLease> retire() {
     synchronized (lock) {
@@ -119,7 +114,7 @@ public final class MessageNamer {
         : Optional.empty();
   }
 
-  /** The part of both rests, which end together. */
+  /** The intersection of two periods with the same end. */
   private static Optional<WorkerLease> later(WorkerLease one, Optional<WorkerLease> other) {
     return other.map(rest -> rest.fromMicros() > one.fromMicros() ? rest : one);
   }
@@ -128,7 +123,7 @@ public final class MessageNamer {
     return one.region() == other.region() && one.worker() == other.worker();
   }
 
-  /** The lease that has not ended on the ticker. */
+  /** The current lease, unless it has expired on the ticker. */
   public Optional<WorkerLease> lease() {
     synchronized (lock) {
       return held == null || held.end.hasPassed(ticker)
@@ -138,8 +133,8 @@ public final class MessageNamer {
   }
 
   /**
-   * A name that was never given before, later than everything that the clock has seen; none if it
-   * would be dated outside of the lease, or there is none.
+   * Returns a new id that sorts after everything the clock has observed. Empty if no lease covers
+   * its time.
    */
   public Optional<MessageId> next() {
     synchronized (lock) {
@@ -152,7 +147,7 @@ public final class MessageNamer {
     last = Math.max(fresh, last + 1);
     Optional<MessageId> name = nameOf(lease);
     if (name.isPresent() && !clock.isAfterRead(name.get())) {
-      // A worker with a greater number named a message in this millisecond: begin the next one.
+      // A message read in this millisecond has a higher worker number, so skip to the next one.
       last = endOfMilli() + 1;
       name = nameOf(lease);
     }
@@ -164,7 +159,7 @@ public final class MessageNamer {
     return last | ((1L << countedBits) - 1);
   }
 
-  /** The name of the last place, if the lease allows it. */
+  /** The counter's id, if the lease covers it. */
   private Optional<MessageId> nameOf(WorkerLease lease) {
     long millis = last >> countedBits;
     long micros = millis * MICROS_PER_MILLI;

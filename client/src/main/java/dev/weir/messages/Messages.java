@@ -4,65 +4,61 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Everything that can answer a request about messages: the client, each room that a request passes
- * in a node, and the stores.
+ * The operations on messages. The client, every handler of a node and the stores implement them.
  *
- * <p>No method blocks or throws: every failure arrives in the stage, as a {@link WeirException}. A
- * write is idempotent by construction: it names its message and its time, so asking again,
- * anywhere, has the effect of asking once.
+ * <p>No method blocks or throws: failures arrive in the stage as a {@link WeirException}. Writes
+ * carry their message id and timestamp, so they are idempotent and can be retried on any node.
  */
 public interface Messages {
 
-  /** A page of a channel's messages. A channel without messages answers an empty page. */
+  /** Reads a page of a channel. A channel without messages returns an empty page. */
   CompletionStage<Page> history(History request, Call call);
 
-  /** One message, if it exists and is not deleted. */
+  /** Reads one message, if it exists and is not deleted. */
   CompletionStage<Found> get(Get request, Call call);
 
-  /** Stores a message under the id that its sender chose. */
+  /** Stores a message under the id chosen by its sender. */
   CompletionStage<Acknowledged> append(Append request, Call call);
 
   /**
-   * Stores several messages of one channel, in as few writes as the store can. On failure any of
-   * them may be stored; asking again is safe.
+   * Stores several messages of one channel in as few writes as possible. After a failure any subset
+   * may be stored; retrying is safe.
    */
   CompletionStage<Acknowledged> appendAll(AppendAll request, Call call);
 
-  /** Replaces a message's body. An edit never brings a deleted message back. */
+  /** Replaces a message's body. An edit never restores a deleted message. */
   CompletionStage<Acknowledged> edit(Edit request, Call call);
 
-  /** Deletes a message, for ever. */
+  /** Deletes a message permanently. */
   CompletionStage<Acknowledged> delete(Delete request, Call call);
 
-  /** Deletes many messages of a channel; large ones in several steps, see {@link BulkProgress}. */
+  /** Deletes many messages of a channel, possibly in several steps; see {@link BulkProgress}. */
   CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call);
 
-  /**
-   * The channels that hold messages, in no order that means anything: for tools, not for readers.
-   */
+  /** Lists the channels that hold messages, in unspecified order. Intended for tools. */
   CompletionStage<ChannelPage> channels(Channels request, Call call);
 
-  /** Claims a channel for an import. Refused where imports are not told apart. */
+  /** Claims a channel for an import. The default fails with UNKNOWN_OPERATION. */
   default CompletionStage<ImportDeletions> importInto(ImportInto request, Call call) {
     return CompletableFuture.failedFuture(unknown(request));
   }
 
-  /** Claims many channels for an import. Refused where imports are not told apart. */
+  /** Claims many channels for an import. The default fails with UNKNOWN_OPERATION. */
   default CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
     return CompletableFuture.failedFuture(unknown(request));
   }
 
-  /** Notes how far an import came. Refused where imports are not told apart. */
+  /** Records an import's progress. The default fails with UNKNOWN_OPERATION. */
   default CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
     return CompletableFuture.failedFuture(unknown(request));
   }
 
-  /** Stores names of channels. Refused by a store that keeps none. */
+  /** Stores channel names. The default fails with UNKNOWN_OPERATION. */
   default CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
     return CompletableFuture.failedFuture(unknown(request));
   }
 
-  /** The stored names of channels. Refused by a store that keeps none. */
+  /** Reads channel names. The default fails with UNKNOWN_OPERATION. */
   default CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
     return CompletableFuture.failedFuture(unknown(request));
   }

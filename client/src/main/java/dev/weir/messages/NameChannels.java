@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Stores the names under which tools show channels. The name that a node stores last wins.
+ * Stores display names of channels. The last write wins.
  *
  * @param names 1 to {@value ChannelNames#MAX_CHANNELS}, each {@linkplain ChannelNames#isValid
  *     valid}

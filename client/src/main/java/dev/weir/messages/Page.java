@@ -4,20 +4,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A part of a channel's history: whole between its first and last message, newest first, each
- * message once.
+ * A part of a channel's history, without gaps or duplicates between its first and last message.
  *
- * @param messages newest first, whatever the slice; possibly none
- * @param older continues towards the past; empty if it is known that nothing older exists, so it
- *     may lead to an empty page, which ends the walk. It repeats nothing of this page and skips
- *     nothing: of a page since an id that it holds all of, it continues at that id
- * @param newer continues towards the present, and may be asked again and again to follow the
- *     channel; empty only if the channel is empty. The client remembers with this very object which
- *     messages were delivered. So the next page also has messages that were kept late: up to two
- *     minutes after the time in their ids. Those stand below the others, and {@code older} leaves
- *     them out
- * @param partial whether the page ended at a limit of the node (of rows, bytes or reads) before it
- *     was full; more is behind its cursors, even if it has no message at all
+ * @param messages newest first for every slice; may be empty
+ * @param older the cursor towards the past, which neither repeats nor skips messages. Empty if the
+ *     node knows that nothing older exists; otherwise it may still lead to a final empty page.
+ *     After a complete {@link Slice.Since} page, it continues at that slice's id
+ * @param newer the cursor towards the present; poll it to follow the channel. Empty only if the
+ *     channel is empty. The client tracks delivered messages by this object's identity. The next
+ *     page thus includes messages stored up to two minutes after their id's time. They come last in
+ *     the list, and {@code older} ignores them
+ * @param partial whether a node limit on rows, bytes or queries ended the page early. The cursors
+ *     then lead to more, even if the page is empty
  */
 public record Page(
     List<Message> messages,
@@ -26,7 +24,7 @@ public record Page(
     boolean partial)
     implements Answer {
 
-  /** The most bytes of bodies on one page: a node ends it before, so that it fits in a frame. */
+  /** The maximum total size of a page's bodies, so that it fits in a frame. */
   public static final int MAX_BYTES = 768 * 1024;
 
   /** The page of a channel without messages. */

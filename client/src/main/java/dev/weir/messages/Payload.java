@@ -4,12 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 
-/**
- * Bytes that Weir keeps for its user and never looks into: attachments, embeds, flags. Immutable.
- */
+/** Opaque application bytes, such as attachments, embeds or flags. Immutable. */
 public final class Payload {
 
-  /** No bytes. */
+  /** The empty payload. */
   public static final Payload EMPTY = new Payload(new byte[0]);
 
   private final byte[] bytes;
@@ -18,14 +16,12 @@ public final class Payload {
     this.bytes = bytes;
   }
 
-  /** A payload of a copy of {@code bytes}. */
+  /** Copies {@code bytes}. */
   public static Payload of(byte... bytes) {
     return bytes.length == 0 ? EMPTY : new Payload(bytes.clone());
   }
 
-  /**
-   * A payload of a copy of the buffer's remaining bytes; the buffer's position moves behind them.
-   */
+  /** Copies the buffer's remaining bytes and advances its position. */
   public static Payload of(ByteBuffer buffer) {
     if (!buffer.hasRemaining()) {
       return EMPTY;
@@ -44,17 +40,17 @@ public final class Payload {
     return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
   }
 
-  /** Copies the bytes to the target's position, which moves behind them. */
+  /** Copies the bytes to the target and advances its position. */
   public void writeTo(ByteBuffer target) {
     target.put(bytes);
   }
 
-  /** The bytes as text; what is none in this encoding is replaced. */
+  /** Decodes the bytes, replacing malformed input. */
   String text(Charset encoding) {
     return new String(bytes, encoding);
   }
 
-  /** A copy. */
+  /** Returns a copy of the bytes. */
   public byte[] toBytes() {
     return bytes.clone();
   }

@@ -1,11 +1,11 @@
 package dev.weir.messages;
 
-/** How fresh a read must be. */
+/** The consistency level of a read. */
 public enum ReadLevel {
-  /** Any replica's word will do. */
+  /** Reads one replica, which may be stale. */
   EVENTUAL,
-  /** A session sees its own writes and never reads backwards. The default. */
+  /** Read-your-writes and monotonic reads within a session. The default. */
   SESSION,
-  /** Every acknowledged write is seen, or the read fails. */
+  /** Sees every acknowledged write, or fails. */
   STRONG
 }

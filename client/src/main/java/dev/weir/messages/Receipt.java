@@ -3,25 +3,25 @@ package dev.weir.messages;
 import java.util.Optional;
 
 /**
- * What comes with an answer, and is not part of it.
+ * The metadata of an answer.
  *
- * @param token the point after which whatever is to be at least as new must begin
- * @param degraded in what the answer may fall short of what was asked
- * @param explanation how it came about, for a call that wanted to know
+ * @param token the session token; a read that starts after it is at least as new as this answer
+ * @param degraded present if the guarantees are weaker than requested
+ * @param explanation present if the call requested it
  */
 public record Receipt(
     Optional<Token> token, Optional<Degraded> degraded, Optional<Explanation> explanation) {
 
-  /** Nothing is known. */
+  /** No metadata. */
   public static final Receipt NONE =
       new Receipt(Optional.empty(), Optional.empty(), Optional.empty());
 
-  /** Of an answer that is all that was asked. */
+  /** Creates a receipt with only a session token. */
   public static Receipt of(Token token) {
     return new Receipt(Optional.of(token), Optional.empty(), Optional.empty());
   }
 
-  /** The same, explained. */
+  /** Returns a copy with an explanation. */
   public Receipt with(Explanation some) {
     return new Receipt(token, degraded, Optional.of(some));
   }

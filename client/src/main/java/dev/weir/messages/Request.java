@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A request about messages, with the type of its answer.
+ * A read or write request.
  *
- * @param <A> what a success answers
+ * @param <A> the type of its answer
  */
 public sealed interface Request<A extends Answer>
     permits History,
@@ -24,13 +24,13 @@ public sealed interface Request<A extends Answer>
         NameChannels,
         GetChannelNames {
 
-  /** Asks {@code messages} this: the one place where a request meets its method. */
+  /** Calls the method of {@code messages} that serves this request. */
   CompletionStage<A> ask(Messages messages, Call call);
 
-  /** What a success answers: for those who receive answers and cannot trust their sender. */
+  /** The answer's class, for validating responses. */
   Class<A> answerType();
 
-  /** The channel whose owner serves this; empty if any node does as well. */
+  /** The channel whose owner serves this request; empty if any node can. */
   Optional<ChannelId> routingKey();
 
   /** Whether the request may change stored data. */

@@ -4,15 +4,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A {@link Messages} that does the same to every request before, or instead of, passing it on, and
- * whose answers come with receipts: the shape of every room of a node, and of the client.
+ * A request handler: a {@link Messages} that serves all requests through one method and returns
+ * receipts. The client and every stage of a node's pipeline implement it.
  */
 public interface Room extends Messages {
 
-  /** Answers any request; the methods of {@link Messages} all come here. */
+  /** Handles any request. All methods of {@link Messages} delegate here. */
   <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call);
 
-  /** A room that gives no receipts. */
+  /** Adapts {@code messages}, with empty receipts. */
   static Room of(Messages messages) {
     return new Room() {
       @Override

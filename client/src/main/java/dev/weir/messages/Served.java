@@ -1,9 +1,9 @@
 package dev.weir.messages;
 
 /**
- * An answer with its receipt.
+ * A response: an answer with its metadata.
  *
- * @param <A> what was answered
+ * @param <A> the answer's type
  */
 public interface Served<A extends Answer> {
 
@@ -11,11 +11,11 @@ public interface Served<A extends Answer> {
 
   Receipt receipt();
 
-  /** One of a request's own. */
+  /** Creates a response for a single request. */
   static <A extends Answer> Served<A> of(A answer, Receipt receipt) {
     return new Alone<>(answer, receipt);
   }
 
-  /** An answer that nobody else got. */
+  /** A response that is not shared with other requests. */
   record Alone<A extends Answer>(A answer, Receipt receipt) implements Served<A> {}
 }

@@ -1,6 +1,6 @@
 package dev.weir.messages;
 
-/** Which part of a channel's history a page shows. Also the cursor that continues a page. */
+/** Selects the part of a channel's history to read. Also serves as a page's cursor. */
 public sealed interface Slice {
 
   /** The latest messages. */
@@ -10,23 +10,22 @@ public sealed interface Slice {
   record Before(MessageId id) implements Slice {}
 
   /**
-   * The earliest messages above {@code id}, which need not exist. As the {@link Page#newer} of a
-   * page, also those below it that were not there when the page was read.
+   * The earliest messages above {@code id}, which need not exist. As a {@link Page#newer} cursor,
+   * it also yields lower ids that were stored after that page was read.
    */
   record After(MessageId id) implements Slice {}
 
   /**
-   * The latest messages above {@code id}, which need not exist: what is new for a reader who comes
-   * back. As many as were asked for, from the end of the channel down without a gap; fewer, unless
-   * the page is partial, are all that is above {@code id}. The page's older cursor leads on towards
-   * the past, through {@code id} and below it, like that of any other page; the newer one begins at
-   * {@code id} if the page has no message.
+   * The latest messages above {@code id}, which need not exist, for a reader catching up. The page
+   * runs from the channel's end downwards without gaps. If it is neither full nor partial, it holds
+   * everything above {@code id}. Its older cursor continues through {@code id} and below. If the
+   * page is empty, its newer cursor starts at {@code id}.
    */
   record Since(MessageId id) implements Slice {}
 
   /**
-   * The message {@code id}, if it exists, with messages of both sides: half of the limit, rounded
-   * up, at or below the id, the rest above it.
+   * The messages around {@code id}: half of the limit, rounded up, at or below it, and the rest
+   * above it.
    */
   record Around(MessageId id) implements Slice {}
 

@@ -1,9 +1,9 @@
 package dev.weir.messages;
 
-/** A clock for durations, never for dates: {@link System#nanoTime} in production. */
+/** A monotonic clock; {@link System#nanoTime} in production. */
 @FunctionalInterface
 public interface Ticker {
 
-  /** Nanoseconds from an arbitrary origin; only differences mean anything. */
+  /** Nanoseconds from an arbitrary origin. Only differences are meaningful. */
   long nanos();
 }

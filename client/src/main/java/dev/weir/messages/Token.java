@@ -1,18 +1,17 @@
 package dev.weir.messages;
 
 /**
- * A point in what one node saw happen to the messages of its region: a write that was kept, or a
- * read that ended. Every answer brings the token of its own point; a request that brings it back is
- * answered by a read that began after it.
+ * A session token: the moment at which one node completed a read or write. Each answer carries one.
+ * A request that presents it is served by a query that started after that moment.
  *
- * @param region the number of the region whose database it is, 0 to {@value #MAX_REGION}
- * @param incarnation drawn at random each time a node starts
- * @param sequence grows with every point of an incarnation; the node's hybrid clock in microseconds
- *     since 1970, so it tells about when, too
+ * @param region the number of the database's region, 0 to {@value #MAX_REGION}
+ * @param incarnation a random id, new at each start of the node
+ * @param sequence the node's hybrid clock in microseconds since 1970; increases within an
+ *     incarnation
  */
 public record Token(int region, long incarnation, long sequence) {
 
-  /** The highest number of a region. */
+  /** The highest region number. */
   public static final int MAX_REGION = 7;
 
   public Token {

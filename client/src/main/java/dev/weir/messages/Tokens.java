@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * What a read must not begin before: the latest token of each incarnation, of a few incarnations at
- * most. Immutable.
+ * The session tokens that a read must start after: the latest one per node incarnation. Immutable.
  *
- * @param listed at most {@value #MAX}, one of each incarnation
- * @param more whether there are others that found no room: nothing that is under way covers those
+ * @param listed at most {@value #MAX}, one per incarnation
+ * @param more whether tokens were dropped for lack of space; no running flight covers those
  */
 public record Tokens(List<Token> listed, boolean more) {
 
-  /** The most tokens that are listed. */
+  /** The maximum number of listed tokens. */
   public static final int MAX = 16;
 
-  /** Of those who have seen nothing. */
+  /** The tokens of a new session. */
   public static final Tokens NONE = new Tokens(List.of(), false);
 
   public Tokens {
@@ -32,7 +31,7 @@ public record Tokens(List<Token> listed, boolean more) {
     }
   }
 
-  /** A single one. */
+  /** Creates a set with one token. */
   public static Tokens of(Token token) {
     return new Tokens(List.of(token), false);
   }
@@ -47,7 +46,7 @@ public record Tokens(List<Token> listed, boolean more) {
     return at < 0 ? OptionalLong.empty() : OptionalLong.of(listed.get(at).sequence());
   }
 
-  /** Whether what began after all of these began after {@code others} as well. */
+  /** Whether a query that started after these tokens also started after {@code others}. */
   public boolean covers(Tokens others) {
     if (others.more) {
       return false;
@@ -61,7 +60,7 @@ public record Tokens(List<Token> listed, boolean more) {
     return true;
   }
 
-  /** These and one more. */
+  /** Returns the union with one token. */
   public Tokens and(Token token) {
     int at = indexOf(listed, token.incarnation());
     if (at >= 0 && listed.get(at).sequence() >= token.sequence()) {
@@ -79,7 +78,7 @@ public record Tokens(List<Token> listed, boolean more) {
     return new Tokens(next, more);
   }
 
-  /** These and those. */
+  /** Returns the union of both sets. */
   public Tokens and(Tokens others) {
     if (others.isEmpty()) {
       return this;
@@ -94,12 +93,12 @@ public record Tokens(List<Token> listed, boolean more) {
     return others.more && !all.more ? new Tokens(all.listed, true) : all;
   }
 
-  /** Those of one region. */
+  /** Returns the tokens of one region. */
   public Tokens within(int region) {
     return new Tokens(listed.stream().filter(token -> token.region() == region).toList(), more);
   }
 
-  /** Those of other regions. */
+  /** Returns the tokens of all other regions. */
   public List<Token> outside(int region) {
     List<Token> others = new ArrayList<>(0);
     for (Token token : listed) {

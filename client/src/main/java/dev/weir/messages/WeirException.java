@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
 /**
- * Why a request failed: a stable {@link ErrorCode}, and a message that holds the offending value
- * and what to do. The root of everything that Weir's client throws.
+ * A failed request, with a stable {@link ErrorCode}. The message gives the offending value and
+ * advice. The base class of the client's exceptions.
  */
 public class WeirException extends RuntimeException {
 
@@ -17,7 +17,7 @@ public class WeirException extends RuntimeException {
     this(code, message, Duration.ZERO);
   }
 
-  /** A failure with a hint how long to leave the node alone. */
+  /** Creates a failure with a retry-after hint. */
   public WeirException(ErrorCode code, String message, Duration retryAfter) {
     super(message);
     this.code = code;
@@ -31,8 +31,8 @@ public class WeirException extends RuntimeException {
   }
 
   /**
-   * Why a stage failed, out of what stages wrap around it. Whatever is no WeirException is a
-   * defect: INTERNAL, with the defect as its cause.
+   * Unwraps a stage's failure. Any other exception is a bug, and becomes the cause of an INTERNAL
+   * error.
    */
   public static WeirException of(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
@@ -43,7 +43,7 @@ public class WeirException extends RuntimeException {
     return new WeirException(ErrorCode.INTERNAL, "a defect: " + defect, defect);
   }
 
-  /** A request that no node could serve. */
+  /** Creates an INVALID_ARGUMENT failure. */
   public static WeirException invalid(String message) {
     return new WeirException(ErrorCode.INVALID_ARGUMENT, message);
   }
@@ -69,8 +69,8 @@ public class WeirException extends RuntimeException {
   }
 
   /**
-   * What is to be said of a write if this is how its latest try ended, and an earlier one may have
-   * been kept.
+   * Returns the failure to report if an earlier attempt of the write may have been applied. Codes
+   * that promise no effect become OUTCOME_UNKNOWN.
    */
   public WeirException afterUnknown() {
     return code.isUndone()
@@ -85,7 +85,7 @@ public class WeirException extends RuntimeException {
     return code;
   }
 
-  /** How long to wait before asking again; zero if the node gave no hint. */
+  /** How long to wait before retrying; zero if the node gave no hint. */
   public Duration retryAfter() {
     return retryAfter;
   }

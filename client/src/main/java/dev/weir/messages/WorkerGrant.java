@@ -3,9 +3,8 @@ package dev.weir.messages;
 import java.time.Duration;
 
 /**
- * A lease as it was given.
+ * A granted worker lease.
  *
- * @param left how long it may be used, counted by whoever asked, on the asker's own ticker, from
- *     before it asked
+ * @param left its duration on the requester's ticker, counted from before the request was sent
  */
 public record WorkerGrant(WorkerLease lease, Duration left) {}

@@ -1,13 +1,12 @@
 package dev.weir.messages;
 
 /**
- * The right to name messages with a worker's number, for messages dated within a time: nobody else
- * names any of that time with the same number.
+ * The exclusive right to generate message ids with one worker number for a period.
  *
  * @param region 0 to 7
  * @param worker 0 to 510
- * @param fromMicros the first time that a name may be dated, in microseconds since 1970
- * @param untilMicros the first that it may not, later than {@code fromMicros}
+ * @param fromMicros the inclusive start, in microseconds since 1970
+ * @param untilMicros the exclusive end, later than {@code fromMicros}
  */
 public record WorkerLease(int region, int worker, long fromMicros, long untilMicros) {
 

@@ -1,11 +1,12 @@
 /**
- * The words of Weir: what can be asked of messages, and what is answered.
+ * The data model: messages, requests, answers and errors.
  *
- * <p>Start at {@link dev.weir.messages.Messages}: the client, every room of a node and the stores
- * implement it. All values are immutable; {@link dev.weir.messages.HybridClock} and {@link
- * dev.weir.messages.MessageNamer} are safe for use by any thread. Nothing here blocks or starts a
- * thread. {@link dev.weir.messages.LeaseKeeper} keeps the lease that names are given with, for
- * clients and nodes alike.
+ * <p>Start at {@link dev.weir.messages.Messages}, which the client, the node's handlers and the
+ * stores implement. {@link dev.weir.messages.MessageNamer} generates ids under a lease that {@link
+ * dev.weir.messages.LeaseKeeper} renews.
+ *
+ * <p>All values are immutable. The id generator and {@link dev.weir.messages.HybridClock} are
+ * thread-safe. Nothing here blocks or starts a thread.
  */
 @NullMarked
 package dev.weir.messages;

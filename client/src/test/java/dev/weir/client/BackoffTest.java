@@ -18,7 +18,7 @@ class BackoffTest {
 
   @Test
   void bound_doublesUpToTheMost() {
-    // A generator that always draws the highest number that it may.
+    // Always draws the highest allowed value.
     RandomGenerator highest =
         new RandomGenerator() {
           @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What users attach to answers may block: other requests are answered all the same. */
+/** Blocking callbacks do not delay other requests. */
 @Timeout(60)
 class CallbacksTest extends ClientFixture {
 
@@ -47,7 +47,7 @@ class CallbacksTest extends ClientFixture {
     }
   }
 
-  /** The answers come afterwards: what is attached to one that is there runs on this thread. */
+  /** Delays the responses, because a callback on a completed stage would run on this thread. */
   private List<CompletableFuture<Void>> attach(
       WeirClient client, int callbacks, CountDownLatch begun) {
     node.freeze();

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /**
- * Readers whose session is kept in a cookie: each request of theirs is a session of its own, made
- * of what the last one left. Their reads can be shared only while a few tokens say what they saw.
+ * Sessions stored in a cookie and resumed for every request. Their reads coalesce only while they
+ * hold few tokens.
  */
 class CarriedSessionTest {
 
@@ -79,7 +79,7 @@ class CarriedSessionTest {
     }
   }
 
-  /** One request to the web server: the cookie goes in, a channel is read, the cookie goes out. */
+  /** One web request: resumes the session, reads a channel, and updates the cookie. */
   private void read(ChannelId channel, long node) {
     SeenTokens session = session();
     session.answered(channel, token(node), session.of(channel));
@@ -92,7 +92,7 @@ class CarriedSessionTest {
     return new SeenTokens(() -> passedNanos, seen, SeenTokens.MAX_CHANNELS);
   }
 
-  /** What the reader's next request says that he has seen. */
+  /** The tokens of the next request. */
   private Tokens carried() {
     return session().of(CHANNEL);
   }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The operations of a channel, blocking and not, against a node that keeps one in memory. */
+/** Blocking and asynchronous channel operations against an in-memory node. */
 @Timeout(60)
 class ChannelTest extends ClientFixture {
 

@@ -23,16 +23,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 
-/**
- * What tests of the client share: nodes and clients that are closed in the end, and short words.
- */
+/** Base class of client tests: helpers, and cleanup of nodes and clients. */
 class ClientFixture {
 
   static final ChannelId CHANNEL = new ChannelId(42);
   static final MessageId ID = MessageId.of(1_700_000_000_000L, 0, 1, 0);
   static final Duration SOON = Duration.ofSeconds(10);
 
-  /** Suspects nobody, however busy the machine is. */
+  /** Long enough that a busy machine causes no suspicion. */
   static final Duration PATIENT = Duration.ofSeconds(60);
 
   private final List<AutoCloseable> open = new ArrayList<>();
@@ -57,12 +55,12 @@ class ClientFixture {
   }
 
   <T extends AutoCloseable> T closing(T closeable) {
-    // Clients before the nodes that they talk to.
+    // Close clients before their nodes.
     open.add(0, closeable);
     return closeable;
   }
 
-  /** A client in a hurry: it comes back after milliseconds. */
+  /** A configuration that reconnects within milliseconds. */
   static ClientConfig config(FakeNode... nodes) {
     return ClientConfig.of(Arrays.stream(nodes).map(FakeNode::address).toList())
         .withTimeout(Duration.ofSeconds(20))
@@ -79,7 +77,7 @@ class ClientFixture {
         PATIENT);
   }
 
-  /** A write that has its name: told apart from others by its author. */
+  /** An append with a fixed id. Tests identify it by its author. */
   static Append append(long author) {
     return new Append(CHANNEL, ID, author, Body.of("hello"));
   }

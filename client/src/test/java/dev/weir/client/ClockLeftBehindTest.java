@@ -6,8 +6,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /**
- * A session edits a message, goes on in a process whose clock is behind, and edits it again: the
- * second edit was acknowledged, and lost against the first one, which was dated later.
+ * A session edits a message, resumes in a process with a slower clock, and edits it again. The
+ * second edit must win.
  */
 class ClockLeftBehindTest {
 
@@ -43,7 +43,7 @@ class ClockLeftBehindTest {
     assertThat(after.nextMicros()).isEqualTo(wall + 1);
   }
 
-  /** One that reaches nobody, and whose clock is so much ahead. */
+  /** An unconnected client whose clock is ahead. */
   private static WeirClient client(Duration ahead) {
     VirtualTime time = new VirtualTime();
     time.pass(ahead);

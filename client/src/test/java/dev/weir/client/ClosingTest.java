@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is left of a client after it was closed: nothing. */
+/** A closed client leaves no requests, sockets or threads behind. */
 @Timeout(60)
 class ClosingTest extends ClientFixture {
 
@@ -79,7 +79,7 @@ class ClosingTest extends ClientFixture {
       answer(ask(client, i));
       client.close();
     }
-    // Connecting that fails closes what it opened, too.
+    // A failed connect also releases its resources.
     FakeNode mute = node(FakeNode.ACKNOWLEDGE).onHello(FakeNode.SILENCE);
     ClientConfig config =
         config(mute)

@@ -20,7 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How the client finds a node, and what it says when it finds none. */
+/** Initial connection, and its error messages. */
 @Timeout(60)
 class ConnectTest extends ClientFixture {
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** A machine's clock against what nodes tell of theirs. */
+/** Correction of the local clock from the nodes' clocks. */
 class CorrectedWallTest {
 
   private static final long START_MILLIS = 1_700_000_000_000L;
@@ -17,12 +17,12 @@ class CorrectedWallTest {
           () -> Instant.ofEpochMilli(START_MILLIS + passedMillis + aheadMillis),
           () -> passedMillis * 1_000_000);
 
-  /** An answer arrives that was sent so long ago. */
+  /** Receives a response with this network delay. */
   private void hear(long delayMillis) {
     wall.heard((START_MILLIS + passedMillis - delayMillis) * 1_000);
   }
 
-  /** How far ahead of the nodes' time it is. */
+  /** How far the corrected clock is ahead of the nodes. */
   private long ahead() {
     assertThat(wall.instant().toEpochMilli()).isEqualTo(wall.millis());
     return wall.millis() - START_MILLIS - passedMillis;
@@ -49,7 +49,7 @@ class CorrectedWallTest {
     }
   }
 
-  /** A node whose clock is hours behind must not have messages dated there. */
+  /** A node whose clock is hours behind must not backdate messages. */
   @Test
   void clockThatNodesWouldRefuse_isLeftAlone() {
     aheadMillis = 3_600_000;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What is remembered of cursors, and of the messages that were delivered. */
+/** Retention of cursor state and delivered ids. */
 class CursorMemoryTest {
 
   private static final MessageId ID = MessageId.of(1_800_000_000_000L, 0, 1, 0);

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Many requests of one connection that are answered by one frame, and those that only say so. */
+/** DITTO frames, which repeat one answer for many requests of a connection. */
 class DittoTest extends ClientFixture {
 
   private static final int READERS = 5;
@@ -43,7 +43,7 @@ class DittoTest extends ClientFixture {
           peer.answer(ids.get(0), page(1));
           peer.reply(ids.get(0), new Reply.Ditto(List.of(ids.get(1), ids.get(2))));
           peer.answer(ids.get(3), page(3));
-          // Nobody waits for the last one: it may have given up.
+          // The last id is unknown, like that of a timed-out request.
           peer.reply(ids.get(3), new Reply.Ditto(List.of(ids.get(4), 4_711L)));
         });
     assertThat(pages).containsExactly(page(1), page(1), page(1), page(3), page(3));
@@ -68,9 +68,7 @@ class DittoTest extends ClientFixture {
     }
   }
 
-  /**
-   * What readers get whose requests are answered together, and page 2 if they have to ask again.
-   */
+  /** Returns each reader's page. A retried request gets page 2. */
   private List<Page> pages(Answering answering) throws Exception {
     List<Long> ids = new ArrayList<>();
     FakeNode node =

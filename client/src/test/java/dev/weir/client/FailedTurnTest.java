@@ -19,13 +19,13 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** All requests of a process depend on one client: nothing that fails in its turns may end it. */
+/** The client survives any failure on its event loop. */
 @Timeout(60)
 class FailedTurnTest extends ClientFixture {
 
   private static final int SMALL_STACK = 256 << 10;
 
-  /** Whoever asks gives the client its turn on his own stack, however little is left of that. */
+  /** A caller runs the turn on its own stack, which may be almost full. */
   @Test
   void callersWhoseStacksOverflow_harmNobodyElse() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
@@ -59,7 +59,7 @@ class FailedTurnTest extends ClientFixture {
     goDown(client, depth + 1);
   }
 
-  /** The credentials are asked for in a turn; the user's code that gives them fails badly. */
+  /** The credentials supplier fails on the event loop. */
   @Test
   void whatWasUnderWay_isSentAgain_overNewConnections() throws Exception {
     AtomicBoolean fails = new AtomicBoolean();
@@ -85,7 +85,7 @@ class FailedTurnTest extends ClientFixture {
     assertThat(client.inFlight()).isZero();
   }
 
-  /** Without memory for a connection, say, each attempt to begin anew fails as well. */
+  /** Every restart fails too, for example for lack of memory. */
   @Test
   void requests_endByTheirDeadlines_whileTheClientCannotBeginAnew() throws Exception {
     FakeNode node = node(FakeNode.SILENCE);
@@ -118,7 +118,7 @@ class FailedTurnTest extends ClientFixture {
     assertThat(answer(ask(client, 3))).isNotNull();
   }
 
-  /** The memory may be lacking for this, too. */
+  /** Notifying the caller can also run out of memory. */
   @Test
   void callerWhoCannotBeTold_isToldLater() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
@@ -144,7 +144,7 @@ class FailedTurnTest extends ClientFixture {
     assertThat(ground.untold).hasNegativeValue();
   }
 
-  /** What renews the token has removed its file: no new connection can be made. */
+  /** The token file is missing, so new connections fail. */
   @Test
   void requests_endByTheirDeadlines_whileThereAreNoCredentials() throws Exception {
     AtomicBoolean removed = new AtomicBoolean();
@@ -169,13 +169,13 @@ class FailedTurnTest extends ClientFixture {
     assertThat(failure(underWay)).hasMessageContaining("token.jwt cannot be read");
   }
 
-  /** A machine on which no host can be looked up for want of memory, while a test says so. */
+  /** A platform whose host resolution runs out of memory on demand. */
   private static final class Exhausted implements Ground {
 
     private final Ground machine;
     private final AtomicInteger refused = new AtomicInteger();
 
-    /** So many tasks the spare executor refuses. */
+    /** The number of tasks that the fallback executor rejects. */
     private final AtomicInteger untold = new AtomicInteger();
 
     private volatile boolean exhausted;

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client when connections break, nodes lie, drain, hang or are not there. */
+/** Retries when connections break, or nodes misbehave, drain, hang or are down. */
 @Timeout(60)
 class FailoverTest extends ClientFixture {
 
@@ -219,7 +219,7 @@ class FailoverTest extends ClientFixture {
   void drainingNotice_movesTheClientOn() throws Exception {
     FakeNode first = node(FakeNode.ACKNOWLEDGE);
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
-    // Chance lets the first node be tried again at once; the second comes before it all the same.
+    // The first node's backoff is zero, but the second node is still preferred.
     WeirClient client =
         closing(
             WeirClient.on(
@@ -252,7 +252,7 @@ class FailoverTest extends ClientFixture {
         connect(
             config(first, second)
                 .withConnecting(connecting(Duration.ofSeconds(10), Duration.ofMillis(50))));
-    // Sent to a node that freezes, and answered by the other within the deadline all the same.
+    // The first node freezes, and the second one answers within the deadline.
     answer(ask(client, 1));
     assertThat(second.requests()).hasSize(1);
     assertThat(first.pings()).isLessThanOrEqualTo(2);
@@ -264,16 +264,16 @@ class FailoverTest extends ClientFixture {
     CountDownLatch frozen = new CountDownLatch(1);
     FakeNode first = node(FakeNode.ACKNOWLEDGE);
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
-    // Ten seconds of silence would pass before a ping, were it not for the request.
+    // Without the timed-out request, the first ping would come after 10 s.
     WeirClient client =
         connect(
             config(first, second)
                 .withConnecting(connecting(Duration.ofSeconds(10), Duration.ofSeconds(10))));
-    // Whatever the client asks for itself is answered by now, too.
+    // After this, the client's internal requests are answered too.
     answer(ask(client, 1));
     first.script((peer, frame) -> frozen.await());
     assertFails(ask(client, append(1), Duration.ofMillis(500)), ErrorCode.DEADLINE_EXCEEDED);
-    // An answer to one of the client's own questions may still have come after the first of them.
+    // A response to an internal request may have arrived after the first request.
     await()
         .atMost(Duration.ofSeconds(8))
         .ignoreExceptions()

@@ -27,10 +27,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One channel in memory, for a {@link FakeNode}: enough of a node to talk to. */
+/** A {@link FakeNode} script that serves one channel from memory. */
 final class FakeChannel implements FakeNode.Script {
 
-  /** A bulk deletion goes so far in one step. */
+  /** Messages per step of a bulk deletion. */
   private static final int STEP = 3;
 
   private final TreeMap<MessageId, Message> messages = new TreeMap<>();

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A ground of one thread: virtual time, seeded chance, and a network in memory, whose bytes take
- * {@link #LATENCY_NANOS} one way and never get lost.
+ * A single-threaded platform with virtual time, seeded randomness and a lossless in-memory network.
+ * The one-way delay is {@link #LATENCY_NANOS}.
  */
 final class FakeGround implements Ground {
 
@@ -40,12 +40,12 @@ final class FakeGround implements Ground {
     return time;
   }
 
-  /** Whether the thread that looks at sockets gets no processor; turns are given all the same. */
+  /** Simulates a starved selector thread. Callers still run turns. */
   void busy(boolean now) {
     busy = now;
   }
 
-  /** A node that can be reached at its name, port 1. */
+  /** Adds a node that listens at its name on port 1. */
   ScriptedNode node(String name) {
     ScriptedNode node = new ScriptedNode(name, time, addressOf(name, nodes.size()));
     nodes.put(name, node);
@@ -88,7 +88,7 @@ final class FakeGround implements Ground {
 
       @Override
       public void close() {
-        // Nothing is under way.
+        // No lookups are pending.
       }
     };
   }
@@ -98,7 +98,6 @@ final class FakeGround implements Ground {
     return new FakeDriver(turns);
   }
 
-  /** Where a socket's other end is to be. */
   private ScriptedNode nodeAt(InetSocketAddress target) throws ConnectException {
     for (ScriptedNode node : nodes.values()) {
       if (node.address().equals(target.getAddress())) {
@@ -116,7 +115,7 @@ final class FakeGround implements Ground {
     }
   }
 
-  /** Gives turns as events of the virtual time. */
+  /** Runs turns as events in virtual time. */
   final class FakeDriver implements Driver {
 
     private final Turns turns;
@@ -159,7 +158,7 @@ final class FakeGround implements Ground {
 
     @Override
     public boolean mustNotWait() {
-      // There is no other.
+      // There is only one thread.
       return true;
     }
 
@@ -180,7 +179,7 @@ final class FakeGround implements Ground {
       return FakeGround.this.nodeAt(target);
     }
 
-    /** Tells the client something, and gives it a turn. */
+    /** Delivers an event, then runs a turn. */
     void turn(Runnable news) {
       if (!started || ended) {
         return;

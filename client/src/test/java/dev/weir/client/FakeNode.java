@@ -39,12 +39,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A node of a few lines, on loopback, that does what a test tells it to: also what no node should.
- */
+/** A scriptable node on loopback, which can also violate the protocol. */
 final class FakeNode implements AutoCloseable {
 
-  /** What to do with a request. */
+  /** Handles a request. */
   interface Script {
     void receive(Peer peer, RequestFrame frame) throws IOException, InterruptedException;
   }
@@ -81,7 +79,7 @@ final class FakeNode implements AutoCloseable {
   private volatile boolean nameless;
   private volatile Optional<RangeTable> table = Optional.empty();
 
-  /** A node that listens, and welcomes whoever comes. */
+  /** Starts a node that accepts every HELLO. */
   FakeNode(Script script) {
     this(script, 0);
   }
@@ -94,7 +92,7 @@ final class FakeNode implements AutoCloseable {
     this(name, script, port, unbound());
   }
 
-  /** A node whose connections are those of this socket, which is not bound yet. */
+  /** Starts a node on this unbound socket. */
   FakeNode(Script script, ServerSocket server) {
     this("eu-1", script, 0, server);
   }
@@ -115,9 +113,7 @@ final class FakeNode implements AutoCloseable {
     start(this::accept, "fake-node-accept");
   }
 
-  /**
-   * Who knocks at a port where nobody listens any more may be given that very port for a moment.
-   */
+  /** Retries, because a client dialling a closed port may briefly get it as its source port. */
   private void bind(int port) {
     await()
         .atMost(Duration.ofSeconds(10))
@@ -131,7 +127,7 @@ final class FakeNode implements AutoCloseable {
         });
   }
 
-  /** What HELLO is answered with by a node of this name. */
+  /** A script that answers HELLO with this node's name. */
   Script welcoming(int maxInFlight) {
     return (peer, frame) ->
         peer.reply(frame.id(), new Reply.Welcome(1, name, region(), maxInFlight));
@@ -141,7 +137,7 @@ final class FakeNode implements AutoCloseable {
     return name;
   }
 
-  /** What stands before the number in its name. */
+  /** The prefix of the node's name. */
   Region region() {
     return new Region(name.name().split("-", 2)[0]);
   }
@@ -150,7 +146,7 @@ final class FakeNode implements AutoCloseable {
     return new Member(name, address());
   }
 
-  /** Tells everybody who follows, now and later. */
+  /** Sends a range table to current and future subscribers. */
   void tell(RangeTable newTable) throws IOException {
     this.table = Optional.of(newTable);
     for (Peer peer : peers) {
@@ -160,12 +156,12 @@ final class FakeNode implements AutoCloseable {
     }
   }
 
-  /** Reads and does nothing any more, though its connections stay. */
+  /** Stops processing, but keeps the connections open. */
   void freeze() {
     frozen = new CountDownLatch(1);
   }
 
-  /** Does all that was asked in the meantime, and goes on. */
+  /** Resumes processing, including the requests received meanwhile. */
   void thaw() {
     frozen.countDown();
   }
@@ -184,13 +180,13 @@ final class FakeNode implements AutoCloseable {
     return this;
   }
 
-  /** What becomes of a question for a worker's number: refused, if nothing else is said. */
+  /** Sets the script for lease requests. The default rejects them. */
   FakeNode onLease(Script newOnLease) {
     this.onLease = newOnLease;
     return this;
   }
 
-  /** Leases this number to whoever asks, from the node's time on. */
+  /** Grants this worker number to every client, starting at the node's time. */
   FakeNode leasing(int region, int worker, Duration life) {
     return onLease((peer, frame) -> {
       WorkerLease lease =
@@ -211,18 +207,18 @@ final class FakeNode implements AutoCloseable {
     return new NodeAddress(LOOPBACK.getHostAddress(), server.getLocalPort());
   }
 
-  /** Names no message from here on, as a node without a worker's number. */
+  /** Rejects id requests, like a node without a worker lease. */
   FakeNode withoutNumber() {
     nameless = true;
     return this;
   }
 
-  /** What was asked about workers' numbers, in order of arrival. */
+  /** The lease requests, in order of arrival. */
   List<Query.AboutWorker> leases() {
     return leases;
   }
 
-  /** Everything that was asked, without HELLO, pings and leases, in order of arrival. */
+  /** All requests except HELLO, pings and leases, in order of arrival. */
   List<RequestFrame> requests() {
     return requests;
   }
@@ -232,7 +228,7 @@ final class FakeNode implements AutoCloseable {
     return bytes;
   }
 
-  /** Who asked to be told tables. */
+  /** The range table subscriptions. */
   List<Query.FollowTable> follows() {
     return follows;
   }
@@ -250,7 +246,7 @@ final class FakeNode implements AutoCloseable {
     return pings.get();
   }
 
-  /** Every connection that was ever made. */
+  /** All connections, including closed ones. */
   List<Peer> peers() {
     return peers;
   }
@@ -277,13 +273,13 @@ final class FakeNode implements AutoCloseable {
         Peer peer = new Peer(server.accept());
         peers.add(peer);
         if (closed) {
-          // The system accepted it before the socket was closed.
+          // The kernel accepted it before the socket closed.
           peer.reset();
         }
         start(peer::serve, "fake-node-peer");
       }
     } catch (IOException e) {
-      // Closed: the test is over, or the node is to be dead.
+      // The node was closed.
       return;
     }
   }
@@ -305,7 +301,7 @@ final class FakeNode implements AutoCloseable {
       socket.setTcpNoDelay(true);
     }
 
-    /** Whether the client has closed its end, or the node its own. */
+    /** Whether either side has closed the connection. */
     boolean hasEnded() {
       return ended;
     }

@@ -8,13 +8,13 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 
-/** The client's end of a connection in memory; the other one is a {@link ScriptedNode}'s. */
+/** An in-memory socket, connected to a {@link ScriptedNode}. */
 final class FakeSocket implements Ground.Socket {
 
   /** Small, so that frames come in pieces. */
   private static final int BUFFER_BYTES = 64;
 
-  /** What is written and has not arrived: small, so that there is no room at times. */
+  /** A small send buffer, so that writes are sometimes partial. */
   private static final int MAX_UNDER_WAY = 100;
 
   private final FakeGround.FakeDriver driver;
@@ -91,17 +91,15 @@ final class FakeSocket implements Ground.Socket {
     }
   }
 
-  /** The node has accepted it. */
   void accepted() {
     later(() -> tell(watcher::connected));
   }
 
-  /** The node has refused it. */
   void refused() {
     later(() -> tell(() -> watcher.failed(new ConnectException("Connection refused"))));
   }
 
-  /** The node has sent something. */
+  /** Delivers bytes from the node. */
   void send(byte... bytes) {
     later(() -> {
       ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -112,7 +110,7 @@ final class FakeSocket implements Ground.Socket {
     });
   }
 
-  /** The node has closed its end, or broken the connection. */
+  /** The node closes or resets the connection. */
   void end(boolean byReset) {
     later(() -> {
       ended = true;
@@ -121,7 +119,7 @@ final class FakeSocket implements Ground.Socket {
     });
   }
 
-  /** Again and again, as a selector does, as long as something is there. */
+  /** Level-triggered, like a selector. */
   private void tellReadable() {
     if (driver.isBusy()) {
       later(this::tellReadable);

@@ -73,7 +73,7 @@ class FrameInputTest {
     return bytes.toByteArray();
   }
 
-  /** Gives pieces of random sizes, at times nothing. */
+  /** Returns chunks of random size, sometimes empty. */
   private ReadableByteChannel channel(byte[] bytes) {
     return new ReadableByteChannel() {
       private int position;

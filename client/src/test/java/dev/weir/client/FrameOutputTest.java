@@ -52,7 +52,7 @@ class FrameOutputTest {
     assertThat(output.writeTo(channel(0), 0)).isTrue();
   }
 
-  /** Takes so many bytes in all, then no more. */
+  /** Accepts {@code width} bytes in total. */
   private WritableByteChannel channel(int width) {
     return new WritableByteChannel() {
       private int left = width;

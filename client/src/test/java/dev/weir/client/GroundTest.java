@@ -27,10 +27,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/**
- * The client on somebody else's ground: minutes of silence, deadlines and pauses in no time, on one
- * thread, and the same ones each time.
- */
+/** Timeouts, failure detection and backoff on a deterministic platform in virtual time. */
 class GroundTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
@@ -61,7 +58,7 @@ class GroundTest {
     long askedNanos = time.nowNanos();
     Outcome outcome = ask(client, 1);
     time.pass(Duration.ofSeconds(1));
-    // Nobody else was connected: a connection and its HELLO come before the request.
+    // No other node is connected, so a handshake precedes the retry.
     long suspectNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(200);
     assertThat(second.connectNanos()).containsExactly(suspectNanos + ONE_WAY);
     assertThat(second.arrivalNanos()).containsExactly(suspectNanos + 5 * ONE_WAY);
@@ -69,7 +66,7 @@ class GroundTest {
     assertThat(outcome.isGood()).isTrue();
   }
 
-  /** Their threads give turns, in which time passes; the answers lie there all the while. */
+  /** Callers run turns and time passes, while the responses wait unread. */
   @Test
   void busyProcess_whoseCallersGoOnAsking_takesNoNodeForSilent() {
     WeirClient client = connected();
@@ -128,7 +125,7 @@ class GroundTest {
     assertThat(found.isGood()).isTrue();
   }
 
-  /** The name of the second contact is unknown, and nobody has dialled the third one. */
+  /** The second contact point does not resolve, and the third is not connected yet. */
   @Test
   void nodeWithoutAWorkersNumber_isPassedOver_forTheNextContactWithAnAddress() {
     ScriptedNode third = ground.node("eu-3").naming();
@@ -142,7 +139,7 @@ class GroundTest {
     assertThat(name.failure()).contains(ErrorCode.UNAVAILABLE);
   }
 
-  /** What comes of it within 10 ms. */
+  /** Requests an id and waits 10 ms. */
   private Outcome nameAt(NodeAddress... contacts) {
     WeirClient client =
         WeirClient.on(ClientConfig.of(List.of(contacts)).withCallbacks(Runnable::run), ground);
@@ -236,7 +233,7 @@ class GroundTest {
     assertThat(trace).isNotEqualTo(badDay(8));
   }
 
-  /** A client of two regions, whose nodes fall ill and recover at random. */
+  /** Runs a client of two regions whose nodes fail and recover at random. */
   private static List<String> badDay(long seed) {
     VirtualTime time = new VirtualTime();
     FakeGround ground = new FakeGround(time, seed);

@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a client leaves its home region, and how it comes back. */
+/** Failover from the home region, and the gradual return. */
 class HomingTest {
 
-  /** Near its end, where careless arithmetic wraps. */
+  /** Close to overflow. */
   private long now = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(5);
 
   private final Homing homing = new Homing(3);
@@ -175,7 +175,7 @@ class HomingTest {
     }
   }
 
-  /** So that each of home's nodes gets a part of the first step. */
+  /** Every home node gets a part of the first step. */
   @Test
   void share_isSpreadOverTheHashesHighBits() {
     long inTheLowerHalf =
@@ -235,7 +235,7 @@ class HomingTest {
     return homing.choose(Optional.of(channel), false, any -> true, now).orElseThrow();
   }
 
-  /** The share after one time, and still after another. */
+  /** Asserts the share after {@code millis}, and again after {@code millisMore}. */
   private void assertShares(long millis, long millisMore, int share) {
     pass(millis);
     assertThat(homing.share(now)).isEqualTo(share);

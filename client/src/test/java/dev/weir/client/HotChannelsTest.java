@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What is remembered of hot channels, and for how long. */
+/** Retention and expiry of hot-channel advice. */
 class HotChannelsTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);

@@ -11,9 +11,8 @@ import org.junit.jupiter.api.Timeout;
 class IoLoopTest {
 
   /**
-   * Renewals pause for a while in between. A client that is closed meanwhile must still hear of the
-   * request whose turn failed, or nobody answers it. Whether the failure can be reported does not
-   * matter.
+   * A client closed during the restart delay must still complete the failed turn's request, even if
+   * reporting the failure throws.
    */
   @Test
   void taskThatFails_isHandedOver_alsoIfTheLoopEndsAtOnce() throws Exception {

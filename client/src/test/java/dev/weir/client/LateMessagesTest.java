@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** What followers get of messages that are kept after others with greater ids were read. */
+/** Followers receive messages that are stored after higher ids were read. */
 class LateMessagesTest {
 
   private static final long START = 1_800_000_000_000L;
@@ -154,7 +154,7 @@ class LateMessagesTest {
     assertThat(had).containsExactly(late);
   }
 
-  /** What is older than the page that a program begins with is not news. */
+  /** Messages older than the first page do not count as late. */
   @Test
   void messageBelowTheFirstPage_doesNotCome() {
     keep(Duration.ofMillis(500));
@@ -163,7 +163,7 @@ class LateMessagesTest {
     assertNothingMore(page, Duration.ofMinutes(3));
   }
 
-  /** Both cursors are "after" the same message, but one follower has had the late message. */
+  /** Both cursors have the same id, but only one follower has received the late message. */
   @Test
   void followersOfTheSamePlace_eachGetWhatTheyHaveNotHad() {
     keep(Duration.ofMillis(500));

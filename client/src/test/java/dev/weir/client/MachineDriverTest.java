@@ -18,13 +18,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who gives the turns of a client, and that none is forgotten. */
+/** Which thread runs a turn, and that no wake-up is lost. */
 @Timeout(60)
 class MachineDriverTest {
 
   private static final String OWN_THREAD = "weir-client-io";
 
-  /** Does tasks in turns, and notes who gave them. */
+  /** Runs tasks in turns and records the threads. */
   private static final class Worker implements Ground.Turns {
     final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     final AtomicBoolean busy = new AtomicBoolean();
@@ -32,7 +32,7 @@ class MachineDriverTest {
     final Queue<String> givers = new ConcurrentLinkedQueue<>();
     final AtomicInteger ends = new AtomicInteger();
 
-    /** In place of an endless sleep. */
+    /** When the next turn is due. */
     volatile long dueNanos = Long.MAX_VALUE;
 
     @Override
@@ -79,7 +79,7 @@ class MachineDriverTest {
     driver.wake();
   }
 
-  /** Has the driver's thread go to sleep, which shows by turns that it leaves to others. */
+  /** Waits until the selector thread sleeps, so that the caller runs the turn. */
   private void awaitSleep() {
     await()
         .until(() -> {
@@ -131,13 +131,13 @@ class MachineDriverTest {
     await().atMost(Duration.ofSeconds(5)).until(() -> worker.givers.contains(OWN_THREAD));
   }
 
-  /** All wait for each other, so nobody helps a task that was forgotten. */
+  /** The threads run in lockstep, so a later wake-up cannot hide a lost one. */
   @Test
   void manyAskAtOnce_eachTaskIsDone_oneAtATime() throws Exception {
     driver.start();
     int askers = 3;
     int rounds = 10_000;
-    // Not atomic: only turns that never overlap, and see each other, count right.
+    // Not atomic: the count is right only if turns are serialised.
     int[] count = new int[1];
     CyclicBarrier together = new CyclicBarrier(askers);
     AtomicInteger finished = new AtomicInteger();
@@ -153,7 +153,7 @@ class MachineDriverTest {
                 execute(() -> {
                   count[0]++;
                   if (rouses) {
-                    // So the driver's thread is about to sleep again when the next ones ask.
+                    // Makes the next wake-ups race with the selector thread going to sleep.
                     worker.dueNanos = System.nanoTime();
                   }
                   done.countDown();
@@ -162,7 +162,7 @@ class MachineDriverTest {
               }
               finished.incrementAndGet();
             } catch (InterruptedException | BrokenBarrierException e) {
-              // Not finished.
+              // The assertion on finished threads reports it.
             }
           });
       thread.start();

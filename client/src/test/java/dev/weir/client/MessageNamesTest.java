@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A client without a worker's number has two nodes name its messages, by turns. */
+/** A client without a worker lease gets its ids from two nodes alternately. */
 class MessageNamesTest {
 
   private static final long NOW = 1_700_000_000_000L;
@@ -38,7 +38,7 @@ class MessageNamesTest {
   private final List<Long> asked = new ArrayList<>();
   private int sequence;
 
-  /** Nodes 5 and 6: each names in the asked millisecond, unless that is said to be over. */
+  /** Workers 5 and 6. Each uses the requested millisecond, unless the time is at its end. */
   private CompletableFuture<Reply> ask(Query query) {
     long seenMicros = ((Query.NameMessage) query).seenMicros();
     asked.add(seenMicros);
@@ -53,7 +53,7 @@ class MessageNamesTest {
     return names.ofNode(DEADLINE, Runnable::run).join();
   }
 
-  /** The second node has the lower number, and is asked once more for the next millisecond. */
+  /** The second node has the lower number, so the request is repeated for the next millisecond. */
   @Test
   void names_sortInTheOrderInWhichTheyWereGiven() {
     assertThat(List.of(name(), name())).isSorted();
@@ -61,14 +61,14 @@ class MessageNamesTest {
     assertThat(asked.get(2)).isEqualTo(NOW * 1_000 + 999);
   }
 
-  /** A time at the end of a millisecond has the node begin the next one. */
+  /** A time at the end of a millisecond would make the node skip to the next one. */
   @Test
   void ownNames_areNoReasonForTheNextMillisecond() {
     name();
     assertThat(seen.seenMicros()).isEqualTo(NOW * 1_000 + 1);
   }
 
-  /** Each process took a number for minutes, also to name one message, or none. */
+  /** A process that writes little must not hold a worker number for minutes. */
   @Test
   void numberOfItsOwn_isAskedForOnce_afterAFewMessages() {
     for (int i = 1; i < MessageNames.NAMES_BEFORE_LEASE; i++) {

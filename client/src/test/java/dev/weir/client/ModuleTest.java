@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What the client asks of its user: Java 17, and nothing that could clash with what he has. */
+/** The client needs only Java 17 and has no dependencies. */
 class ModuleTest {
 
   private static final int JAVA_17_CLASS_FILE = 61;
@@ -37,7 +37,7 @@ class ModuleTest {
     }
   }
 
-  /** The build runs every test of this module twice where it finds a Java 17, and says so here. */
+  /** If Java 17 is installed, the build runs this module's tests on both versions. */
   @Test
   void tests_runOnTheJavaThatTheBuildMeans() {
     String meant = System.getProperty("weir.test.java", "25");

@@ -15,8 +15,8 @@ import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 /**
- * One node's clock is five minutes ahead. A client that followed it could write at no other node
- * for four minutes.
+ * One node's clock is five minutes ahead. If the client followed it, other nodes would reject its
+ * writes for four minutes.
  */
 class OneWrongClockTest {
 

@@ -5,7 +5,7 @@ import dev.weir.messages.WeirException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** What became of a request, and when, in virtual time. */
+/** A request's result and its completion time in virtual time. */
 final class Outcome {
 
   private final CompletionStage<?> stage;
@@ -31,7 +31,7 @@ final class Outcome {
     return atNanos;
   }
 
-  /** Why it failed; empty if it did not, so far. */
+  /** Empty if the request is pending or succeeded. */
   Optional<ErrorCode> failure() {
     return failure;
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node that asks others by name: at once or not at all. */
+/** Requests to a specific peer, which are sent immediately or fail. */
 @Timeout(60)
 class PeersTest extends RegionFixture {
 
@@ -53,7 +53,7 @@ class PeersTest extends RegionFixture {
     second.script((peer, frame) -> peer.reset());
     assertFails(ask(peers, second, 7), ErrorCode.CONNECTION_LOST);
     second.script(FakeNode.ACKNOWLEDGE);
-    // Without being asked for: a peer is needed at any time.
+    // Peers reconnect without waiting for a request.
     await().until(() -> second.hellos().size() == 2);
     untilReached(peers, second);
     assertThat(flagsOf(second, 7)).hasSize(1);

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Ten seconds between pings, in no time. */
+/** Failure detection in virtual time, with a ping interval of 10 s. */
 class PulseTest {
 
   private final AtomicLong now = new AtomicLong();
@@ -175,7 +175,7 @@ class PulseTest {
     assertThat(events).containsExactly("2 ping", "10 ping", "10 suspect");
   }
 
-  /** As in a busy process, whose thread that reads answers gets no processor. */
+  /** As in a busy process whose selector thread is starved. */
   @Test
   void answerThatLiesUnread_isNoSilence() {
     pulse.start();

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A write is sent to a node that breaks down, perhaps after it was kept, and then to one that
- * refuses it. Whoever is told {@code OVERLOADED} or {@code UNAVAILABLE} may believe that nothing
- * was kept anywhere; that the second node did not keep it says nothing of the first.
+ * A node fails after possibly applying a write, and a second node rejects the retry. The client
+ * must not report {@code OVERLOADED} or {@code UNAVAILABLE}, because those promise that nothing was
+ * applied.
  */
 @Timeout(60)
 class RefusedAfterLostTryTest extends ClientFixture {

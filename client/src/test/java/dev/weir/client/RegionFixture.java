@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
-/** Several nodes that know of each other: their tables, and what a client makes of them. */
+/** Base class of tests with several nodes and range tables. */
 class RegionFixture extends ClientFixture {
 
   private static final Region EU = new Region("eu");
@@ -27,7 +27,7 @@ class RegionFixture extends ClientFixture {
     return closing(new FakeNode(name, script, 0));
   }
 
-  /** A client that suspects whoever is silent for so long. */
+  /** A configuration with the given suspicion timeout. */
   static ClientConfig impatient(Duration suspectAfter, FakeNode... contacts) {
     ClientConfig config = config(contacts);
     return config.withConnecting(impatient(suspectAfter, config.connecting()));
@@ -44,13 +44,13 @@ class RegionFixture extends ClientFixture {
         suspectAfter);
   }
 
-  /** The first owns everything, the second stands by, the others are there too. */
+  /** The first node owns everything, and the second is its standby. */
   static RangeTable table(long number, FakeNode... nodes) {
     int standby = nodes.length > 1 ? 1 : -1;
     return RangeTable.of(EU, epoch(number), members(nodes), new int[] {0}, new int[] {standby});
   }
 
-  /** Each owns as much as the others, and the next one stands by. */
+  /** All nodes own equal shares, each with the next node as standby. */
   static RangeTable shared(long number, int ranges, FakeNode... nodes) {
     int[] owners = new int[ranges];
     int[] standbys = new int[ranges];
@@ -67,7 +67,7 @@ class RegionFixture extends ClientFixture {
     return Arrays.stream(nodes).map(FakeNode::member).toList();
   }
 
-  /** Asks until it is this node that serves; all nodes acknowledge meanwhile. */
+  /** Sends requests until this node serves one. All nodes must acknowledge them. */
   static void untilServedBy(FakeNode node, WeirClient client) {
     untilServedBy(node, client, CHANNEL);
   }
@@ -86,7 +86,7 @@ class RegionFixture extends ClientFixture {
     return new Append(channel, ID, author, Body.of("hello"));
   }
 
-  /** Of each request of this author that arrived here: whether it is to be served here. */
+  /** The forwarded flags of this author's requests at the node. */
   static List<Boolean> flagsOf(FakeNode node, long author) {
     return asks(node).stream()
         .filter(ask -> ask.request() instanceof Append append && append.author() == author)

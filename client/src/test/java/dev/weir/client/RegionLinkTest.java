@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What a node can ask of another region, and how soon it hears that it cannot. */
+/** Requests from a node to a remote region, and how fast they fail. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class RegionLinkTest extends RegionFixture {
 
-  /** A link allows a second at least. */
+  /** The client raises values below a second. */
   private Duration suspectAfter = PATIENT;
 
   private final FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
@@ -62,7 +62,7 @@ class RegionLinkTest extends RegionFixture {
     RegionLink link = link("eu", unusedAddress());
     await().until(() -> link.lastFailure().isPresent());
     assertThat(link.isReachable()).isFalse();
-    // Its deadline is twenty seconds away, and the test's patience half of that.
+    // Must fail early: the deadline is 20 s, and the test waits 10 s.
     assertFails(ask(link, 1), ErrorCode.NOT_CONNECTED);
     assertThat(link.inFlight()).isZero();
   }
@@ -194,7 +194,7 @@ class RegionLinkTest extends RegionFixture {
   private RegionLink linkToBoth() throws Exception {
     owner.tell(table(1, owner, standby));
     RegionLink link = connected(link("eu", owner, standby));
-    // Its connection to the standby comes only when it is missed.
+    // The client connects to the standby only on demand.
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     owner.script((peer, frame) -> held.add(frame));
     standby.tell(table(2, standby, owner));

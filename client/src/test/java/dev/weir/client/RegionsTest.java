@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A client that knows more regions than its home. */
+/** A client with remote regions. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class RegionsTest extends RegionFixture {
@@ -37,7 +37,7 @@ class RegionsTest extends RegionFixture {
   private static final Region US = new Region("us");
   private static final Region AP = new Region("ap");
 
-  /** The client's time passes by itself, and by this much more. */
+  /** Added to the client's ticker. */
   private final AtomicLong ahead = new AtomicLong();
 
   private final FakeNode home = node("eu-1", FakeNode.ACKNOWLEDGE);
@@ -306,14 +306,14 @@ class RegionsTest extends RegionFixture {
     await().atMost(SOON).until(() -> client.regions().get(0).reachable() == reachable);
   }
 
-  /** Lets time pass for the client; an answer says that it has seen it. */
+  /** Advances the client's time, and sends a request so that its timers run. */
   private void advance(Duration time, WeirClient client) throws Exception {
     ahead.addAndGet(time.toNanos());
     answer(ask(client, 99));
     answer(ask(client, 99));
   }
 
-  /** Of a hundred channels. */
+  /** Counts how many of 100 channels the home region serves. */
   private static int servedAtHome(WeirClient client, FakeNode home) throws Exception {
     int before = home.requests().size();
     for (long channel : LongStream.range(0, 100).toArray()) {
@@ -333,7 +333,7 @@ class RegionsTest extends RegionFixture {
         });
   }
 
-  /** By a deadline of the client's own time. */
+  /** Uses a deadline on the client's ticker. */
   private static CompletableFuture<Acknowledged> askOf(WeirClient client, ChannelId channel) {
     return client.append(append(channel, 1), client.call()).toCompletableFuture();
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** To whom requests go, by the tables that nodes tell. */
+/** Routing by range table. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class RoutingTest extends RegionFixture {
@@ -38,7 +38,7 @@ class RoutingTest extends RegionFixture {
     };
     RangeTable table = shared(1, 64, nodes);
     nodes[0].tell(table);
-    // Only one of them is configured: the table says where the others are.
+    // Only one node is configured; the table provides the others.
     WeirClient client = connect(nodes[0]);
     List<ChannelId> channels = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
@@ -295,7 +295,7 @@ class RoutingTest extends RegionFixture {
     assertThat(asks(standby)).extracting(Query.Ask::request).contains(channels);
   }
 
-  /** A client of the standby, which has come to know the owner. */
+  /** A client that contacts the standby and discovers the owner. */
   private WeirClient connectedToBoth(FakeNode owner, FakeNode standby) throws Exception {
     standby.tell(table(1, owner, standby));
     WeirClient client = connect(standby);

@@ -19,18 +19,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node of a {@link FakeGround}: acknowledges everything, until a test wants it otherwise. */
+/** A node on a {@link FakeGround}. By default it acknowledges every request. */
 final class ScriptedNode {
 
   private static final int PORT = 1;
 
-  /** How it takes what comes. */
+  /** How the node responds. */
   enum Mood {
     /** Answers. */
     WELL,
-    /** Answers signs of life, but no request. */
+    /** Answers only pings. */
     SLOW,
-    /** Says nothing any more, though its connections stay. */
+    /** Sends nothing, but keeps its connections open. */
     FROZEN,
     /** Refuses connections. */
     DOWN
@@ -68,7 +68,7 @@ final class ScriptedNode {
     return new Member(new NodeId(name), contact());
   }
 
-  /** What stands before the number in its name. */
+  /** The prefix of the node's name. */
   Region region() {
     return new Region(name.split("-", 2)[0]);
   }
@@ -82,7 +82,7 @@ final class ScriptedNode {
     }
   }
 
-  /** Names messages from here on. Before, it has no worker's number. */
+  /** Starts generating ids. By default the node has no worker lease. */
   ScriptedNode naming() {
     naming = true;
     return this;
@@ -93,7 +93,7 @@ final class ScriptedNode {
     return arrivalNanos;
   }
 
-  /** When somebody knocked. */
+  /** When connection attempts arrived. */
   List<Long> connectNanos() {
     return connectNanos;
   }

@@ -15,9 +15,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Requests that overlap in every way that chance finds. Each token is known to have its requests'
- * knowledge behind it, and of one incarnation whatever had a smaller sequence: what is held in the
- * end must have every token behind it that any answer brought.
+ * Random interleavings of requests. A token covers the tokens that its request sent, and lower
+ * sequences of its incarnation. The stored tokens must cover every token ever received.
  */
 class SeenTokensInterleavingTest {
 
@@ -27,7 +26,7 @@ class SeenTokensInterleavingTest {
   private static final int REGIONS = 3;
   private static final int NODES = 4;
 
-  /** A request under way; an EVENTUAL one knows nothing. */
+  /** A pending request. An EVENTUAL one sends no tokens. */
   private record Asked(ChannelId channel, Tokens known) {}
 
   @Test
@@ -78,7 +77,9 @@ class SeenTokensInterleavingTest {
       underWay.add(new Asked(channel, isEventual ? Tokens.NONE : seen.of(channel)));
     }
 
-    /** The node drew its token at any time since the request was sent: tokens overtake too. */
+    /**
+     * The node may have issued the token at any time since the request, so tokens are reordered.
+     */
     private void answer(Asked asked) {
       int region = random.nextInt(4) > 0 ? 0 : 1 + random.nextInt(REGIONS - 1);
       int node = region * NODES + random.nextInt(NODES);

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a session is carried in. Strings are carried between versions, so one is written here. */
+/**
+ * The serialized session. A golden string pins the format, because sessions move between versions.
+ */
 class SessionStringTest {
 
   @Test
@@ -35,7 +37,8 @@ class SessionStringTest {
   void dateOfAnotherString_countsForNothing() {
     Tokens some = new Tokens(Tokens.of(new Token(7, -1, 258)).listed(), true);
     byte[] dated = Base64.getUrlDecoder().decode(new SessionString(some, 258, 257).toString());
-    dated[9]++; // An older client took it for a token, and wrote it at another time.
+    dated[
+        9]++; // An older client treated the pseudo token as real, and wrote it with another clock.
     String copied = Base64.getUrlEncoder().withoutPadding().encodeToString(dated);
 
     SessionString read = SessionString.parse(copied);

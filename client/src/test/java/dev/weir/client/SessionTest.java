@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a session sends along, and what it makes of receipts, over the real wire. */
+/** A session's tokens and receipts, over real sockets. */
 @Timeout(60)
 class SessionTest extends ClientFixture {
 
@@ -251,7 +251,7 @@ class SessionTest extends ClientFixture {
     assertThat(lastAsked().tokens()).isEqualTo(Tokens.of(last));
   }
 
-  /** Answers anything, each time with a token of another incarnation; deletes three at a time. */
+  /** Answers each request with a token of a new incarnation. Deletes three messages per step. */
   private void answer(FakeNode.Peer peer, RequestFrame frame) throws IOException {
     Request<?> request = ((Query.Ask) frame.query()).request();
     Answer answer = new Acknowledged();

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Reads of a channel so hot that its owner sends some of them to its neighbours. */
+/** Spreading a hot channel's reads over several nodes. */
 @Timeout(60)
 class SpreadTest extends RegionFixture {
 

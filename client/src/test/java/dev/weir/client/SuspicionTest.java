@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Nodes that freeze: their connections stay, and nothing comes of them. */
+/** Frozen nodes, whose connections stay open but silent. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class SuspicionTest extends RegionFixture {
@@ -79,7 +79,7 @@ class SuspicionTest extends RegionFixture {
     answer(ask(client, 6));
     owner.freeze();
     CompletableFuture<Acknowledged> before = ask(client, 7);
-    // Its deadline is later than the suspicion; what is asked then waits as well.
+    // The node is suspect before this deadline. The next request waits too.
     assertFails(ask(client, append(1), Duration.ofMillis(500)), ErrorCode.DEADLINE_EXCEEDED);
     CompletableFuture<Acknowledged> after = ask(client, 8);
 
@@ -135,7 +135,7 @@ class SuspicionTest extends RegionFixture {
     standby.script((peer, frame) ->
         peer.reply(frame.id(), new Reply.Refused(ErrorCode.OVERLOADED, "busy", Duration.ZERO)));
     owner.freeze();
-    // The silent one may keep it yet.
+    // The frozen node may still apply the write.
     assertFails(ask(client, 7), ErrorCode.OUTCOME_UNKNOWN);
     assertFails(ask(client, new Get(CHANNEL, ID), SOON), ErrorCode.OVERLOADED);
     assertThat(client.inFlight()).isZero();
@@ -152,7 +152,7 @@ class SuspicionTest extends RegionFixture {
 
     owner.lastPeer().reset();
 
-    // Who asks anything sees it dialled again, so the loss has been seen.
+    // A reconnect shows that the client has noticed the closed connection.
     await()
         .until(() -> {
           ask(client, 8);
@@ -178,7 +178,7 @@ class SuspicionTest extends RegionFixture {
     assertThat(flagsOf(standby, 7)).isEmpty();
   }
 
-  /** The node takes two requests at once; eight wait behind them, for a node that is silent. */
+  /** The frozen node's window is two requests, so eight are queued. */
   @Test
   void whatWaitsForRoomAtASilentNode_goesToTheNodeThatComes() throws Exception {
     owner.onHello(owner.welcoming(2));
@@ -207,7 +207,7 @@ class SuspicionTest extends RegionFixture {
     await().until(() -> owner.requests().size() == 11);
     owner.freeze();
     owner.lastPeer().reply(0, draining());
-    // The client greets it anew, and hears nothing of that connection either.
+    // The client reconnects, and that connection is silent too.
     awaitSuspicion(client);
 
     FakeNode comes = closing(new FakeNode("eu-3", FakeNode.ACKNOWLEDGE, port));
@@ -222,13 +222,13 @@ class SuspicionTest extends RegionFixture {
     return IntStream.range(0, 10).mapToObj(i -> ask(client, i)).toList();
   }
 
-  /** Nobody answers for more than twice as long as it takes to suspect a node. */
+  /** Waits for three times the suspicion timeout. */
   private static void awaitSuspicion(WeirClient client) {
     assertThat(failure(ask(client, append(1), SUSPECT_AFTER.multipliedBy(3))).code())
         .isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.NOT_CONNECTED);
   }
 
-  /** Where a node is going to listen. */
+  /** A free port for a node that starts later. */
   private static int portOfNobody() {
     try (FakeNode node = new FakeNode(FakeNode.ACKNOWLEDGE)) {
       return node.address().port();
@@ -243,7 +243,7 @@ class SuspicionTest extends RegionFixture {
         .withConnecting(config.connecting());
   }
 
-  /** A client of the standby, which has come to know the owner. */
+  /** A client that contacts the standby and discovers the owner. */
   private WeirClient connectedToBoth(Duration suspectAfter) throws Exception {
     standby.tell(table(1, owner, standby));
     WeirClient client = connect(impatient(suspectAfter, standby));

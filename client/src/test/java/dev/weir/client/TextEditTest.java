@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Edits of the text alone, blocking and not. */
+/** Text-only edits, blocking and asynchronous. */
 @Timeout(60)
 class TextEditTest extends ClientFixture {
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TimersTest {
 
-  /** Near its end, where careless arithmetic wraps. */
+  /** Close to overflow. */
   private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 50);
 
   private final Timers timers = new Timers(now::get);

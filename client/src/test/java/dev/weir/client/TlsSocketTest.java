@@ -87,7 +87,7 @@ class TlsSocketTest extends ClientFixture {
     return closing(new FakeNode(script, node.getServerSocketFactory().createServerSocket()));
   }
 
-  /** There is nothing to do. */
+  /** An event loop without work. */
   private static final class IdleTurns implements Ground.Turns {
     @Override
     public void turn() {}
@@ -105,7 +105,7 @@ class TlsSocketTest extends ClientFixture {
     return config(nodes).withTls(Tls.trusting(authority));
   }
 
-  /** Requests that fill many records, and the system's buffers: each comes once, and whole. */
+  /** The requests span many records and fill the socket buffers. */
   @Test
   void largeAndSmall_arriveInOrder() throws Exception {
     FakeNode node = encrypted(FakeNode.ACKNOWLEDGE);
@@ -134,7 +134,7 @@ class TlsSocketTest extends ClientFixture {
     assertThat(node.peers()).hasSize(2);
   }
 
-  /** Anything else in the process may do so. */
+  /** Other code in the process may block the common pool. */
   @Test
   void commonPoolThatIsBlocked_keepsNoConnectionFromBeingMade() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
@@ -178,7 +178,7 @@ class TlsSocketTest extends ClientFixture {
         .hasMessageContaining("missing.pem cannot be read");
   }
 
-  /** So does a channel when a process without IPv6 is to connect to an IPv6 address. */
+  /** Happens when a process without IPv6 connects to an IPv6 address. */
   @Test
   void addressThatNoSocketTakes_breaksThisConnectionAlone() throws Exception {
     List<IOException> heard = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Time that passes only when a test says so, what happens in it, and a record of that. */
+/** A manual clock with an event queue and a trace. */
 final class VirtualTime {
 
   private record Event(long atNanos, long number, Runnable task) {}
@@ -27,7 +27,7 @@ final class VirtualTime {
     return TimeUnit.NANOSECONDS.toMillis(nowNanos);
   }
 
-  /** Has something happen later, after everything that was to happen at the same time. */
+  /** Schedules a task. Tasks with the same time run in scheduling order. */
   void after(long delayNanos, Runnable task) {
     events.add(new Event(nowNanos + delayNanos, count++, task));
   }
@@ -36,7 +36,7 @@ final class VirtualTime {
     after(delay.toNanos(), task);
   }
 
-  /** Has so much time pass, and all happen that happens in it. */
+  /** Advances the clock and runs the due tasks. */
   void pass(Duration time) {
     long endNanos = nowNanos + time.toNanos();
     while (!events.isEmpty() && events.peek().atNanos <= endNanos) {
@@ -51,12 +51,11 @@ final class VirtualTime {
     pass(Duration.ofMillis(millis));
   }
 
-  /** Writes down that something happens now. */
+  /** Adds a timestamped entry to the trace. */
   void note(String what) {
     trace.add(nowNanos + " " + what);
   }
 
-  /** Everything that was written down, in order. */
   List<String> trace() {
     return trace;
   }

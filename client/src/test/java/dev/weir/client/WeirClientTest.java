@@ -38,7 +38,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** The client on a connection that works: asking, answering, limits, time and threads. */
+/** Requests, limits, clocks and threads on a healthy connection. */
 class WeirClientTest extends ClientFixture {
 
   @Test
@@ -110,7 +110,7 @@ class WeirClientTest extends ClientFixture {
       assertThat(tookNanos).isGreaterThanOrEqualTo(timeout.toNanos());
       bestNanos = Math.min(bestNanos, tookNanos);
     }
-    // The best of five, because the machine that tests run on may be busier than the client.
+    // Best of five, because the test machine may be busy.
     assertThat(Duration.ofNanos(bestNanos)).isLessThan(timeout.plusMillis(50));
     assertThat(client.inFlight()).isZero();
   }
@@ -191,7 +191,7 @@ class WeirClientTest extends ClientFixture {
     int answered = 0;
     for (CompletableFuture<Acknowledged> each : answers) {
       RequestFrame frame = held.take();
-      // Had the client sent more than it may, they would be here by the time of some answer.
+      // Any excess requests would arrive before one of these responses.
       assertThat(node.requests().size() - answered).isLessThanOrEqualTo(4);
       answered++;
       node.lastPeer().answer(frame.id(), new Acknowledged());
@@ -296,7 +296,7 @@ class WeirClientTest extends ClientFixture {
     assertThat(id.unixMicros()).isGreaterThan(seen);
   }
 
-  /** Who is interrupted while he writes to a socket closes it, if it is one that may block. */
+  /** An interrupt during a write closes a blocking channel. */
   @Test
   void interruptedCaller_breaksNoConnection() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);

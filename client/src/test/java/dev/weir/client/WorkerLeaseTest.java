@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A client leases the number that it names messages with, through whatever node it talks to. */
+/** A client acquires and renews its worker lease through any node. */
 class WorkerLeaseTest extends ClientFixture {
 
   private static final Duration LONG = Duration.ofMinutes(5);
@@ -25,7 +25,7 @@ class WorkerLeaseTest extends ClientFixture {
     return answer(client.nameMessage().toCompletableFuture());
   }
 
-  /** Has nodes name messages until the client asks for a number of its own. */
+  /** Requests ids until the client asks for its own lease. */
   private static WeirClient writing(WeirClient client) throws Exception {
     for (int i = 0; i < MessageNames.NAMES_BEFORE_LEASE; i++) {
       name(client);
@@ -33,7 +33,7 @@ class WorkerLeaseTest extends ClientFixture {
     return client;
   }
 
-  /** The same, until it has one. */
+  /** Requests ids until the client holds a lease. */
   static WeirClient leased(WeirClient client) throws Exception {
     writing(client);
     await().until(() -> client.lease().isPresent());
@@ -97,7 +97,7 @@ class WorkerLeaseTest extends ClientFixture {
     assertThat(node.requests()).hasSize(MessageNames.NAMES_BEFORE_LEASE);
   }
 
-  /** The lease is of a node whose clock is far behind, so its end is past already. */
+  /** The granting node's clock is far behind, so the lease is already over. */
   @Test
   void clientWhoseClockIsBeyondTheLease_letsNodesName() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE).leasing(3, 17, LONG);
@@ -138,7 +138,7 @@ class WorkerLeaseTest extends ClientFixture {
     first.close();
     await().until(() -> second.hellos().size() == 1);
 
-    // Half-life, and one request to wake the client's thread, whose time the test has moved.
+    // Advance to the renewal time, and wake the event loop with a request.
     ticks.set(LONG.toNanos() / 2);
     answer(ask(client, 1));
 

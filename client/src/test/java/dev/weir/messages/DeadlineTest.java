@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class DeadlineTest {
 
-  /** Near its end, where careless arithmetic wraps. */
+  /** Close to overflow. */
   private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 1_000);
 
   private final Ticker ticker = now::get;

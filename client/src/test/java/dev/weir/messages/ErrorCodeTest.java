@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A number once given never changes its meaning: logs, clients and runbooks hold on to it. */
+/** Error numbers are stable, because logs, clients and runbooks depend on them. */
 class ErrorCodeTest {
 
   @Test

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A lease is asked for, kept, lost and found again, in virtual time. */
+/** Acquiring, renewing, losing and reacquiring a lease, in virtual time. */
 class LeaseKeeperTest {
 
   private static final UUID HOLDER = new UUID(1, 2);

@@ -79,7 +79,7 @@ class MessageNamerTest {
     assertThat(name()).isEqualTo(MessageId.of(NOW + 1, 3, 17, 0));
   }
 
-  /** Each own message that was read again cost a millisecond: ids ran ahead of the time. */
+  /** Skipping a millisecond for each own message read would push ids into the future. */
   @Test
   void ownMessagesThatAreRead_doNotPushTheNamesOn() {
     for (int i = 0; i < 500; i++) {
@@ -207,7 +207,7 @@ class MessageNamerTest {
     assertThat(name().unixMicros()).isGreaterThanOrEqualTo(NOW_MICROS + 5_000_300);
   }
 
-  /** Also if the wall clock stood while the process was suspended, or was set back. */
+  /** Even if the wall clock stopped during a suspension, or was set back. */
   @Test
   void leaseThatIsOverOnTheTicker_namesNothing() {
     namer.hold(
@@ -219,7 +219,7 @@ class MessageNamerTest {
     assertThat(namer.lease()).isEmpty();
   }
 
-  /** Also if the ticker stood while the machine slept. */
+  /** Even if the ticker stopped while the machine slept. */
   @Test
   void leaseThatIsOverOnTheWallClock_namesNothing() {
     wallMillis = NOW + 60_000;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a request refuses to be, with the value and its bounds in the message. */
+/** Request validation. Errors name the value and its bounds. */
 class RequestsTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);

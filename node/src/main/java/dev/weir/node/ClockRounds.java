@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has a node compare its clock with others every second, on a thread of its own. */
+/** Compares the node's clock with other clocks once a second, on its own thread. */
 final class ClockRounds implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ClockRounds.class);
@@ -33,7 +33,7 @@ final class ClockRounds implements AutoCloseable {
     this.ground = ground;
   }
 
-  /** Begins, until it is closed. */
+  /** Starts the comparisons. They run until {@link #close}. */
   static ClockRounds start(NodeCore core, CqlStore store, Ground ground) {
     ClockRounds rounds = new ClockRounds(core, store, ground);
     var _ =
@@ -42,7 +42,7 @@ final class ClockRounds implements AutoCloseable {
     return rounds;
   }
 
-  /** A round that fails must not be the last one. */
+  /** Catches every exception, because a failed task would not be scheduled again. */
   private void compare() {
     try {
       core.compareClocks(databaseLead());
@@ -51,7 +51,7 @@ final class ClockRounds implements AutoCloseable {
     }
   }
 
-  /** How far the database's clock is ahead of this node's, if the database answers. */
+  /** Returns how far the database's clock is ahead of this node's; empty if it does not answer. */
   private Optional<Duration> databaseLead() {
     try {
       Instant database =

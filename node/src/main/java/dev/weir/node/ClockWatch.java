@@ -18,13 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether this node's clock is the wrong one. The clocks of other nodes, of other
- * regions' nodes and of the database each have a vote. The node's is wrong if two or more are
- * further from it than {@code limits.clock-drift}, and fewer are near: with one other clock nobody
- * knows which one is wrong.
+ * Decides by vote whether this node's clock is wrong. Peers, nodes of remote regions and the
+ * database each have one vote. The clock is wrong if a majority differs from it by more than {@code
+ * limits.clock-drift}. That takes at least two votes, because one other clock may itself be wrong.
  *
- * <p>A node whose clock is wrong is not ready, names no messages and leases no numbers: what it
- * dates would be refused by the others. Any thread.
+ * <p>A node with a wrong clock is not ready, generates no ids and grants no leases. Other nodes
+ * would reject its timestamps. Thread-safe.
  */
 final class ClockWatch {
 
@@ -39,9 +38,9 @@ final class ClockWatch {
   }
 
   /**
-   * Compares clocks.
+   * Updates the verdict.
    *
-   * @param leads how far each of the others is ahead of this node's; below zero, behind
+   * @param leads how far each other clock is ahead of this node's; negative if it is behind
    */
   void compare(List<Duration> leads) {
     List<Duration> far =
@@ -56,7 +55,7 @@ final class ClockWatch {
               .formatted(
                   right ? "one" : "this node's",
                   lead.abs().toSeconds(),
-                  // What is ahead of this node has this node behind it.
+                  // The direction flips when the sentence is about this node's clock.
                   lead.isNegative() == right ? "behind" : "ahead");
     }
     Check before = check;
@@ -68,12 +67,12 @@ final class ClockWatch {
     }
   }
 
-  /** Whether the clock is right, as a condition of being ready. */
+  /** Returns the verdict as a readiness check. */
   Check check() {
     return check;
   }
 
-  /** Names messages while the clock is right. */
+  /** Wraps an id generator so that it fails while the clock is wrong. */
   LongFunction<MessageId> naming(LongFunction<MessageId> naming) {
     return seenMicros -> {
       wrong()
@@ -84,7 +83,7 @@ final class ClockWatch {
     };
   }
 
-  /** Leases numbers while the clock is right. */
+  /** Wraps a lease handler so that it fails while the clock is wrong. */
   Leasing leasing(Leasing leasing) {
     return (query, deadline) -> answer(leasing, query, deadline);
   }

@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds what a valid configuration should mend: certificates out of date, and exposed secrets. */
+/**
+ * Finds problems that leave a configuration valid: expired certificates and world-readable secrets.
+ */
 public final class ConfigWarnings {
 
   private static final List<Key<String>> CHAINS =
@@ -48,7 +50,7 @@ public final class ConfigWarnings {
     this.now = now;
   }
 
-  /** One line for each warning. Blocks while files are read. */
+  /** Returns one line per warning. Blocks while it reads the files. */
   public static List<String> of(ConfigFile file, Map<String, String> environment, Instant now) {
     return new ConfigWarnings(
             Settings.of(NodeKeys.all(), Optional.of(file), environment, Map.of()), now)
@@ -77,7 +79,7 @@ public final class ConfigWarnings {
         });
   }
 
-  /** A bundle may keep retired authorities beside a valid one. */
+  /** One valid certificate is enough, because a bundle may keep retired authorities. */
   private Optional<String> authorities(Path file) {
     List<X509Certificate> all = Pem.certificates(file);
     return all.stream().allMatch(each -> invalid(each).isPresent())

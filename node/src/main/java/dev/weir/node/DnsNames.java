@@ -3,8 +3,8 @@ package dev.weir.node;
 import dev.weir.topology.NodeAddress;
 
 /**
- * Reads {@code dns:NAME} where settings take {@code HOST:PORT}: all nodes at the addresses of a
- * name, at the port that this node has itself, or at that of {@code dns:NAME:PORT}.
+ * Parses addresses that are either {@code HOST:PORT} or {@code dns:NAME[:PORT]}. The second form
+ * stands for all addresses of the name.
  */
 final class DnsNames {
 
@@ -12,11 +12,11 @@ final class DnsNames {
 
   private DnsNames() {}
 
-  /** Reads either form. */
+  /** Parses either form. {@code dns:NAME} without a port gets {@code ownPort}. */
   static NodeAddress parse(String text, int ownPort) {
     String name = text.startsWith(PREFIX) ? text.substring(PREFIX.length()) : "";
     if (name.isEmpty() || name.chars().allMatch(Character::isDigit)) {
-      // A host may be called dns.
+      // "dns:7400" is a host named dns.
       return NodeAddress.parse(text);
     }
     return name.indexOf(':') < 0 ? new NodeAddress(name, ownPort) : NodeAddress.parse(name);

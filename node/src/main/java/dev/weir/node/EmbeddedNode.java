@@ -15,13 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * A node with a database of its own, both kept in one directory: starts the database first and
- * stops it last.
- */
+/** A node with an embedded database. The database starts first and stops last. */
 public final class EmbeddedNode implements AutoCloseable {
 
-  /** After a write has failed the database ends, rather than refuse everything for good. */
+  /** A failed disk write ends the database, which would otherwise reject all requests forever. */
   private static final DatabaseTuning TUNING =
       DatabaseTuning.DEFAULT
           .withYaml("disk_failure_policy", "die")
@@ -34,10 +31,9 @@ public final class EmbeddedNode implements AutoCloseable {
   }
 
   /**
-   * The configuration of such a node: what the operator says, and the replication that one database
-   * node can have.
+   * Reads the configuration and sets the replication factor to 1.
    *
-   * @throws dev.weir.node.config.ConfigException with all mistakes
+   * @throws dev.weir.node.config.ConfigException with all problems
    */
   public static NodeConfig configure(
       Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {
@@ -49,11 +45,11 @@ public final class EmbeddedNode implements AutoCloseable {
   }
 
   /**
-   * Starts both; when this returns the node serves. Blocks.
+   * Starts the database and the node. Blocks until the node serves.
    *
-   * @param config as {@link #configure} makes it; the database listens at its first contact point
-   * @param directory keeps the data; made if it is missing
-   * @throws WeirException {@code PORT_TAKEN}, {@code DATABASE_FAILED}; then nothing is left running
+   * @param config from {@link #configure}; the database listens at its first contact point
+   * @param directory holds the data; created if missing
+   * @throws WeirException {@code PORT_TAKEN}, {@code DATABASE_FAILED}; nothing is left running
    */
   public static EmbeddedNode start(NodeConfig config, Path directory) {
     StoreConnection connection = config.store().connection();
@@ -70,7 +66,7 @@ public final class EmbeddedNode implements AutoCloseable {
     return new EmbeddedNode(Node.start(config, () -> started(database, member.name())));
   }
 
-  /** The database; a part of the node, which stops it last. */
+  /** Starts the database and keeps it running until the result is closed. */
   private static AutoCloseable started(DatabaseSpec spec, String member) {
     EmbeddedCassandra database = EmbeddedCassandra.start(spec);
     DatabaseRestarter restarter = DatabaseRestarter.of(database, member);

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
-/** Shows operators which regions serve a node's requests, and why. */
+/** Maps the failover status to its JSON view. */
 final class FailoverViews {
 
   private FailoverViews() {}
@@ -36,7 +36,7 @@ final class FailoverViews {
         "%s → %s: %s".formatted(word(moved.from()), word(moved.to()), moved.why()));
   }
 
-  /** A state as people read it. */
+  /** Returns the state as operators see it, such as {@code half-open}. */
   static String word(BreakerState state) {
     return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

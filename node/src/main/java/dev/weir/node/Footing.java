@@ -13,18 +13,17 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * What a node stands on. In production the machine, a database and a cluster; a simulation brings
- * its own, and then all that a node does is decided by it alone.
+ * Everything that a node gets from outside: clocks, threads, network, database and cluster. The
+ * simulator passes its own, which makes the node deterministic.
  *
- * @param ground time and chance, and the way to other nodes; its chance is drawn on any thread, and
- *     names what must be unique: two nodes that drew the same would give the same ids and tokens
- * @param threads makes a scheduler of one thread by this name, or of none: tasks of one scheduler
- *     run one at a time. The node shuts down each that it was given, and waits for two of them for
- *     a second each, at most ({@code awaitTermination})
- * @param store of the node's region; closed by whoever opened it
- * @param leases of the numbers of that region's workers
- * @param orders of operators, kept in that region's database
- * @param map that the region's nodes share, which this node has joined; closed by the node
+ * @param ground clocks, sockets and randomness. The random generator must be thread-safe and differ
+ *     between nodes, because unique ids and tokens derive from it
+ * @param threads creates a named scheduler that runs one task at a time. The node shuts each one
+ *     down, and waits up to a second each for two of them
+ * @param store the local region's store; the caller closes it
+ * @param leases the local region's worker leases
+ * @param orders the operators' overrides, stored in the local region's database
+ * @param map the region's shared map, already joined; the node closes it
  */
 public record Footing(
     Ground ground,

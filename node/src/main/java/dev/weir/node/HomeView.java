@@ -16,11 +16,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * What this node tells other regions of itself.
+ * Reports this node's state to the bridge.
  *
- * @param address where clients reach it
- * @param ready whether it should get requests
- * @param database how it finds its region's database
+ * @param address where clients reach the node
+ * @param ready whether the node should get requests
+ * @param database the health of the local database, as this node sees it
  */
 record HomeView(
     NodeId self,

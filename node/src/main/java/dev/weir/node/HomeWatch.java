@@ -11,17 +11,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Gives this node's ranges away while it alone cannot use the region's database, and takes some
- * again when it can. Another node is asked whether the database answers it: if it answers nobody,
- * or everybody late, ranges stay where they are.
+ * Gives this node's ranges away while it cannot use the database but its peers can. The node finds
+ * that out by sending probes through a peer. If the database fails or is slow for all nodes, no
+ * range moves.
  *
- * <p>{@link #keepTime} is for one thread; answers come on any.
+ * <p>One thread calls {@link #keepTime}; probes complete on any thread.
  */
 final class HomeWatch {
 
   private static final Duration EVERY = Duration.ofSeconds(1);
 
-  /** So many answers of other nodes, one a second, say that this one is alone with its trouble. */
+  /** Successful probes in a row, one a second, after which this node counts as isolated. */
   private static final int WITNESSES = 3;
 
   private final Supplier<BreakerState> database;
@@ -29,17 +29,17 @@ final class HomeWatch {
   private final Ticker ticker;
   private final Duration slow;
 
-  /** Which other node is asked: the next one after each that has the same trouble. */
+  /** Selects the peer to probe. Advances after each failed probe. */
   private final AtomicInteger asked = new AtomicInteger();
 
   private final AtomicInteger witnesses = new AtomicInteger();
   private long lookedNanos;
 
   /**
-   * Looks from now on.
+   * Creates a detector.
    *
-   * @param database how this node finds it
-   * @param slow an answer after so long is as bad as this node's own
+   * @param database the state of the local region's circuit breaker
+   * @param slow the timeout of a probe
    */
   HomeWatch(Supplier<BreakerState> database, Membership membership, Duration slow, Ticker ticker) {
     this.database = database;
@@ -49,7 +49,7 @@ final class HomeWatch {
     this.lookedNanos = ticker.nanos();
   }
 
-  /** To be called every few milliseconds; looks once a second. */
+  /** Call every few milliseconds; checks once a second. */
   void keepTime() {
     long now = ticker.nanos();
     if (now - lookedNanos < EVERY.toNanos()) {

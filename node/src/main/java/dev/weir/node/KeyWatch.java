@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that certificates, keys and revocations count a moment after their files changed.
- * While a file cannot be used, what was read before does. On a thread of its own, as it reads.
+ * Reloads certificates, keys and revocations when their files change. While a file is unusable, its
+ * last good content stays in use. Needs its own thread, because it reads files.
  */
 final class KeyWatch {
 
@@ -29,10 +29,7 @@ final class KeyWatch {
     this.refresh = refresh;
   }
 
-  /**
-   * Exports how many seconds are left until the node's certificate ends: nobody else may notice
-   * before it does.
-   */
+  /** Exports the seconds until the node's certificate expires. */
   static void bindTo(MeterRegistry registry, Tls tls, InstantSource wall) {
     Gauge.builder(
             "weir.tls.certificate.left",
@@ -47,10 +44,10 @@ final class KeyWatch {
         .register(registry);
   }
 
-  /** Begins to watch what stands at the node's doors, until the thread is shut down. */
+  /** Reloads the server's TLS and authentication files until {@code thread} is shut down. */
   static void start(Protection protection, ScheduledExecutorService thread) {
     protection.tls().ifPresent(tls -> start(tls, thread));
-    // By itself: a revocation counts while a certificate is broken.
+    // A separate task, so that revocations apply while a certificate is broken.
     start(
         () -> {
           protection.guard().refresh();
@@ -59,7 +56,7 @@ final class KeyWatch {
         thread);
   }
 
-  /** Begins to watch the files of one end of TLS, until the thread is shut down. */
+  /** Reloads the files of {@code tls} until {@code thread} is shut down. */
   static void start(Tls tls, ScheduledExecutorService thread) {
     start(tls::refresh, thread);
   }
@@ -80,7 +77,7 @@ final class KeyWatch {
     } catch (WeirException e) {
       problem = String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
-      // Or the thread would never look again.
+      // An escaping exception would cancel the task.
       problem = e.toString();
     }
     if (!problem.isEmpty() && !problem.equals(said)) {

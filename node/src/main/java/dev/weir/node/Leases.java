@@ -21,8 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Leases the numbers of this region to clients and nodes, by their deadlines, and counts them.
- * Never asks another region: only the node itself does, for its own number. For any thread.
+ * Leases the local region's worker numbers to clients and nodes. Never forwards a request to a
+ * remote region. Thread-safe.
  */
 final class Leases implements Leasing {
 
@@ -32,13 +32,13 @@ final class Leases implements Leasing {
   private final Counter granted;
   private final Counter refused;
 
-  /** When each number's last lease is over, on the ticker: a region's numbers at most. */
+  /** When each worker number's latest lease expires. Bounded by the region's worker numbers. */
   private final Map<Integer, Deadline> ends = new ConcurrentHashMap<>();
 
   /**
-   * Nothing is leased yet.
+   * Creates the service.
    *
-   * @param scheduler of one thread; its owner shuts it down
+   * @param scheduler single-threaded; the caller shuts it down
    */
   Leases(
       WorkerLeases numbers,
@@ -83,7 +83,7 @@ final class Leases implements Leasing {
         .thenApply(given -> new Reply.Leased(given.lease(), given.left()));
   }
 
-  /** The same lease, or a refusal by the deadline. */
+  /** Applies the deadline to {@code lease} and counts the outcome. */
   CompletionStage<WorkerGrant> counted(CompletionStage<WorkerGrant> lease, Deadline deadline) {
     return byDeadline(lease, deadline)
         .whenComplete((grant, failure) -> {
@@ -98,8 +98,8 @@ final class Leases implements Leasing {
   }
 
   /**
-   * Many wait for one look at the numbers, or for their turn, each with a deadline of its own. A
-   * number that is granted too late stays its holder's, who is given it when he asks again.
+   * Fails the request at its own deadline, because it may be waiting behind others. A number
+   * granted too late stays reserved, and the holder gets it on retry.
    */
   private CompletionStage<WorkerGrant> byDeadline(
       CompletionStage<WorkerGrant> grant, Deadline deadline) {

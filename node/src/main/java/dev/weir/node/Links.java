@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The other regions, as this node reaches them: a link to each. Any thread. */
+/** This node's clients of the remote regions, one per region. Thread-safe. */
 final class Links implements AutoCloseable {
 
   private record Link(PeerRegion peer, RegionLink link, Crossing crossing) implements Target {
@@ -43,7 +43,7 @@ final class Links implements AutoCloseable {
     this.links = links;
   }
 
-  /** Begins to connect to all of them. Does not block. */
+  /** Starts connecting to all regions. Does not block. */
   static Links start(List<PeerRegion> peers, Ground ground) {
     return new Links(peers.stream().map(peer -> link(peer, ground)).toList());
   }
@@ -53,31 +53,31 @@ final class Links implements AutoCloseable {
     return new Link(peer, link, new Crossing(link, ground.ticker()));
   }
 
-  /** Lets reads go that waited for a moment; to be called every few milliseconds by one thread. */
+  /** Sends the batched reads that are due. One thread calls this every few milliseconds. */
   void keepTime() {
     links.forEach(each -> each.crossing().keepTime());
   }
 
-  /** In the order in which they stand in. */
+  /** Returns the regions in failover order. */
   List<Target> targets() {
     return List.copyOf(links);
   }
 
-  /** The same, for writes that each of them must keep. */
+  /** Returns the regions as targets of multi-region writes. */
   List<OtherRegion> others() {
     return links.stream().map(each -> new OtherRegion(each.peer().number(), each.link())).toList();
   }
 
-  /** How far the clocks of other regions' nodes are ahead of this node's. */
+  /** Returns how far the clocks of remote nodes are ahead of this node's. */
   List<Duration> clockLeads() {
     return links.stream().flatMap(each -> each.link().clockLeads().stream()).toList();
   }
 
   /**
-   * Leases in the first region that can be reached what this region's database could not give. The
-   * number is that region's, and so are the ids that are made with it.
+   * Leases a worker number from the first reachable region. Ids generated with it carry that
+   * region's number.
    *
-   * @param failure why this region could not
+   * @param failure the local region's error, returned if no region is reachable
    */
   CompletionStage<WorkerGrant> lease(
       UUID holder, OptionalInt kept, Deadline deadline, Throwable failure) {

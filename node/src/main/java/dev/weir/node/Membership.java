@@ -43,10 +43,7 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A node among the others of its region: what it owns, the connections to its peers, the room that
- * sends requests to their owners, and what is known of hot channels.
- */
+/** A node's part in its region: range ownership, connections to peers, routing and hot channels. */
 final class Membership implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Membership.class);
@@ -59,13 +56,13 @@ final class Membership implements AutoCloseable {
   private final Spreading spreading;
   private final HotSettings hot;
 
-  /** Hot channels whose readers may come from elsewhere; nobody's until a bridge is there. */
+  /** Reads per second that may fail over from remote regions; 0 without a bridge. */
   private volatile ToLongFunction<ChannelId> awaited = channel -> 0;
 
-  /** Whether this node alone cannot use the database. */
+  /** Whether this node cannot use the database although its peers can. */
   private boolean cutOff;
 
-  /** Guarded by this, as the next one. */
+  /** Guarded by this, as is {@code clockIsWrong}. */
   private boolean drainIsAsked;
 
   private boolean clockIsWrong;
@@ -100,7 +97,7 @@ final class Membership implements AutoCloseable {
     }
   }
 
-  /** Takes part in the region. */
+  /** Joins the region. */
   static Membership on(NodeConfig config, Footing footing) {
     Ownership ownership =
         Ownership.on(
@@ -119,29 +116,29 @@ final class Membership implements AutoCloseable {
   }
 
   /**
-   * The room that sends requests to their owners, or on to {@code here}; and to the standby what an
-   * owner could not serve.
+   * Returns the handler that sends a request to its owner, or to {@code here}. If the owner fails,
+   * the handler tries the standby.
    *
-   * @param door where requests enter that nobody else could be asked for
-   * @param budget of second attempts
+   * @param door takes the requests that no peer could be reached for
+   * @param budget limits the retries
    */
   Room route(Room here, Supplier<Room> door, RetryBudget budget) {
     Route route = new Route(self, here, door, this::ask, ownership::table, this::took);
     return new StandbyRetry(route, self, this::ask, ownership::table, budget);
   }
 
-  /** The room that counts the reads that clients ask of this node. */
+  /** Returns a handler that counts the reads from clients. */
   Room countClients(Room next) {
     return new Heat(
         next, count("clients", clientReads), (read, call) -> !call.forwarded() && !isProbe(read));
   }
 
-  /** The room that counts the reads that the database is asked. */
+  /** Returns a handler that counts the reads sent to the database. */
   Room countDatabase(Room next) {
     return new Heat(next, count("database", databaseReads), (read, _) -> !isProbe(read));
   }
 
-  /** Probes of other nodes would show as readers of channel 0. */
+  /** Probes of other nodes would otherwise count as reads of channel 0. */
   private static boolean isProbe(Request<?> read) {
     return Probe.NOTHING.equals(read);
   }
@@ -154,12 +151,12 @@ final class Membership implements AutoCloseable {
     return top::add;
   }
 
-  /** How far the clocks of the region's other nodes are ahead of this node's. */
+  /** Returns how far the peers' clocks are ahead of this node's. */
   List<Duration> clockLeads() {
     return peers.clockLeads();
   }
 
-  /** To be called every few milliseconds; does not block. */
+  /** Call every few milliseconds. Does not block. */
   void keepTime() {
     clientReads.keepTime();
     databaseReads.keepTime();
@@ -176,22 +173,22 @@ final class Membership implements AutoCloseable {
     }
   }
 
-  /** Advice about a channel, if it is hot. */
+  /** Returns the advice to spread a channel's readers; empty unless the channel is hot. */
   Optional<Spread> spread(ChannelId channel) {
     int nodes = spreading.nodes(channel);
     return nodes > 1 ? Optional.of(new Spread(nodes, hot.lasting())) : Optional.empty();
   }
 
   /**
-   * Spreads also the readers who may come from elsewhere.
+   * Includes readers that may fail over from remote regions in the spreading.
    *
-   * @param perSecond how many reads of a channel may come a second; asked for each answer
+   * @param perSecond a channel's expected reads per second; called for every answer
    */
   void await(ToLongFunction<ChannelId> perSecond) {
     awaited = perSecond;
   }
 
-  /** Tells the region that this node serves, and the door by which table it does. */
+  /** Announces that this node serves, and passes each new range table to the server. */
   void announce(NodeAddress address, NodeAddress admin, Door door) {
     ownership.announce(
         new Member(self, address),
@@ -202,7 +199,7 @@ final class Membership implements AutoCloseable {
         });
   }
 
-  /** Gives this node's ranges away, or takes some again, as operators ask. */
+  /** Starts or undoes a drain that an operator requested. */
   synchronized void drain(boolean away) {
     drainIsAsked = away;
     ownership.drain(drainIsAsked || clockIsWrong);
@@ -216,7 +213,7 @@ final class Membership implements AutoCloseable {
     }
   }
 
-  /** The same while this node alone cannot use the database. For one thread. */
+  /** Gives this node's ranges away while it is isolated from the database. One thread only. */
   void cutOff(boolean now) {
     if (cutOff != now) {
       cutOff = now;
@@ -228,7 +225,7 @@ final class Membership implements AutoCloseable {
     }
   }
 
-  /** Another node that serves, if there is one: each number in a row is the next one's. */
+  /** Picks a serving peer, if there is one. Consecutive numbers pick consecutive peers. */
   Optional<NodeId> another(int number) {
     List<NodeId> others =
         status().members().stream()
@@ -241,34 +238,34 @@ final class Membership implements AutoCloseable {
         : Optional.of(others.get(Math.floorMod(number, others.size())));
   }
 
-  /** Says that the node goes for a moment; the stage completes when the region knows it. */
+  /** Announces a restart. Completes when the region knows. */
   CompletionStage<Void> restart() {
     return ownership.restart();
   }
 
-  /** The table that this node serves by. */
+  /** Returns the range table in use. */
   Optional<RangeTable> table() {
     return ownership.table();
   }
 
-  /** The region as this node sees it. */
+  /** Returns this node's view of the region. */
   OwnershipStatus status() {
     return ownership.status();
   }
 
-  /** Whether this node gives its ranges away, or has done so. */
+  /** Whether this node is draining or drained. */
   boolean isDraining() {
     return status().members().stream()
         .anyMatch(
             member -> member.member().node().equals(self) && member.phase() == Phase.DRAINING);
   }
 
-  /** What clients read most. */
+  /** Returns the channels that clients read most. */
   TopChannels clientReads() {
     return clientReads;
   }
 
-  /** What is read most from the database. */
+  /** Returns the channels that cause the most database reads. */
   TopChannels databaseReads() {
     return databaseReads;
   }

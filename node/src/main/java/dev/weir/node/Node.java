@@ -44,21 +44,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node: starts its parts in order and stops them in reverse.
+ * A running node. Starts its parts in order and stops them in reverse.
  *
  * <pre>
- *   start:  operators' port ─► database, if it is the node's own ─► threads ─► store
- *           ─► region joined ─► core ─► worker's number ─► server
- *           ─► bridge to other regions ─► announced
- *   stop:   restart announced ─► no new requests ─► answers in flight ─► connections
- *           ─► worker's number ─► region left ─► store ─► threads ─► database
- *           ─► operators' port
+ *   start:  admin port ─► embedded database, if any ─► event loops ─► store ─► join region
+ *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► announce
+ *   stop:   announce restart ─► refuse new requests ─► finish requests ─► worker lease
+ *           ─► leave region ─► store ─► event loops ─► database ─► admin port
  * </pre>
  *
- * <p>What it does for its clients is in {@link NodeCore}; here are the machine, the database and
- * the cluster that this stands on.
+ * <p>{@link NodeCore} holds the logic. This class gives it real threads, sockets, a database and a
+ * cluster.
  *
- * <p>{@link #start} and {@link #close} block and are for one thread.
+ * <p>{@link #start} and {@link #close} block; call them from one thread.
  */
 public final class Node implements AutoCloseable {
 
@@ -67,11 +65,11 @@ public final class Node implements AutoCloseable {
   private static final Duration RESTART_SAID = Duration.ofSeconds(2);
   private static final Duration LEASE_ENDED = Duration.ofMillis(500);
 
-  /** What is wrong with a database that is about to start, or to be restored. */
+  /** Errors of a database that is still starting or being restored. */
   private static final Set<ErrorCode> MAY_PASS =
       Set.of(ErrorCode.DATABASE_UNREACHABLE, ErrorCode.UNAVAILABLE);
 
-  /** A thread that serves connections does nothing that takes so long. */
+  /** An event loop that is unresponsive for this long makes the node not ready. */
   private static final Duration BLOCKED = Duration.ofMillis(800);
 
   private final NodeConfig config;
@@ -79,7 +77,7 @@ public final class Node implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
-  /** What to close, latest first. */
+  /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
   private NodeAddress address;
@@ -93,19 +91,18 @@ public final class Node implements AutoCloseable {
   }
 
   /**
-   * Starts a node; when this returns it serves.
+   * Starts a node. Blocks until it serves.
    *
-   * @throws WeirException {@code DATABASE_UNREACHABLE}, {@code PORT_TAKEN}; then nothing is left
-   *     running
+   * @throws WeirException {@code DATABASE_UNREACHABLE}, {@code PORT_TAKEN}; nothing is left running
    */
   public static Node start(NodeConfig config) {
     return start(config, () -> () -> {});
   }
 
   /**
-   * The same with a database that the node starts before it connects, and stops last.
+   * Starts a node with its own database, which the node stops last.
    *
-   * @param database starts it; blocks
+   * @param database starts the database; blocks
    */
   static Node start(NodeConfig config, Supplier<AutoCloseable> database) {
     Node node = new Node(config);
@@ -120,7 +117,7 @@ public final class Node implements AutoCloseable {
 
   private void start(Supplier<AutoCloseable> database) {
     measureMachine();
-    // First of all: whoever restarts nodes that do not live must see that this one does.
+    // The admin port comes first, so that liveness probes succeed during a long start.
     AdminServer admin =
         keep(
             AdminServer.start(
@@ -175,7 +172,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** The machine, the database and the region's cluster, which is joined here. */
+  /** Joins the region's cluster and returns the production platform. */
   private Footing footing(CqlStore store) {
     return new Footing(
         ground,
@@ -190,7 +187,7 @@ public final class Node implements AutoCloseable {
         registry);
   }
 
-  /** Waits until the node can name messages, or no longer than for the database. */
+  /** Waits for the first worker lease, at most {@code database.wait}. */
   private void awaitLease(NodeCore core) {
     try {
       var lease =
@@ -206,7 +203,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** A number that is not given back is free when its lease is over. */
+  /** Best effort: the worker number is free anyway when its lease expires. */
   private static void endLease(NodeCore core) {
     try {
       core.endLease().toCompletableFuture().get(LEASE_ENDED.toMillis(), TimeUnit.MILLISECONDS);
@@ -227,7 +224,7 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  /** Begins to join the other regions, if there are any. */
+  /** Starts the bridge, if one is configured. */
   private Optional<Bridge> bridge(NodeCore core, Supplier<List<Check>> checks) {
     if (config.bridge().isEmpty()) {
       return Optional.empty();
@@ -266,7 +263,7 @@ public final class Node implements AutoCloseable {
         well ? "breaker closed" : FailoverViews.word(home.state()) + ": " + home.lastReason());
   }
 
-  /** Opens the store, again and again while the database does not answer. */
+  /** Opens the store. Retries transient errors for up to {@code database.wait}. */
   private CqlStore openStore(Loops loops) {
     Ticker ticker = ground.ticker();
     long patienceEnds = ticker.nanos() + config.databaseWait().toNanos();
@@ -322,11 +319,11 @@ public final class Node implements AutoCloseable {
     return new Check("server", true, core.door().connections() + " connections");
   }
 
-  /** A node whose requests another region serves is as good as any: nobody should restart it. */
+  /** The node stays ready while a remote region can serve its requests. */
   private static Check databaseCheck(CqlStore store, FailoverStatus failover) {
     Optional<String> missing = store.missing();
     if (missing.isPresent()) {
-      // In all regions: they share the keyspace.
+      // Failover cannot help, because all regions share the keyspace.
       return new Check("database", false, missing.get());
     }
     long nodes = store.connectedNodes();
@@ -363,12 +360,12 @@ public final class Node implements AutoCloseable {
     return part;
   }
 
-  /** Where clients connect, with the port that was chosen. */
+  /** Returns the client address, with the port actually bound. */
   public NodeAddress address() {
     return address;
   }
 
-  /** Where operators ask, with the port that was chosen. */
+  /** Returns the admin address, with the port actually bound. */
   public NodeAddress adminAddress() {
     return adminAddress;
   }

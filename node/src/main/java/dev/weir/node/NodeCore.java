@@ -34,17 +34,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node without a machine: its rooms, its place in its region, its door, on whatever {@link
- * Footing} it is given. Starts no thread, opens no socket, reads no clock and draws no chance but
- * through that.
+ * The logic of a node: request pipeline, membership and connection handling. All threads, sockets,
+ * clocks and randomness come from the {@link Footing}, so the simulator can run it.
  *
  * <pre>
- *   start:  region ─► links ─► orders ─► rooms ─► worker's number asked for ─► door
+ *   start:  membership ─► region clients ─► overrides ─► pipeline ─► lease request ─► acceptor
  *   stop:   in reverse
  * </pre>
  *
- * <p>{@link #start} and {@link #close} are for one thread, the rest is for any. Nothing blocks but
- * {@link #close}, which waits for the threads of the footing, if it has any.
+ * <p>Call {@link #start} and {@link #close} from one thread; the rest is thread-safe. Only {@link
+ * #close} blocks, while it waits for the platform's threads.
  */
 public final class NodeCore implements AutoCloseable {
 
@@ -53,7 +52,7 @@ public final class NodeCore implements AutoCloseable {
   private final NodeConfig config;
   private final Footing footing;
 
-  /** What to close, latest first. */
+  /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
   private final ClockWatch clocks;
@@ -115,10 +114,7 @@ public final class NodeCore implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts a node's inside. It serves whoever comes to its door from now on, and owns nothing
-   * before it is {@linkplain #announce announced}.
-   */
+  /** Starts the core. It serves connections at once, but owns no range until {@link #announce}. */
   public static NodeCore start(NodeConfig config, Footing footing) {
     return new NodeCore(config, footing);
   }
@@ -149,8 +145,8 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /**
-   * The number that this node names messages with: of its own region, or else of another one.
-   * Nobody else's request makes a node ask another region for a number, so no request comes back.
+   * Leases this node's own worker number from the local region, or else from a remote one. Only
+   * this lease crosses regions, so lease requests cannot loop.
    */
   private record OwnNumber(WorkerLeases numbers, Links links, Leases leases)
       implements NodeLease.Source {
@@ -175,71 +171,68 @@ public final class NodeCore implements AutoCloseable {
     return part;
   }
 
-  /** Where connections come in. */
+  /** Returns the acceptor of client connections. */
   public Door door() {
     return door;
   }
 
-  /** Where all that comes to the door is passed on to. */
+  /** Returns the first handler of the pipeline. */
   Room room() {
     return rooms.door();
   }
 
-  /** What stands at this node's doors. */
+  /** Returns the TLS and authentication of the node's ports. */
   Protection doors() {
     return protection;
   }
 
   /**
-   * The first lease of a number for this node's own names; fails if every number is taken. Asking
-   * goes on.
+   * Completes with this node's first worker lease. Fails if all numbers are taken; the node keeps
+   * trying.
    */
   public CompletionStage<WorkerLease> leased() {
     return names.firstLease();
   }
 
-  /**
-   * Gives the node's number back, so that a later start may have it. The node names no message any
-   * more. To be called when no request can come.
-   */
+  /** Stops generating ids and releases the worker number. Call after the last request. */
   public CompletionStage<Void> endLease() {
     return names.end();
   }
 
   /**
-   * Tells the region that this node serves.
+   * Announces to the region that this node serves.
    *
    * @param address where clients and other nodes reach it
-   * @param admin where operators do
+   * @param admin where operators reach it
    */
   public void announce(NodeAddress address, NodeAddress admin) {
     membership.announce(address, admin, door);
   }
 
-  /** Gives this node's ranges away, or takes some again. */
+  /** Starts or undoes a drain. */
   public void drain(boolean away) {
     membership.drain(away);
   }
 
-  /** Says that the node goes for a moment; the stage completes when the region knows it. */
+  /** Announces a restart. Completes when the region knows. */
   public CompletionStage<Void> restart() {
     return membership.restart();
   }
 
   /**
-   * Spreads also the readers who may come from elsewhere.
+   * Includes readers that may fail over from remote regions in the spreading.
    *
-   * @param perSecond how many reads of a channel may come a second; asked for each answer
+   * @param perSecond a channel's expected reads per second; called for every answer
    */
   public void await(ToLongFunction<ChannelId> perSecond) {
     membership.await(perSecond);
   }
 
   /**
-   * Compares the node's clock with all others that it knows. Its ranges go to other nodes while it
+   * Compares the node's clock with all known clocks. The node gives its ranges away while its clock
    * is wrong.
    *
-   * @param database how far the database's clock is ahead, if it answered
+   * @param database how far the database's clock is ahead; empty if it did not answer
    */
   public void compareClocks(Optional<Duration> database) {
     List<Duration> leads = new ArrayList<>(membership.clockLeads());
@@ -250,42 +243,42 @@ public final class NodeCore implements AutoCloseable {
     names.clockCompared(clocks.check().ok());
   }
 
-  /** Whether the node's clock is right. */
+  /** Returns the readiness check of the clock. */
   Check clock() {
     return clocks.check();
   }
 
-  /** What operators have ordered of whole regions, as this node knows it. */
+  /** Returns the operators' overrides that this node knows. */
   public OrderBook orders() {
     return orders;
   }
 
-  /** The table that this node serves by. */
+  /** Returns the range table in use. */
   public Optional<RangeTable> table() {
     return membership.table();
   }
 
-  /** The region as this node sees it. */
+  /** Returns this node's view of the region. */
   public OwnershipStatus ownership() {
     return membership.status();
   }
 
-  /** Which region serves, and why. */
+  /** Returns which regions serve, and why. */
   public FailoverStatus failover() {
     return rooms.failover();
   }
 
-  /** What is tried again, and may be. */
+  /** Returns the budget of retries and hedges. */
   public RetryBudget budget() {
     return rooms.budget();
   }
 
-  /** What the node has to do, and what its database could take, from now on. */
+  /** Returns a new meter of this node's load. */
   Pace pace() {
     return new Pace(times::answered, rooms::atDatabase, rooms::databaseLimit, footing.ticker());
   }
 
-  /** How much is under way now. */
+  /** Returns the current counts of work in flight. */
   public UnderWay underWay() {
     return rooms.underWay(door.connections());
   }

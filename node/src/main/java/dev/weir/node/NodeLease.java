@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker's number with which this node names messages for clients that have none. Without it
- * the node serves everything else.
+ * Keeps the node's own worker lease, which it needs to generate ids for clients without one. All
+ * other requests work without it.
  */
 final class NodeLease {
 
@@ -29,16 +29,16 @@ final class NodeLease {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /**
-   * Between two questions while the database gives no answer: a region without numbers names no
-   * messages. Clients, of which there are many more, wait for up to half a minute.
+   * The longest back-off while the database does not answer. Clients wait up to 30 s, but nodes are
+   * few and appends depend on their leases.
    */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
-  /** Where the node's leases come from. */
+  /** Grants the node's leases. */
   interface Source {
     CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline);
 
-    /** Takes back the rest of a lease, in which the holder names nothing. */
+    /** Takes back the unused rest of a lease. */
     CompletionStage<Void> end(UUID holder, WorkerLease rest, Deadline deadline);
   }
 
@@ -49,17 +49,17 @@ final class NodeLease {
   private final LeaseKeeper keeper;
   private final CompletableFuture<WorkerLease> exhausted = new CompletableFuture<>();
 
-  /** Whether the last question failed, though numbers may be free. */
+  /** Whether the last request failed for a reason other than {@code WORKERS_EXHAUSTED}. */
   private volatile boolean unanswered;
 
   private volatile boolean ended;
 
   /**
-   * Nothing is asked for yet.
+   * Requests nothing until {@link #start}.
    *
-   * @param holder this start of this node, and nothing else
-   * @param namer gets the leases
-   * @param scheduler of one thread; its owner shuts it down
+   * @param holder unique to this start of this node
+   * @param namer receives the leases
+   * @param scheduler single-threaded; the caller shuts it down
    */
   NodeLease(
       UUID holder,
@@ -96,14 +96,14 @@ final class NodeLease {
   }
 
   /**
-   * Begins to ask. The stage completes when the first lease is there, or fails when every number is
-   * taken; asking goes on behind the node's back.
+   * Completes with the first lease, or fails if all numbers are taken. Requests continue in the
+   * background either way.
    */
   CompletableFuture<WorkerLease> start() {
     return keeper.start().applyToEither(exhausted, lease -> lease);
   }
 
-  /** Names nothing from here on, and gives the number back. */
+  /** Stops generating ids and releases the worker number. */
   CompletionStage<Void> end() {
     ended = true;
     return namer

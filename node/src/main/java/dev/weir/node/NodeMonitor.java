@@ -10,7 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The state of a node's own database and its recent requests, for {@code weir status}. */
+/** Provides the local database's health and the recent traffic for {@code weir status}. */
 final class NodeMonitor implements AutoCloseable {
 
   private final CqlStore store;
@@ -20,7 +20,7 @@ final class NodeMonitor implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("weir-monitor").factory());
 
-  /** Samples {@code requests} until it is closed. */
+  /** Samples {@code requests} until {@link #close}. */
   NodeMonitor(CqlStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
     this.store = store;
     this.breaker = breaker;
@@ -29,7 +29,7 @@ final class NodeMonitor implements AutoCloseable {
     var _ = sampler.scheduleWithFixedDelay(requests::sample, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Unlike readiness, this does not count another region that stands in. */
+  /** Unlike readiness, this ignores failover to remote regions. */
   RegionView.Database database() {
     if (store.connectedNodes() == 0) {
       return new RegionView.Database(false, "no database node is connected");

@@ -16,28 +16,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * Names messages for clients without a worker number, also after the machine's clock was set.
+ * Generates message ids for clients without a worker number, and recovers from clock steps.
  *
- * <p>Names never run backwards, and a lease holds for a span of wall time. So neither is of use
- * once the clock has stepped by more than {@code limits.clock-drift}:
+ * <p>Ids never go backwards, and a lease covers a span of wall time. A clock step larger than
+ * {@code limits.clock-drift} therefore invalidates both:
  *
  * <ol>
- *   <li>From the step on, the node names nothing: the new time may be the wrong one.
- *   <li>When the clock is found right, the node begins anew with a new lease.
+ *   <li>After the step the node generates no ids, because the new time may be wrong.
+ *   <li>Once the clock is confirmed, the node starts over with a new lease.
  * </ol>
  *
- * <p>Any thread.
+ * <p>Thread-safe.
  */
 final class NodeNames implements LongFunction<MessageId> {
 
   /**
-   * Names by one setting of the clock.
+   * The generator and lease in use between two clock steps.
    *
-   * @param basisMillis wall time less ticker, which changes when the clock is set
+   * @param basisMillis wall time minus monotonic time; changes when the clock steps
    */
   private record Generation(Naming naming, NodeLease lease, long basisMillis) {}
 
-  /** Clients refuse names that are further ahead, whatever drift the node allows. */
+  /** Clients reject ids that are further ahead, whatever drift the node allows. */
   private static final long MAX_STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
   private final Footing footing;
@@ -52,9 +52,9 @@ final class NodeNames implements LongFunction<MessageId> {
   private boolean ended;
 
   /**
-   * Asks for a lease.
+   * Requests the first lease.
    *
-   * @param scheduler of one thread; its owner shuts it down
+   * @param scheduler single-threaded; the caller shuts it down
    */
   NodeNames(
       Footing footing,
@@ -70,7 +70,7 @@ final class NodeNames implements LongFunction<MessageId> {
 
   private Generation begin() {
     long basisMillis = basisMillis();
-    // Not the clock that answers carry: what one client has seen must not date others' messages.
+    // Separate from the clock in responses, so one client's timestamps cannot shift others' ids.
     HybridClock clock = new HybridClock(footing.wall());
     MessageNamer namer = new MessageNamer(clock, footing.ticker());
     Naming naming = new Naming(clock, namer, drift);
@@ -107,7 +107,7 @@ final class NodeNames implements LongFunction<MessageId> {
     return now.naming().apply(seenMicros);
   }
 
-  /** The clock was compared with others. */
+  /** Takes the result of a clock comparison, and starts over after a confirmed step. */
   synchronized void clockCompared(boolean right) {
     stepped |= hasSteppedSince(generation);
     if (stepped && right && !ended) {
@@ -117,12 +117,12 @@ final class NodeNames implements LongFunction<MessageId> {
     }
   }
 
-  /** Fails if every number is taken. Asking goes on. */
+  /** Fails if all worker numbers are taken; the node keeps trying. */
   CompletionStage<WorkerLease> firstLease() {
     return firstLease;
   }
 
-  /** Names nothing from here on, and gives the number back. */
+  /** Stops generating ids and releases the worker number. */
   synchronized CompletionStage<Void> end() {
     ended = true;
     return generation.lease().end();

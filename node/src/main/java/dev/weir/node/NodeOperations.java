@@ -30,13 +30,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Shows operators a node's membership, and drains it for them. */
+/** Implements the admin API on a running node. */
 final class NodeOperations implements Operations {
 
   private static final Duration DRAIN_SAID = Duration.ofSeconds(2);
   private static final Duration LOOK = Duration.ofMillis(5);
 
-  /** Addresses to listen at that nobody can connect to. */
+  /** Listen addresses that cannot be connected to. */
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
   private final Identity identity;
@@ -100,7 +100,9 @@ final class NodeOperations implements Operations {
         member.standby());
   }
 
-  /** A node knows of itself; of the others it knows who made the table. */
+  /**
+   * A node knows whether it coordinates. Otherwise the author of the table counts as coordinator.
+   */
   private boolean isCoordinator(MemberStatus member, OwnershipStatus status) {
     if (member.member().node().equals(identity.node()) || status.coordinator()) {
       return member.member().node().equals(identity.node()) && status.coordinator();
@@ -112,7 +114,7 @@ final class NodeOperations implements Operations {
             .orElse(false);
   }
 
-  /** Who listens everywhere is reached where clients reach it. */
+  /** Replaces a wildcard admin host with the member's client host. */
   private static NodeAddress reachable(MemberStatus member) {
     return WILDCARDS.contains(member.admin().host())
         ? new NodeAddress(member.member().address().host(), member.admin().port())

@@ -5,10 +5,7 @@ import dev.weir.node.bridge.Load;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/**
- * What a node has to do, for other regions to know: the rate between two looks, and what is in
- * flight. For one thread.
- */
+/** Measures this node's request rate and requests in flight for the bridge. Not thread-safe. */
 final class Pace {
 
   private final LongSupplier requests;
@@ -20,11 +17,11 @@ final class Pace {
   private long perSecond;
 
   /**
-   * Begins to count now.
+   * Starts measuring.
    *
-   * @param requests answered since the start
-   * @param inFlight requests at the database, and those that wait for it
-   * @param limit requests that the database is given at once now
+   * @param requests requests answered since the node started
+   * @param inFlight requests running at the database or queued for it
+   * @param limit the current concurrency limit of the database
    */
   Pace(LongSupplier requests, LongSupplier inFlight, LongSupplier limit, Ticker ticker) {
     this.requests = requests;
@@ -35,7 +32,7 @@ final class Pace {
     this.lastNanos = ticker.nanos();
   }
 
-  /** The load since the last look; looks less than half a second apart see the same rate. */
+  /** Returns the load since the last sample. The rate is updated at most every 500 ms. */
   Load look() {
     long nowNanos = ticker.nanos();
     long passed = nowNanos - lastNanos;

@@ -7,17 +7,17 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Another region that stands in for this one.
+ * A remote region that requests can fail over to.
  *
- * @param number of the region in message ids and tokens, 0 to 7
- * @param contacts where clients connect to some of its nodes; 1 to {@value #MAX_CONTACTS}
+ * @param number the region's number in message ids and session tokens, 0 to 7
+ * @param contacts client addresses of some of its nodes; 1 to {@value #MAX_CONTACTS}
  */
 public record PeerRegion(Region region, int number, List<NodeAddress> contacts) {
 
-  /** As many contacts of one region are enough to find the others. */
+  /** The most contacts per region. The other nodes are discovered through them. */
   public static final int MAX_CONTACTS = 64;
 
-  /** What is written in the configuration. */
+  /** The syntax in the configuration. */
   static final String FORM = "NAME/NUMBER = HOST:PORT, HOST:PORT";
 
   public PeerRegion {
@@ -34,10 +34,10 @@ public record PeerRegion(Region region, int number, List<NodeAddress> contacts) 
   }
 
   /**
-   * Reads {@code NAME/NUMBER = HOST:PORT, dns:NAME}.
+   * Parses {@code NAME/NUMBER = HOST:PORT, dns:NAME}.
    *
-   * @param ownPort of this node, which {@code dns:NAME} stands for
-   * @throws IllegalArgumentException with the text and the form expected
+   * @param ownPort the port for {@code dns:NAME}
+   * @throws IllegalArgumentException with the text and the expected syntax
    */
   static PeerRegion parse(String text, int ownPort) {
     String[] sides = text.split("=", -1);

@@ -24,7 +24,7 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Shows operators all regions, and takes their orders. Any thread. */
+/** Lists the regions for operators and applies their overrides. Thread-safe. */
 final class RegionDesk {
 
   private final Identity identity;
@@ -35,10 +35,10 @@ final class RegionDesk {
   private final InstantSource wall;
 
   /**
-   * A desk.
+   * Creates the operations.
    *
-   * @param number of the node's region, as in message ids
-   * @param failover what the node does about regions that fail
+   * @param number the local region's number in message ids
+   * @param failover the node's current failover state
    */
   RegionDesk(
       Identity identity,
@@ -55,7 +55,7 @@ final class RegionDesk {
     this.wall = wall;
   }
 
-  /** All regions, as this node knows them. */
+  /** Returns this node's view of all regions. */
   RegionsView regions() {
     Instant now = wall.instant();
     RegionViews views = new RegionViews(identity.region(), book.known(), now);
@@ -68,7 +68,7 @@ final class RegionDesk {
         failover.get());
   }
 
-  /** The node's own region first; without a bridge, nothing is known even of that. */
+  /** Lists the local region first. Without a bridge, even that one has no digest. */
   private List<Neighbour> known() {
     List<Neighbour> known = new ArrayList<>();
     known.add(
@@ -86,7 +86,7 @@ final class RegionDesk {
   }
 
   /**
-   * Gives an order, if it makes sense; blocks while the database is asked to keep it.
+   * Validates and applies an override. Blocks while the database stores it.
    *
    * @throws WeirException {@code INVALID_ARGUMENT}, {@code EVACUATION_REFUSED}
    */
@@ -111,7 +111,9 @@ final class RegionDesk {
     return new OrderedView(name, RegionViews.of(order, now), kept, explained);
   }
 
-  /** The numbers that an order rests on; refuses what they speak against. */
+  /**
+   * Checks the command's preconditions. Returns the preflight figures of an evacuation, else "".
+   */
   private String explain(Region region, List<Neighbour> known, RegionCommand command, Instant now) {
     Optional<Order> last = book.known().of(region);
     return switch (command) {

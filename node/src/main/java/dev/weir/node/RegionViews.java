@@ -20,9 +20,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What is known of regions, in the operators' words.
+ * Maps region statuses and overrides to their JSON views.
  *
- * @param home the node's own region
+ * @param home the local region
  */
 record RegionViews(Region home, Orders orders, Instant now) {
 

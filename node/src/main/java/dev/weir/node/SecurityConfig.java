@@ -9,27 +9,27 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * How those who talk to a node, and the node itself, prove who they are.
+ * The node's encryption and authentication.
  *
- * @param tls empty for no encryption
- * @param access by what others are judged; empty if everybody may do everything
+ * @param tls empty disables encryption
+ * @param access empty disables authentication
  */
 record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
 
-  /** Nothing is encrypted, nobody is judged. */
+  /** Neither encryption nor authentication. */
   static final SecurityConfig NONE = new SecurityConfig(Optional.empty(), Optional.empty());
 
-  /** Whether it is enough for a network with others in it. */
+  /** Whether connections are both encrypted and authenticated. */
   boolean isWhole() {
     return tls.isPresent() && access.isPresent();
   }
 
-  /** What nodes can speak to each other with; empty unless they know who signs for nodes. */
+  /** Returns the TLS context for cluster traffic; empty without {@code server.tls.authorities}. */
   Optional<SSLContext> amongNodes() {
     return tls.filter(Tls::hasAuthorities).map(Tls::lasting);
   }
 
-  /** What stands at the doors. Blocks while files are read. */
+  /** Loads the keys. Blocks while it reads the files. */
   Protection protection(InstantSource wall) {
     return new Protection(tls, access.map(some -> Guard.of(some, wall)).orElseGet(Guard::open));
   }

@@ -1,16 +1,16 @@
 package dev.weir.node;
 
 /**
- * How much is under way in a node at one moment.
+ * A snapshot of the work in flight in a node.
  *
- * @param connections open
- * @param waiters readers who wait for a flight
- * @param flights that somebody waits for
- * @param fullest readers who boarded the flight that most have boarded, gone or not
- * @param requests sent to the database or to another node
+ * @param connections open connections
+ * @param waiters reads that wait for a flight
+ * @param flights flights with waiters
+ * @param fullest reads that joined the largest flight, including cancelled ones
+ * @param requests requests sent to the database or to another node
  * @param journeys requests that no region has answered yet
- * @param database requests at this region's database
- * @param databaseLimit how many may be there now
+ * @param database requests running at the local database
+ * @param databaseLimit the current limit of {@code database}
  */
 public record UnderWay(
     int connections,

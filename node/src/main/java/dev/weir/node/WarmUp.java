@@ -21,11 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a little of what the database holds before a node is given ranges. A JVM that has just
- * started has classes to load and methods to compile, and whoever asked first would wait for that:
- * so the first reads are the node's own. They go the way of clients' reads, on the threads that
- * serve those, and are of channels that hold messages, for there is most to compile in taking a
- * page apart. An empty database needs none.
+ * Reads stored messages before the node takes ranges, so that no client waits for class loading and
+ * the JIT. The reads use the same pipeline and event loops as clients' reads. They target channels
+ * with messages, because decoding a page has the most code to compile. An empty database skips the
+ * warm-up.
  */
 final class WarmUp {
 
@@ -35,7 +34,7 @@ final class WarmUp {
   private static final int AT_ONCE = 8;
   private static final int PAGE = 50;
 
-  /** A database that takes longer has other worries. */
+  /** A slower database is left alone. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final Room room;
@@ -43,7 +42,6 @@ final class WarmUp {
   private final Ticker ticker;
   private final AtomicInteger reads = new AtomicInteger();
 
-  /** Reads from {@code room}, on {@code loops}. */
   WarmUp(Room room, Loops loops, Ticker ticker) {
     this.room = room;
     this.loops = loops;
@@ -51,10 +49,10 @@ final class WarmUp {
   }
 
   /**
-   * Blocks until the time is over, or less if there is nothing to read or reading fails: what keeps
-   * a node from reading does not keep it from starting.
+   * Reads for {@code time}, blocking. Returns early if there is nothing to read or reads fail; that
+   * never prevents the start.
    *
-   * @return how many pages were read
+   * @return the number of pages read
    */
   int read(Duration time) {
     long endNanos = ticker.nanos() + time.toNanos();
@@ -81,12 +79,12 @@ final class WarmUp {
         .join();
   }
 
-  /** Served here, whoever owns the channel. */
+  /** Marked as forwarded, so that this node serves it even if a peer owns the channel. */
   private Call call() {
     return Call.by(Deadline.in(PATIENCE, ticker)).forward();
   }
 
-  /** Reads one page after the other, on one thread. */
+  /** Reads pages one at a time on one event loop. */
   private final class Reader {
 
     private final List<ChannelId> channels;

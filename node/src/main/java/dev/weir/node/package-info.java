@@ -1,10 +1,9 @@
 /**
- * A node as a whole: its configuration, and the order in which its parts start and stop.
+ * Assembles a node from the other packages, and starts and stops its parts in order.
  *
- * <p>Start at {@link dev.weir.node.NodeCore}, which is a node but for its machine, then {@link
- * dev.weir.node.Node}, which gives it one. The only package that knows all others. No other starts
- * threads for what clients ask, and none reads the system's clocks: time, chance and threads are a
- * {@link dev.weir.node.Footing}.
+ * <p>Start at {@link dev.weir.node.NodeCore}, the node's logic. {@link dev.weir.node.Node} runs it
+ * on a real machine. Only this package depends on all others. Code on the request path gets its
+ * clocks, randomness and threads from a {@link dev.weir.node.Footing}.
  */
 @NullMarked
 package dev.weir.node;

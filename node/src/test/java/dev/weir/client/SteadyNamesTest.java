@@ -22,9 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Names keep to the time however long and fast messages are written: 50,000 a second, each append
- * takes 0.2 ms, all clocks are exact. The clocks and namers of clients and a node, without the rest
- * of both.
+ * Ids do not drift from wall time under sustained load: 50,000 appends per second, 0.2 ms each,
+ * with exact clocks. Uses only the clocks and id generators of clients and a node.
  */
 class SteadyNamesTest {
 
@@ -66,7 +65,7 @@ class SteadyNamesTest {
     return new WorkerLease(0, worker, START_MILLIS * 1_000, (START_MILLIS + 7_200_000) * 1_000);
   }
 
-  /** A client, of which some have a number of their own. */
+  /** A client, with or without a worker lease. */
   private final class Writer {
     private final CorrectedWall corrected = new CorrectedWall(wall, () -> nowNanos);
     private final HybridClock clock = new HybridClock(corrected);

@@ -22,10 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The shape of the house: one library, one package; rooms do not know each other. */
+/**
+ * Enforces the layout: each library is used by one package, and components do not depend on each
+ * other.
+ */
 class ArchitectureTest {
 
-  /** No rooms: words that several share, and how clusters are formed. */
+  /** Packages that any component may use. */
   private static final Set<String> SHARED =
       Set.of(
           "dev.weir.node.access",
@@ -122,12 +125,12 @@ class ArchitectureTest {
         .resideOutsideOfPackages(
             "dev.weir..",
             "java..",
-            "javax.net.ssl..", // Of java.base, too.
+            "javax.net.ssl..", // Also part of java.base.
             "org.jspecify.annotations..")
         .check(house);
   }
 
-  /** Else it could not be simulated. */
+  /** The simulator depends on this. */
   @Test
   void client_takesTimeThreadsAndSocketsFromItsGround() {
     noClasses()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Two regions of one node in front of one database, orders given at their operators' ports. */
+/** Applies overrides through the admin API of two single-node regions that share a database. */
 class BridgedNodeIT {
 
   private static final JsonMapper JSON = JsonMapper.builder().build();
@@ -58,7 +58,7 @@ class BridgedNodeIT {
     assertThat(ordered.get("explained").asString()).contains("us has 1000/s to spare");
     await().atMost(SOON).until(() -> share(eu, "/regions/0") == 40);
 
-    // The survivor must not go as well.
+    // The last serving region cannot be evacuated.
     assertThat(post(eu, "/regions/us/evacuate?expires_s=600").get("code").asString())
         .isEqualTo("EVACUATION_REFUSED");
 

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Whose clock is wrong, by what the others say. */
+/** Tests the vote on whether the node's clock is wrong. */
 class ClockWatchTest {
 
   private static final Duration SAME = Duration.ofMillis(-3);

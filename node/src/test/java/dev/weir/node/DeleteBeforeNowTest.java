@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * "Delete everything until now" was refused: the deletion was dated at the very time before which
- * it deletes.
+ * "Delete everything before now" is accepted, although its bound equals the deletion's own
+ * timestamp.
  */
 class DeleteBeforeNowTest {
 
@@ -62,7 +62,7 @@ class DeleteBeforeNowTest {
     }
   }
 
-  /** A machine's now may lie in the future: what comes until then is not meant. */
+  /** A client's clock may be ahead. Messages written until that time must survive. */
   @Test
   void nowOfAWrongClock_deletesNothingThatIsYetToCome() {
     Channel wrong = channel(Duration.ofSeconds(50));

@@ -26,15 +26,15 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node that is shown the same says the same, byte for byte and at the same times: nothing that it
- * does hangs on an address, a thread or a draw of its own.
+ * The same input makes a node send the same bytes at the same times. Nothing depends on identity
+ * hashes, threads or unseeded randomness.
  */
 class EqualRunsTest {
 
   private static final int CLIENTS = 12;
   private static final int REQUESTS = 1_500;
 
-  /** Three nodes before a slow database that fails now and then, and what their clients hear. */
+  /** Three nodes on a slow, flaky database, and the responses that their clients get. */
   private static final class Run {
 
     private final VirtualTime time = new VirtualTime();
@@ -85,7 +85,7 @@ class EqualRunsTest {
       clients.get(client).receive(bytes.flip());
     }
 
-    /** Some seconds of requests, during which one node gives its ranges away. */
+    /** Sends requests for some seconds while one node drains. */
     long go() {
       for (int number = 0; number < REQUESTS; number++) {
         say(random.nextInt(CLIENTS), 2 + number, new Query.Ask(request(number), level()));

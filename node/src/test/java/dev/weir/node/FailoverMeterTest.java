@@ -26,7 +26,7 @@ class FailoverMeterTest {
 
   private static final Region EU = new Region("eu");
 
-  /** Is never asked. */
+  /** Never called. */
   private static final Room NOBODY =
       new Room() {
         @Override

@@ -34,7 +34,7 @@ class FollowersMissNothingIT {
   private static final int MESSAGES = 1_000;
   private static final long EACH_MILLIS = 4;
 
-  /** Asks for what is new, again and again. */
+  /** Polls for new messages. */
   private static final class Follower {
 
     private final Channel channel;
@@ -45,7 +45,7 @@ class FollowersMissNothingIT {
       this.channel = channel;
     }
 
-    /** A page that a busy machine does not give is asked for again with the next poll. */
+    /** The next poll retries a read that fails on a busy machine. */
     void poll() {
       try {
         Page page = channel.page(cursor, 200);
@@ -57,12 +57,12 @@ class FollowersMissNothingIT {
     }
   }
 
-  /** An append reaches the database up to 40 ms after the message was named; each tenth 700 ms. */
+  /** The delay between generating an id and appending: up to 40 ms, or 700 ms for one in ten. */
   private static long delayMillis(SplittableRandom random) {
     return random.nextInt(10) == 0 ? 700 : random.nextInt(40);
   }
 
-  /** Names messages one after the other, and appends each a little later. */
+  /** Generates ids in order, and appends each message after a delay. */
   private static Set<MessageId> write(WeirClient client, ScheduledExecutorService timer) {
     SplittableRandom random = new SplittableRandom(1);
     Set<MessageId> acknowledged = ConcurrentHashMap.newKeySet();
@@ -87,7 +87,7 @@ class FollowersMissNothingIT {
     return acknowledged;
   }
 
-  /** Appends a message, again if need be. */
+  /** Appends a message, with retries. */
   private static void append(
       WeirClient client,
       MessageId id,

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A program that followed a channel by {@code newer} missed messages for good: those that were
- * named before a message that it had read, and kept after it.
+ * A follower that pages with {@code newer} sees every message, even one that is stored after a
+ * message with a higher id.
  */
 class FollowersMissNothingTest {
 
   private static final long MILLISECOND = 1_000_000;
 
-  /** Many messages come in parts of so many, each with a database of its own. */
+  /** Long runs are split into parts of this many messages, each with its own store. */
   private static final int PART = 25_000;
 
   private static ToLongFunction<SplittableRandom> about(long millis) {
@@ -26,7 +26,7 @@ class FollowersMissNothingTest {
         (long) (millis * MILLISECOND * (0.6 - Math.log(1 - random.nextDouble()) * 0.4));
   }
 
-  /** Some appends take nearly as long as a deadline may be. */
+  /** Some appends take almost the maximum deadline. */
   private static ToLongFunction<SplittableRandom> mostly20Millis() {
     return random ->
         random.nextInt(100) == 0

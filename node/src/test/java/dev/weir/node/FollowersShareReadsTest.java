@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** 300 followers who ask at the same time cost the database about as much as one. */
+/** 300 followers that poll at the same time cost the database about as much as one. */
 class FollowersShareReadsTest {
 
   private static final int FOLLOWERS = 300;
@@ -71,7 +71,7 @@ class FollowersShareReadsTest {
     time.pass(Duration.ofSeconds(1));
     int before = store.pages();
     for (int round = 0; round < ROUNDS; round++) {
-      // A part of them asks between two messages, so that the others are behind.
+      // A third of them polls between two messages, so that the cursors differ.
       writer.appendAsync(7, "x");
       time.pass(Duration.ofMillis(100));
       for (int i = round % 3; i < FOLLOWERS; i += 3) {

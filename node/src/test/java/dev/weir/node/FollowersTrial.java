@@ -20,7 +20,7 @@ import java.util.function.ToLongFunction;
 /** Ten writers of one channel, and programs that follow it by {@link Page#newer}. One thread. */
 final class FollowersTrial {
 
-  /** A node that takes any number of slow appends. */
+  /** Settings under which the node accepts any number of slow appends. */
   private static final Map<String, String> PATIENT =
       Map.of(
           "id", "eu-1",
@@ -31,7 +31,7 @@ final class FollowersTrial {
   private static final int WRITERS = 10;
   private static final Duration MAX_TIMEOUT = Duration.ofSeconds(60);
 
-  /** After the last append: longer than any message may be late. */
+  /** The wait after the last append; longer than any message can be late. */
   private static final Duration END = Duration.ofMinutes(3);
 
   private final VirtualTime time = new VirtualTime();
@@ -42,7 +42,7 @@ final class FollowersTrial {
   private int left;
   private int unseen;
 
-  /** Asks for what is new, again and again. */
+  /** Polls for new messages. */
   private final class Follower {
 
     private final Channel channel;
@@ -85,17 +85,17 @@ final class FollowersTrial {
   }
 
   /**
-   * What came of it.
+   * The outcome of a run.
    *
-   * @param missed of all followers together, as is {@code twice}
-   * @param unseen own messages that were not on the page that their writer read next
+   * @param missed summed over all followers, as is {@code twice}
+   * @param unseen messages missing from the next page that their own writer read
    */
   record Result(int acknowledged, long missed, long twice, int unseen) {}
 
   /**
-   * A node, the writers, and no follower yet.
+   * Starts a node without followers.
    *
-   * @param appendNanos how long an append takes the database
+   * @param appendNanos the database's latency for an append
    */
   FollowersTrial(long seed, ToLongFunction<SplittableRandom> appendNanos) {
     random = new SplittableRandom(seed);
@@ -125,7 +125,7 @@ final class FollowersTrial {
     return this;
   }
 
-  /** Has somebody append, and look for the message at once. */
+  /** Adds a client that appends and immediately reads its own message. */
   FollowersTrial talk(Channel channel) {
     talk(channel, Slice.newest());
     return this;
@@ -147,7 +147,7 @@ final class FollowersTrial {
         });
   }
 
-  /** Appends so many messages, so many a second. */
+  /** Appends {@code messages} at the given rate. */
   Result run(int messages, int perSecond) {
     left = messages;
     List<Channel> writers = new ArrayList<>();

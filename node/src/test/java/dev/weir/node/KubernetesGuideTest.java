@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** What docs/kubernetes.md prints is whole, and Weir takes each word of it. */
+/** Checks that the manifests of the Kubernetes guide are complete and that Weir accepts them. */
 class KubernetesGuideTest {
 
   private static final Pattern BLOCK = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
 
-  /** What Kubernetes puts into the variables of the first pod. */
+  /** The variables that Kubernetes sets in the first pod. */
   private static final Map<String, String> POD = Map.of("POD_NAME", "weir-0", "POD_IP", "10.1.2.3");
 
   @TempDir private Path directory;

@@ -29,7 +29,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** One of a region's two nodes loses the way to the database, on virtual time. */
+/** One of a region's two nodes loses its connection to the database. Runs on virtual time. */
 class LostDatabaseTest {
 
   private static final Duration SLOW = Duration.ofMillis(500);
@@ -56,10 +56,10 @@ class LostDatabaseTest {
   private boolean spansRegions;
   private final Set<ChannelId> repaired = new HashSet<>();
 
-  /** How requests failed. */
+  /** The error codes seen. */
   private final Set<ErrorCode> codes = EnumSet.noneOf(ErrorCode.class);
 
-  /** The same database by a way that may be cut. */
+  /** Wraps the store so that the test can cut or slow it. */
   private Store reached(BooleanSupplier cut, BooleanSupplier slow, ErrorCode failure) {
     return (Store)
         Proxy.newProxyInstance(
@@ -98,7 +98,7 @@ class LostDatabaseTest {
     return node.core().table().orElseThrow().owned(new NodeId(name));
   }
 
-  /** Appends once to each of many channels; how many failed. */
+  /** Appends once to each of 50 channels and returns the number of failures. */
   private int failures(VirtualNode node) {
     return failures(
         node,
@@ -107,7 +107,7 @@ class LostDatabaseTest {
                 channel, MessageId.of(time.millis(), 0, 9, asked++ % 1_000), 7, Body.of("hello")));
   }
 
-  /** The same of requests of any kind. */
+  /** Sends one request to each of 50 channels and returns the number of failures. */
   private int failures(VirtualNode node, Function<ChannelId, Request<?>> kind) {
     int failed = 0;
     for (int channel = 0; channel < 50; channel++) {
@@ -150,7 +150,7 @@ class LostDatabaseTest {
     assertThat(failures(two, read)).isZero();
   }
 
-  /** The owner did not keep it; the standby does not know. */
+  /** The write failed at the owner, and its outcome at the standby is unknown. */
   @Test
   void writeThatTheStandbyMayHaveKept_isInDoubt() {
     time.pass(Duration.ofSeconds(15));
@@ -160,7 +160,7 @@ class LostDatabaseTest {
     assertThat(codes).containsExactly(ErrorCode.OUTCOME_UNKNOWN);
   }
 
-  /** The nodes do not notice it at the same moment; it still answers both. */
+  /** The nodes notice the slowness at different times, and the database still answers both. */
   @Test
   void databaseThatIsSlowForAllNodes_movesNoRange() {
     time.pass(Duration.ofSeconds(15));
@@ -173,7 +173,7 @@ class LostDatabaseTest {
     }
   }
 
-  /** The first node that is asked has lost it, too. */
+  /** The first peer probed has lost the database too. */
   @Test
   void lastNodeThatReachesTheDatabase_getsAllRanges() {
     VirtualNode three =

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
- * Messages are dated by the time at which they are written, whatever other clients write and
- * however fast the database is.
+ * A message's id reflects when it was written, regardless of other clients and the database's
+ * speed.
  */
 class NamesKeepTimeTest {
 
@@ -24,7 +24,7 @@ class NamesKeepTimeTest {
   private final VirtualWires wires = new VirtualWires(time, 1);
   private final InMemoryStore store = new InMemoryStore(time, time, Duration.ofSeconds(60));
 
-  /** How far ahead of the time messages were dated, and how many were refused. */
+  /** How far ids ran ahead of the clock, and how many appends were rejected. */
   private static final class Dates {
     private long kept;
     private long refused;
@@ -64,8 +64,8 @@ class NamesKeepTimeTest {
   }
 
   /**
-   * Each answer told the client a time at the end of its message's millisecond, so the next message
-   * was dated a millisecond later, though less had passed. After a minute every append was refused.
+   * If each answer advanced the client's clock by a millisecond, faster appends would push ids
+   * ahead of real time. After a minute every append would be rejected.
    */
   @Test
   void fastDatabase_doesNotDateMessagesAheadOfTheTime() {
@@ -77,14 +77,14 @@ class NamesKeepTimeTest {
         appendForEver(client.channel(clients * 5 + channel), dates);
       }
     }
-    // Then messages were dated 200 ms ahead.
+    // Long enough for such a drift to reach 200 ms.
     time.pass(Duration.ofMillis(200));
     assertThat(dates.kept).isGreaterThan(9_000);
     assertThat(dates.refused).isZero();
     assertThat(dates.mostAheadMillis).isLessThanOrEqualTo(10);
   }
 
-  /** One client's clock was ahead: its writes moved the node's clock, and that all clients'. */
+  /** A client's fast clock must not spread through the node to other clients. */
   @Test
   void clientWithAWrongClock_datesNobodysMessages() {
     node(Duration.ofMillis(1));
@@ -105,7 +105,10 @@ class NamesKeepTimeTest {
     assertThat(own.mostAheadMillis).isLessThanOrEqualTo(1_000);
   }
 
-  /** What is written after something was read sorts after it, also if a wrong clock dated it. */
+  /**
+   * A message written after a read sorts after what was read, even if that id came from a wrong
+   * clock.
+   */
   @Test
   void answerToAMessageThatWasRead_sortsAfterIt() {
     node(Duration.ofNanos(200_000));

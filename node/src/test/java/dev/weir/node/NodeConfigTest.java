@@ -105,7 +105,7 @@ class NodeConfigTest {
     assertThat(problems(tls + authorities + keys + cluster)).isEmpty();
   }
 
-  /** The table told clients and other nodes to connect to 0.0.0.0, and they reached themselves. */
+  /** A client or peer that is told to connect to 0.0.0.0 would reach itself. */
   @Test
   void addressThatOthersAreTold_isNotAllOfThem() {
     String everywhere = "insecure: true\nlisten: '[::]:7400'\n";

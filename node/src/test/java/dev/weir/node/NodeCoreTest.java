@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Nodes of one region, in one thread, with time, network and database in its hand. */
+/** Runs the nodes of a region on one thread, with virtual time, network and database. */
 class NodeCoreTest {
 
   private final VirtualTime time = new VirtualTime();
@@ -39,7 +39,7 @@ class NodeCoreTest {
     return new VirtualNode(number, time, wires, region, store);
   }
 
-  /** Says what it is told, and keeps what is said to it. */
+  /** Sends the test's frames and records the responses. */
   private static final class Told implements FarEnd {
 
     private final HandFedConnection connection;

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A whole node, in this process, in front of a real database, asked by the thin client. */
+/** Tests an in-process node on a real database through the client. */
 @Isolated("a test counts the threads of the process")
 class NodeIT {
 
@@ -187,7 +187,7 @@ class NodeIT {
     }
   }
 
-  /** A node names the first few for each client. */
+  /** The node generates each client's first few ids. */
   private static void nameSome(WeirClient client) throws Throwable {
     for (int i = 0; i < 10; i++) {
       join(client.nameMessage());
@@ -262,8 +262,8 @@ class NodeIT {
 
   @Test
   void stoppedNode_leavesNoThread() {
-    // The node of all tests begins its last thread when it repeats its table, a second after it
-    // starts.
+    // The shared node starts its last thread when it republishes its table, a second after its
+    // start.
     await()
         .until(() ->
             Thread.getAllStackTraces().keySet().stream()
@@ -278,7 +278,7 @@ class NodeIT {
     await().untilAsserted(() -> assertThat(threadsSince(before)).isEmpty());
   }
 
-  /** Threads begun since, but for those that the JDK and Netty keep for the whole process. */
+  /** Returns the new threads, except the process-wide ones of the JDK and Netty. */
   private static List<Thread> threadsSince(Set<Thread> before) {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> !before.contains(thread))

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
 
-/** A node's own number, those of its clients, and what the node counts of them. */
+/** Tests the node's own worker lease, its clients' leases and their metrics. */
 class NodeLeaseTest {
 
   private static final UUID NODE = new UUID(1, 2);
@@ -39,7 +39,7 @@ class NodeLeaseTest {
   private final NodeLease lease =
       new NodeLease(NODE, namer, new OwnRegion(), scheduler, time, new SplittableRandom(1));
 
-  /** The numbers of a node that knows no other region. */
+  /** The lease source of a node without remote regions. */
   private final class OwnRegion implements NodeLease.Source {
 
     @Override

@@ -12,14 +12,14 @@ import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
- * What clients of the first releases say when they connect, and links between regions when they
- * need a number: HELLO, then LeaseWorker, whatever comes after it.
+ * Imitates the clients and region links of early releases, which send LeaseWorker right after
+ * HELLO.
  */
 final class OlderClient implements FarEnd {
 
   private OlderClient() {}
 
-  /** Connects, and asks for a number. */
+  /** Connects and requests a worker number. */
   static void lease(VirtualNode node, UUID holder) {
     HandFedConnection connection = node.accept("older", new OlderClient());
     say(connection, 1, new Query.Hello(1, 1, Payload.EMPTY, "older"));

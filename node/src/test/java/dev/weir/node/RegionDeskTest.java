@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node without a bridge: what operators may order all the same. */
+/** Tests the region commands on a node without a bridge. */
 class RegionDeskTest {
 
   private static final Region EU = new Region("eu");

@@ -39,8 +39,8 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two regions, each of which takes the other for the one that can help: a read of each goes to the
- * other when both databases fail, and waits for nothing that waits for it.
+ * When both databases fail, two regions fail over to each other. Their reads must not wait for each
+ * other.
  */
 class RegionsWaitInCirclesTest {
 
@@ -83,7 +83,7 @@ class RegionsWaitInCirclesTest {
     private List<CompletableFuture<Served<Answer>>> asked = new ArrayList<>();
 
     @Override
-    @SuppressWarnings("unchecked") // The test answers what was asked.
+    @SuppressWarnings("unchecked") // The test supplies an answer of the right type.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       CompletableFuture<Served<Answer>> outcome = new CompletableFuture<>();
       asked.add(outcome);
@@ -107,7 +107,7 @@ class RegionsWaitInCirclesTest {
     }
   }
 
-  /** A region of one node, its rooms in the order of {@link Rooms}. */
+  /** A single-node region with its handlers in the order of {@link Rooms}. */
   private static final class Site implements Target {
     private final Region region;
     private final int number;
@@ -159,7 +159,7 @@ class RegionsWaitInCirclesTest {
 
     @Override
     public Room room() {
-      // As over a link: whoever is asked by another region asks no other one.
+      // As on a real link, a request from a remote region does not fail over again.
       return new Room() {
         @Override
         public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {

@@ -9,8 +9,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two regions that cannot lease a number ask each other once. Each took the other's question for
- * one that it may pass on: thousands a second filled the link that failover depends on.
+ * Two regions that cannot lease worker numbers ask each other only once. A forwarding loop would
+ * flood the link that failover needs.
  */
 class RegionsWithoutNumbersTest {
 
@@ -44,7 +44,7 @@ class RegionsWithoutNumbersTest {
         new InMemoryStore(time, time, Duration.ofSeconds(60)));
   }
 
-  /** Each refuses itself, and the other. */
+  /** Each region rejects its own request and the other's. */
   @Test
   void bothRefuse_eachAsksTheOtherOnce() {
     time.pass(Duration.ofSeconds(1));
@@ -64,7 +64,7 @@ class RegionsWithoutNumbersTest {
     assertThat(us.leases("refused")).isZero();
   }
 
-  /** A link of an older node does not say what it is. */
+  /** An older node's link does not identify itself as a node. */
   @Test
   void requestOfAnOlderLink_isNotPassedOn() {
     time.pass(Duration.ofSeconds(1));

@@ -40,10 +40,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two nodes that trust each other by certificates, and their clients by access tokens. */
+/** Two nodes authenticate each other by certificates, and their clients by access tokens. */
 class SecuredNodesIT {
 
-  /** Far from those of other tests, and from those that the system gives. */
+  /** Outside the ports of other tests and the ephemeral range. */
   private static final int PORT = 17_540;
 
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -85,7 +85,7 @@ class SecuredNodesIT {
     await()
         .atMost(SOON)
         .until(() -> {
-          // They wait for the first connection, and go there before it tells who owns what.
+          // These requests go to the first connection, before the client has a range table.
           try (WeirClient client = WeirClient.on(config, Ground.machine())) {
             List<CompletableFuture<Found>> asked = new ArrayList<>();
             for (int channel = 0; channel < 50; channel++) {

@@ -16,8 +16,7 @@ import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Thousands of processes that end after a moment leave a region numbers for its nodes. They took
- * all of them, each for five minutes: a node that restarted could name no message.
+ * Thousands of short-lived clients must not use up the worker numbers that a restarting node needs.
  */
 class ShortLivedClientsTest {
 
@@ -42,7 +41,7 @@ class ShortLivedClientsTest {
     }
   }
 
-  /** Has a client do something, and closes it when that is done. */
+  /** Runs a task with a new client, then closes the client. */
   private void live(Function<WeirClient, CompletionStage<?>> life) {
     WeirClient client = client(1);
     CompletableFuture<?> lived = life.apply(client).toCompletableFuture();
@@ -51,7 +50,7 @@ class ShortLivedClientsTest {
     client.close();
   }
 
-  /** The former process left its number as it was, as after a crash. */
+  /** The old node does not release its number, as in a crash. */
   private void assertThatARestartedNodeAppends() {
     node.core().close();
     VirtualNode restarted = new VirtualNode(2, time, wires, region, store);
@@ -92,7 +91,7 @@ class ShortLivedClientsTest {
     return last;
   }
 
-  /** They lease a number as soon as they are connected, and give none back. */
+  /** Older clients lease a number on connecting and never release it. */
   @Test
   void olderClients_leaveNumbersToNodes() {
     inAMinute(CLIENTS, i -> OlderClient.lease(node, new UUID(7, i)));

@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** A store that takes its time, as chance has it, and now and then fails. */
+/** A store with random delays and occasional failures. */
 final class SlowStore implements Store {
 
   private static final long LONGEST_NANOS = Duration.ofSeconds(3).toNanos();
@@ -51,7 +51,7 @@ final class SlowStore implements Store {
         true);
   }
 
-  /** One that always takes the same time, and never fails. */
+  /** Creates a store with a fixed delay and no failures. */
   SlowStore(Store store, VirtualTime time, Duration delay) {
     this(store, time, delay::toNanos, () -> false, true);
   }
@@ -69,12 +69,12 @@ final class SlowStore implements Store {
     this.readsAreSlow = readsAreSlow;
   }
 
-  /** One whose writes take so long, and that never fails. */
+  /** Creates a store that delays only writes and never fails. */
   static SlowStore ofWrites(Store store, VirtualTime time, LongSupplier delayNanos) {
     return new SlowStore(store, time, delayNanos, () -> false, false);
   }
 
-  /** Pages that were asked for. */
+  /** Returns the number of pages requested. */
   int pages() {
     return pages;
   }

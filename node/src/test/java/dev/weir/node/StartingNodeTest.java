@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** What operators and their probes hear of a node whose database does not answer yet. */
+/** Tests the health endpoints of a node that is still waiting for its database. */
 class StartingNodeTest {
 
   @Test

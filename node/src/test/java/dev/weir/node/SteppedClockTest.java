@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node's clock is set five minutes ahead, and right again. On virtual time. */
+/** Steps a node's clock five minutes ahead and back. Runs on virtual time. */
 class SteppedClockTest {
 
   private static final Duration AHEAD = Duration.ofMinutes(5);
@@ -40,7 +40,7 @@ class SteppedClockTest {
     return id;
   }
 
-  /** A lone node knows the database's clock alone, and cannot tell which of the two is wrong. */
+  /** A single node knows only the database's clock, and cannot tell which of the two is wrong. */
   private void setAndCompare(Duration ahead) {
     machine.setClock(ahead);
     node.core().compareClocks(Optional.of(ahead.negated()));

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A node on virtual time and wires, and the connections that come to it. One thread. */
+/** A node on virtual time and a virtual network. One thread. */
 final class VirtualNode {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -23,7 +23,7 @@ final class VirtualNode {
     this(number, Map.of("id", "eu-" + number), time, wires, region, store);
   }
 
-  /** A node at port 7400 and so many, with these settings. */
+  /** Starts a node on port 7400 + {@code number}. */
   VirtualNode(
       int number,
       Map<String, String> settings,
@@ -72,12 +72,12 @@ final class VirtualNode {
     return server.accept(from, end);
   }
 
-  /** Leases that this node gave, or did not, as the metric's last word says. */
+  /** Returns the counter {@code weir.leases.<outcome>}. */
   double leases(String outcome) {
     return registry.get("weir.leases." + outcome).counter().count();
   }
 
-  /** Requests that took this way. */
+  /** Returns the number of requests with this routing outcome. */
   double count(String way) {
     return registry.get("weir.route.requests").tag("way", way).counter().count();
   }

@@ -24,7 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** What the nodes of a region share, in memory: all see the same at once. One thread. */
+/**
+ * A region's shared map, leases and overrides in memory. All nodes see changes at once. One thread.
+ */
 final class VirtualRegion implements LeaseTable, OrderTable {
 
   private final Map<Integer, LeaseRow> leases = new TreeMap<>();
@@ -100,13 +102,13 @@ final class VirtualRegion implements LeaseTable, OrderTable {
     }
   }
 
-  /** Has the database change no lease, as without a quorum. */
+  /** Makes lease writes fail, as without a quorum. */
   void refuseLeases() {
     breakLeases(
         CompletableFuture.failedStage(new WeirException(ErrorCode.UNAVAILABLE, "no quorum")));
   }
 
-  /** Has the database change no lease, and answer each attempt so. */
+  /** Makes lease writes return {@code answer} without effect. */
   void breakLeases(CompletionStage<LeaseOutcome> answer) {
     broken = Optional.of(answer);
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Time that goes by when somebody says so, and schedulers without threads. One thread. */
+/** A manually advanced clock, with schedulers that need no threads. One thread. */
 final class VirtualTime implements Ticker, InstantSource {
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
@@ -40,7 +40,7 @@ final class VirtualTime implements Ticker, InstantSource {
     return START.plusNanos(nowNanos - ORIGIN);
   }
 
-  /** Has a task run later, after those that were to run by then. */
+  /** Schedules a task. Tasks with the same due time run in order. */
   void after(long delayNanos, Runnable task) {
     add(new Task(task, nowNanos + delayNanos, new Scheduler()));
   }
@@ -51,7 +51,7 @@ final class VirtualTime implements Ticker, InstantSource {
     return task;
   }
 
-  /** Lets time go by. */
+  /** Advances the clock and runs the tasks that become due. */
   void pass(Duration time) {
     long untilNanos = nowNanos + time.toNanos();
     while (!tasks.isEmpty() && tasks.peek().atNanos <= untilNanos) {
@@ -138,7 +138,7 @@ final class VirtualTime implements Ticker, InstantSource {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Nobody here asks for what a task brings.
+    @SuppressWarnings("unchecked") // No caller reads the task's result.
     public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
       return (ScheduledFuture<V>)
           schedule(

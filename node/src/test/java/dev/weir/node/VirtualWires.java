@@ -26,9 +26,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A network without sockets: servers by their ports, a tenth of a millisecond apart. One thread.
- */
+/** An in-memory network with a latency of 0.1 ms. Servers are addressed by port. One thread. */
 final class VirtualWires implements Ground {
 
   private static final long WAY_NANOS = Duration.ofNanos(100_000).toNanos();
@@ -58,12 +56,12 @@ final class VirtualWires implements Ground {
     return new VirtualWires(time, random, by, servers);
   }
 
-  /** Sets the machine's clock so far ahead of the true time. */
+  /** Sets this machine's clock ahead of the true time. */
   void setClock(Duration by) {
     ahead = by;
   }
 
-  /** Whoever connects to this port meets this server. */
+  /** Binds a server to a port. */
   void listen(int port, HandFedServer server) {
     servers.put(port, server);
   }
@@ -107,7 +105,7 @@ final class VirtualWires implements Ground {
     return new Hand(turns);
   }
 
-  /** Gives turns when they are due. */
+  /** Runs the client's event loop on virtual time. */
   private final class Hand implements Driver {
 
     private final Turns turns;
@@ -171,7 +169,7 @@ final class VirtualWires implements Ground {
     }
   }
 
-  /** A client's end. */
+  /** The client's end of a connection. */
   private final class Wire implements Socket, FarEnd {
 
     private final Hand hand;

@@ -46,7 +46,7 @@ class WarmUpTest {
     }
 
     @Override
-    @SuppressWarnings({"unchecked", "rawtypes"}) // Each is answered as it asks.
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Each answer has its request's type.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       if (request instanceof Channels) {
         return (CompletionStage) answer(new ChannelPage(channels, Optional.empty()));

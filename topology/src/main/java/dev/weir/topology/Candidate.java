@@ -1,22 +1,22 @@
 package dev.weir.topology;
 
 /**
- * A member that a range table may name, and what it may get.
+ * A member that can be assigned ranges.
  *
- * @param weight what it takes in comparison with others, 1 to {@value #MAX_WEIGHT}
+ * @param weight its relative capacity, 1 to {@value #MAX_WEIGHT}
  */
 public record Candidate(Member member, int weight, Standing standing) {
 
-  /** The heaviest member. */
+  /** The maximum weight. */
   public static final int MAX_WEIGHT = 100;
 
-  /** How a member stands when ranges are given out. */
+  /** How placement treats a member. */
   public enum Standing {
-    /** Gets its share. */
+    /** Receives its share of the ranges. */
     TAKES,
-    /** Keeps what it has and gets nothing more: back after a crash, or away for a moment. */
+    /** Keeps its ranges but receives no more: it has just restarted, or is briefly absent. */
     KEEPS,
-    /** Gives everything away. */
+    /** Hands over all its ranges. */
     LEAVES
   }
 

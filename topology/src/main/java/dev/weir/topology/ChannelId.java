@@ -6,23 +6,21 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A channel: the stream of messages that its readers see as one. Any 64-bit number will do; the
- * numbers of an existing system are used as they are.
+ * Identifies a channel, an ordered stream of messages. Any 64-bit value is valid, so an existing
+ * system's ids can be used unchanged.
  */
 public record ChannelId(long value) implements Comparable<ChannelId> {
 
   /**
-   * The channel of a name, such as an IRC channel's: the first eight bytes of the SHA-256 of the
-   * name's UTF-8, big-endian, with the highest bit cleared and the next one set. So a name's
-   * channel is positive and at least 2^62, which no snowflake id reaches before the year 2049.
+   * Derives an id from a name, such as an IRC channel's. The id is the first eight bytes of the
+   * SHA-256 of the UTF-8 name, big-endian, with the top two bits set to 01. It is thus at least
+   * 2^62, which snowflake ids do not reach before 2049.
    */
   public static ChannelId ofName(String name) {
     return new ChannelId(stableId(name));
   }
 
-  /**
-   * The stable 64-bit id of any name (a channel's or an author's), as {@link #ofName} describes it.
-   */
+  /** Derives a stable id from a channel's or author's name; see {@link #ofName}. */
   public static long stableId(String name) {
     try {
       byte[] digest =
@@ -34,9 +32,8 @@ public record ChannelId(long value) implements Comparable<ChannelId> {
   }
 
   /**
-   * The hash that places a channel: the finaliser of SplitMix64 (Steele, Lea and Flood, 2014;
-   * Stafford's variant 13) over the id. Part of the protocol: clients in every language compute the
-   * same.
+   * The placement hash: the SplitMix64 finaliser (Steele, Lea and Flood, 2014; Stafford's variant
+   * 13). It is part of the protocol, so all clients must compute the same value.
    */
   public long hash() {
     long z = value;
@@ -46,9 +43,9 @@ public record ChannelId(long value) implements Comparable<ChannelId> {
   }
 
   /**
-   * The channel's place among all, 0 to 99: a share of so many percent of the channels is those
-   * below it, for clients and nodes alike. Of other bits of the hash than those that say who owns
-   * the channel, or one node's channels would all be the first.
+   * The channel's percentile, 0 to 99. For clients and nodes, a share of n percent means the
+   * channels below n. Uses other hash bits than range ownership, so each share is spread over all
+   * nodes.
    */
   public int place() {
     return (int) (((hash() & 0xFFFF_FFFFL) * 100) >>> 32);

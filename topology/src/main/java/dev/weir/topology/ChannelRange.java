@@ -1,22 +1,20 @@
 package dev.weir.topology;
 
 /**
- * One of {@code count} equal parts of the hashed channel space: the unit that nodes own and hand
- * over.
+ * One of {@code count} equal parts of the channel hash space; the unit of ownership.
  *
- * <p>A channel with hash {@code h} lies in range {@code ((h >>> 32) * count) >>> 32}: the upper
- * half of the hash, scaled (Lemire's multiply-shift). For a power of two these are the hash's top
- * bits.
+ * <p>A channel with hash {@code h} lies in range {@code ((h >>> 32) * count) >>> 32} (Lemire's
+ * multiply-shift). For a power of two, these are the hash's top bits.
  *
  * @param index 0 to {@code count - 1}
- * @param count how many ranges the space is cut into, 1 to {@value #MAX_COUNT}
+ * @param count the number of ranges, 1 to {@value #MAX_COUNT}
  */
 public record ChannelRange(int index, int count) {
 
-  /** How many ranges there are unless an operator chose another number. */
+  /** The default number of ranges. */
   public static final int DEFAULT_COUNT = 4_096;
 
-  /** The finest cut: a table of this size still plans and travels in milliseconds. */
+  /** The maximum number of ranges. Such a table is still computed and sent in milliseconds. */
   public static final int MAX_COUNT = 65_536;
 
   public ChannelRange {
@@ -28,12 +26,12 @@ public record ChannelRange(int index, int count) {
     }
   }
 
-  /** The range that a channel lies in when the space is cut into {@code count}. */
+  /** Returns the channel's range among {@code count} ranges. */
   public static ChannelRange of(ChannelId channel, int count) {
     return new ChannelRange(indexOf(channel, count), count);
   }
 
-  /** The index of {@link #of}, without an object: for the hot path. */
+  /** As {@link #of}, but returns the index without allocating. */
   public static int indexOf(ChannelId channel, int count) {
     return (int) (((channel.hash() >>> 32) * count) >>> 32);
   }

@@ -3,10 +3,10 @@ package dev.weir.topology;
 import java.util.Comparator;
 
 /**
- * The version of a range table. A greater number is newer; where two coordinators of a split region
- * gave the same number, the coordinator's name decides, so that every node prefers the same table.
+ * The version of a range table. A higher number is newer. The coordinator's name breaks ties after
+ * a network partition, so all nodes prefer the same table.
  *
- * @param number grows by one with each table; 0 is the table of a region that has none yet
+ * @param number increases by one per table; 0 before the region's first table
  * @param coordinator the node that computed the table
  */
 public record Epoch(long number, NodeId coordinator) implements Comparable<Epoch> {
@@ -20,7 +20,7 @@ public record Epoch(long number, NodeId coordinator) implements Comparable<Epoch
     }
   }
 
-  /** The epoch after this one, given by {@code coordinator}. */
+  /** Returns the next epoch, issued by {@code coordinator}. */
   public Epoch next(NodeId coordinator) {
     return new Epoch(Math.addExact(number, 1), coordinator);
   }

@@ -1,9 +1,9 @@
 package dev.weir.topology;
 
 /**
- * A node of a region, and where clients and other nodes reach it.
+ * A node and the address at which clients and peers reach it.
  *
- * @param address not with port 0
+ * @param address must have a nonzero port
  */
 public record Member(NodeId node, NodeAddress address) {
 

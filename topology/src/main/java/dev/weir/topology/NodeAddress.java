@@ -1,10 +1,10 @@
 package dev.weir.topology;
 
 /**
- * Where a node listens: a host name or IP address, and a TCP port.
+ * A host and TCP port.
  *
- * @param host a name or an address, an IPv6 address without its brackets
- * @param port 0 to 65535; 0 asks the system for a free one when listening
+ * @param host a name or IP address; IPv6 without brackets
+ * @param port 0 to 65535; 0 lets a listener choose a free port
  */
 public record NodeAddress(String host, int port) {
 
@@ -29,9 +29,9 @@ public record NodeAddress(String host, int port) {
   }
 
   /**
-   * Reads {@code host:port} or {@code [ipv6]:port}.
+   * Parses {@code host:port} or {@code [ipv6]:port}.
    *
-   * @throws IllegalArgumentException with the text and the form expected
+   * @throws IllegalArgumentException if the text has another form
    */
   public static NodeAddress parse(String text) {
     int colon = text.lastIndexOf(':');

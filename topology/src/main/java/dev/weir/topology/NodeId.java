@@ -1,9 +1,9 @@
 package dev.weir.topology;
 
 /**
- * The name of one Weir node, unique over all regions and kept over restarts.
+ * A node's name, unique across regions and stable across restarts.
  *
- * @param name lower-case letters, digits, dots and hyphens, starting with a letter, at most 63
+ * @param name up to 63 lower-case letters, digits, dots and hyphens, starting with a letter
  */
 public record NodeId(String name) implements Comparable<NodeId> {
 
@@ -17,7 +17,7 @@ public record NodeId(String name) implements Comparable<NodeId> {
     }
   }
 
-  /** By hand: a pattern would make garbage of each member of each table that is received. */
+  /** A regular expression would allocate for every member of every received table. */
   private static boolean isName(String name) {
     if (name.isEmpty() || name.length() > MAX_LENGTH || !isLetter(name.charAt(0))) {
       return false;

@@ -1,6 +1,6 @@
 package dev.weir.topology;
 
-/** The first half of a plan: who owns which range. */
+/** The first step of placement: assigns an owner to each range. */
 final class Owners {
 
   private static final int NOBODY = -1;
@@ -10,7 +10,7 @@ final class Owners {
   private final int[] standbys;
   private int next;
 
-  /** Works on {@code owners} in place; {@code standbys} are those of before. */
+  /** Updates {@code owners} in place. {@code standbys} come from the previous table. */
   Owners(Shares shares, int[] owners, int[] standbys) {
     this.shares = shares;
     this.owners = owners;
@@ -61,10 +61,7 @@ final class Owners {
     shares.got(candidate);
   }
 
-  /**
-   * Whoever has less than its share. There is one: the shares of those that take add up to all that
-   * nobody else keeps.
-   */
+  /** Such a candidate always exists, because the quotas add up to all ranges. */
   private int nextInNeed() {
     while (!shares.takes(next) || shares.surplus(next) >= 0) {
       next++;

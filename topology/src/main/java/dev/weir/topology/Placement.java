@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Plans range tables: a pure function of the table before, the members and their weights.
+ * Computes range tables as a pure function of the previous table, the members and their weights.
  *
  * <ul>
- *   <li>Each member that takes ranges gets its share by weight, exact to less than one range.
- *   <li>A range whose owner goes falls to its standby, unless that one has its share already.
- *   <li>No more ranges move than these two demand, and fewer if the caller limits them; what must
- *       move because its owner goes is never limited.
- *   <li>The standbys of one owner's ranges are spread over all others, so that its load is shared
- *       when it goes.
- *   <li>The same input gives the same table; where nothing has to change, nothing does.
+ *   <li>Each member that takes ranges gets its weighted share, to within one range.
+ *   <li>A departed owner's range goes to its standby, unless the standby has reached its share.
+ *   <li>Only the ranges needed for these rules move. The caller can limit moves, except those from
+ *       departing owners.
+ *   <li>The standbys of one owner's ranges are spread over all other members, so they share its
+ *       load when it fails.
+ *   <li>The result is deterministic, and a balanced table stays unchanged.
  * </ul>
  */
 public final class Placement {
@@ -28,20 +28,20 @@ public final class Placement {
   private final Region region;
   private final int ranges;
 
-  /** Plans for a region whose channels are cut into so many ranges. */
+  /** Creates a planner for a region with the given number of ranges. */
   public Placement(Region region, int ranges) {
     this.region = region;
     this.ranges = ranges;
   }
 
   /**
-   * The table after {@code previous}.
+   * Computes the table that follows {@code previous}.
    *
-   * @param previous empty for the first table, or of another number of ranges: then everything is
-   *     given out anew
-   * @param candidates at least one; those of {@code previous} that are missing have gone. Where
-   *     none takes ranges, those that keep do, and at last even those that leave
-   * @param maxMoves of ranges whose owner stays, 0 or more
+   * @param previous if empty, or with another number of ranges, all ranges are assigned from
+   *     scratch
+   * @param candidates at least one; missing members of {@code previous} have left. Without a TAKES
+   *     candidate, KEEPS candidates receive ranges, and failing that LEAVES candidates
+   * @param maxMoves the limit on ranges moved from owners that stay, 0 or more
    */
   public RangeTable next(
       Optional<RangeTable> previous, Epoch epoch, List<Candidate> candidates, int maxMoves) {
@@ -64,7 +64,7 @@ public final class Placement {
         region, epoch, sorted.stream().map(Candidate::member).toList(), owners, standbys);
   }
 
-  /** Where the members of the table before stand among the candidates, −1 for those that went. */
+  /** Maps the previous table's member indexes to candidate indexes; −1 for members that left. */
   private static int[] placesIn(List<Candidate> sorted, RangeTable table) {
     Map<NodeId, Integer> byName = new HashMap<>();
     for (int i = 0; i < sorted.size(); i++) {

@@ -7,17 +7,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who owns which range of channels in one region, at one epoch, and where the members listen: all
- * that a client needs to go straight to an owner. An immutable snapshot, looked up without locks or
- * allocation.
+ * A region's range ownership and member addresses at one epoch. Clients use it to send requests
+ * directly to owners. Immutable; owner lookups need no locks or allocation.
  *
- * <p>Every range has an owner, and a standby that takes over when the owner goes; a region of one
- * node has no standbys. Ownership decides where requests of a channel meet, never whether they are
- * correct.
+ * <p>Every range has an owner, and a standby unless the region has only one node. Ownership decides
+ * where a channel's requests coalesce. Correctness never depends on it.
  */
 public final class RangeTable {
 
-  /** The most members that a table can name. */
+  /** The maximum number of members. */
   public static final int MAX_MEMBERS = 4_096;
 
   /** The index that stands for no member. */
@@ -39,11 +37,11 @@ public final class RangeTable {
   }
 
   /**
-   * A table from indexes into {@code members}: {@code owners[r]} owns range {@code r} and {@code
-   * standbys[r]} stands by, −1 where there is none. The arrays are copied.
+   * Builds a table from indexes into {@code members}. Range {@code r} has owner {@code owners[r]}
+   * and standby {@code standbys[r]}, or −1 for none. The arrays are copied.
    *
-   * @throws IllegalArgumentException if an index names no member, a range has no owner or is its
-   *     own standby, members repeat, or the arrays differ in length
+   * @throws IllegalArgumentException if an index is out of range, an owner is missing or is its own
+   *     standby, members repeat, or the arrays differ in length
    */
   public static RangeTable of(
       Region region, Epoch epoch, List<Member> members, int[] owners, int[] standbys) {
@@ -77,7 +75,7 @@ public final class RangeTable {
     return new RangeTable(region, epoch, copy, owners.clone(), standbys.clone());
   }
 
-  /** The table of a region in which one node owns everything. */
+  /** Builds a table in which one node owns all ranges. */
   public static RangeTable ofOne(Region region, Epoch epoch, Member owner, int ranges) {
     int[] standbys = new int[ranges];
     Arrays.fill(standbys, NONE);
@@ -99,22 +97,22 @@ public final class RangeTable {
     return epoch;
   }
 
-  /** The nodes that this table may name, in the order the table was made with. */
+  /** The members, in the order given at construction. */
   public List<Member> members() {
     return members;
   }
 
-  /** The member of this name; empty if the table does not know it. */
+  /** The member with this id, if any. */
   public Optional<Member> member(NodeId node) {
     return members.stream().filter(member -> member.node().equals(node)).findFirst();
   }
 
-  /** How many ranges the channel space is cut into. */
+  /** The number of ranges. */
   public int ranges() {
     return owners.length;
   }
 
-  /** The range that a channel lies in. */
+  /** The index of the channel's range. */
   public int rangeOf(ChannelId channel) {
     return ChannelRange.indexOf(channel, owners.length);
   }
@@ -128,7 +126,7 @@ public final class RangeTable {
     return members.get(owners[range]);
   }
 
-  /** Who takes the channel over if its owner goes; empty in a region of one node. */
+  /** The member that takes over if the channel's owner fails; empty in a region of one node. */
   public Optional<Member> standbyOf(ChannelId channel) {
     return standbyOf(rangeOf(channel));
   }
@@ -139,12 +137,12 @@ public final class RangeTable {
     return standby == NONE ? Optional.empty() : Optional.of(members.get(standby));
   }
 
-  /** The place of a range's owner among the {@link #members}. */
+  /** The index of a range's owner in {@link #members}. */
   public int ownerIndex(int range) {
     return owners[range];
   }
 
-  /** The place of a range's standby among the {@link #members}, −1 if there is none. */
+  /** The index of a range's standby in {@link #members}, or −1. */
   public int standbyIndex(int range) {
     return standbys[range];
   }
@@ -158,7 +156,7 @@ public final class RangeTable {
     return count;
   }
 
-  /** How many ranges have another owner here than in {@code before}, which has as many ranges. */
+  /** Counts the ranges whose owner differs in {@code before}, which must have as many ranges. */
   public int movesSince(RangeTable before) {
     int moves = 0;
     for (int range = 0; range < owners.length; range++) {
@@ -167,7 +165,7 @@ public final class RangeTable {
     return moves;
   }
 
-  /** The same ownership at another epoch. */
+  /** Returns a copy with another epoch. */
   public RangeTable at(Epoch other) {
     return new RangeTable(region, other, members, owners, standbys);
   }

@@ -3,9 +3,9 @@ package dev.weir.topology;
 import java.util.regex.Pattern;
 
 /**
- * A place with its own replicas of the data: what Cassandra and Scylla call a data centre.
+ * A site with its own replicas; a data centre in Cassandra and ScyllaDB.
  *
- * @param name lower-case letters, digits and hyphens, starting with a letter, at most 32
+ * @param name up to 32 lower-case letters, digits and hyphens, starting with a letter
  */
 public record Region(String name) implements Comparable<Region> {
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * How many ranges each candidate should own: by weight, with the remainders given to those that
- * have them already, which is what makes moves fewest.
+ * Computes how many ranges each candidate should own, by weight. Rounding favours current owners,
+ * which minimises moves.
  */
 final class Shares {
 
@@ -18,9 +18,9 @@ final class Shares {
   private final int[] targets;
 
   /**
-   * The shares of candidates.
+   * Computes the quotas.
    *
-   * @param owners of each range the candidate that owns it now, −1 for none
+   * @param owners each range's current owner as a candidate index, or −1
    */
   Shares(List<Candidate> candidates, int[] owners) {
     standings = effective(candidates);
@@ -35,7 +35,7 @@ final class Shares {
     share(owners.length);
   }
 
-  /** Somebody has to take: if nobody does, those that keep; if none keeps, those that leave. */
+  /** Without a TAKES candidate, promotes the KEEPS candidates, or else the LEAVES candidates. */
   private static Standing[] effective(List<Candidate> candidates) {
     Standing[] standings = candidates.stream().map(Candidate::standing).toArray(Standing[]::new);
     for (Standing next : List.of(Standing.KEEPS, Standing.LEAVES)) {
@@ -87,7 +87,7 @@ final class Shares {
     return weights[candidate];
   }
 
-  /** Whether it gets ranges that it does not have. */
+  /** Whether the candidate can receive more ranges. */
   boolean takes(int candidate) {
     return standings[candidate] == Standing.TAKES;
   }
@@ -96,7 +96,7 @@ final class Shares {
     return standings[candidate] == Standing.LEAVES;
   }
 
-  /** Ranges that it has more than it should, negative if it has fewer. */
+  /** Owned ranges minus quota. */
   int surplus(int candidate) {
     return owned[candidate] - targets[candidate];
   }

@@ -3,8 +3,8 @@ package dev.weir.topology;
 import java.util.Arrays;
 
 /**
- * The second half of a plan: who stands by. Of one owner's ranges nobody stands by for more than
- * its share, rounded up; standbys that fit are kept.
+ * The second step of placement: assigns a standby to each range. Each candidate covers at most its
+ * share of one owner's ranges, rounded up. Existing standbys stay if they fit.
  */
 final class Standbys {
 
@@ -14,16 +14,14 @@ final class Standbys {
   private final int[] owners;
   private final int[] standbys;
 
-  /** Of the owner at hand: for how many ranges each candidate stands by. */
+  /** How many of the current owner's ranges each candidate covers. */
   private final int[] counts;
 
-  /** Of all that take ranges. */
   private long takingWeight;
 
-  /** Of all that do not leave. */
   private long stayingWeight;
 
-  /** Works on {@code standbys} in place. */
+  /** Updates {@code standbys} in place. */
   Standbys(Shares shares, int[] owners, int[] standbys) {
     this.shares = shares;
     this.owners = owners;
@@ -83,7 +81,9 @@ final class Standbys {
     }
   }
 
-  /** The next candidate with room, round the circle; those that keep only if nobody else has. */
+  /**
+   * Picks the next candidate below its limit, round robin. KEEPS candidates are the last resort.
+   */
   private int pick(int owner, int ranges, int from) {
     for (boolean keepers : new boolean[] {false, true}) {
       for (int step = 1; step <= shares.size(); step++) {
@@ -100,8 +100,8 @@ final class Standbys {
   }
 
   /**
-   * The candidate's share of one owner's ranges, rounded up: as if only those shared that take, if
-   * there are any but the owner. So those that take have room for all.
+   * The candidate's share of one owner's ranges, rounded up. The total weight counts only the other
+   * TAKES candidates, if any, so that they can cover all ranges.
    */
   private int limit(int owner, int candidate, int ranges) {
     long taking = takingWeight - (shares.takes(owner) ? shares.weight(owner) : 0);

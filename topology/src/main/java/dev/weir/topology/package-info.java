@@ -1,9 +1,8 @@
 /**
- * Who holds what: regions, nodes, channels, and the table that cuts the channels into ranges and
- * gives each range an owner.
+ * Regions, nodes, channels, and the table that assigns ranges of channels to owners.
  *
- * <p>Start at {@link dev.weir.topology.RangeTable}. Values and pure functions only: no threads, no
- * I/O, no clock; everything is immutable and safe to share.
+ * <p>Start at {@link dev.weir.topology.RangeTable}. The package uses no threads, I/O or clocks. All
+ * public types are immutable.
  */
 @NullMarked
 package dev.weir.topology;

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What every plan keeps, whatever the members do; a region's life drawn from a seed. */
+/** Placement invariants under seeded random membership changes. */
 class PlacementTest {
 
   private static final Region EU = new Region("eu");
@@ -185,7 +185,7 @@ class PlacementTest {
     });
   }
 
-  /** What the shares demand, given that each got what it got: nobody who stays gives in vain. */
+  /** The minimum number of moves needed to reach the new shares. */
   private static int fewestMoves(RangeTable before, RangeTable after, List<Candidate> candidates) {
     double sum = candidates.stream().mapToInt(Candidate::weight).sum();
     int kept = 0;

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Messages one by one. */
+/** Measures the latency of single appends. */
 final class AppendScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;

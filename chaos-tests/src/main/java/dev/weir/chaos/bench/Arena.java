@@ -31,9 +31,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * One node and one database, both processes of their own, and in this process a client of each: the
- * same channels, asked in two ways. Both clients tell their callers on the thread that reads the
- * socket, as the driver always does.
+ * One node and one database in separate processes, with a Weir client and a bare driver in this
+ * process. Both clients complete their futures on the thread that reads the socket, because the
+ * driver always does.
  */
 final class Arena implements AutoCloseable {
 
@@ -42,7 +42,7 @@ final class Arena implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(20_000, 64 << 20, 3);
 
-  /** All callers are on one connection, and none of them is to be refused. */
+  /** Limits high enough that the node accepts all callers on one connection. */
   private static final Map<String, String> SETTINGS =
       Map.of(
           "limits.in-flight", "20000",
@@ -82,12 +82,12 @@ final class Arena implements AutoCloseable {
     }
   }
 
-  /** Starts everything; blocks until it serves. */
+  /** Starts the database, the node and both clients. Blocks until they are ready. */
   static Arena start(Shell shell, Settings settings) throws IOException {
     return new Arena(shell, settings);
   }
 
-  /** Fills the first channels with so many messages each; blocks. */
+  /** Stores {@code messages} messages in each of the first {@code howMany} channels. Blocks. */
   void fill(int howMany, int messages) throws InterruptedException {
     progress.accept("filling %d channels with %d messages".formatted(howMany, messages));
     channels.fill(howMany, messages);
@@ -109,17 +109,17 @@ final class Arena implements AutoCloseable {
     return Call.by(Deadline.in(TIMEOUT, ticker));
   }
 
-  /** A page of Weir's. */
+  /** Reads a page through Weir. */
   CompletionStage<Page> read(ChannelId channel, Slice slice, int limit) {
     return client.history(new History(channel, slice, limit), call());
   }
 
-  /** The same of the driver alone. */
+  /** Reads the newest page with the bare driver. */
   CompletionStage<List<Message>> readBare(ChannelId channel, int limit) {
     return driver.newest(channel, last(), limit);
   }
 
-  /** An id in the bucket that holds all messages. */
+  /** Returns an id in the bucket that holds all messages. */
   MessageId last() {
     return channels.id(0);
   }
@@ -132,7 +132,7 @@ final class Arena implements AutoCloseable {
     return NodeMetrics.of(node());
   }
 
-  /** The node's process. */
+  /** Returns the node's process id. */
   long pid() {
     return cluster.pid(node().id());
   }

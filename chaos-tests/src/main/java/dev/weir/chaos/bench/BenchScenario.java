@@ -6,26 +6,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Something that {@code weir bench run} measures. */
+/** A benchmark that {@code weir bench run} can run. */
 interface BenchScenario {
 
-  /** As the command line calls it. */
+  /** The name on the command line. */
   String name();
 
-  /** What it measures, in a line. */
+  /** One line for {@code weir bench ls}. */
   String meaning();
 
   /**
-   * Starts what it needs, measures, tells, and stops everything; blocks. Returns the exit status.
+   * Starts the processes, measures, prints the report and stops the processes. Returns the exit
+   * status.
    */
   int run(Shell shell, Settings settings) throws IOException, InterruptedException;
 
-  /** A new folder for what it starts. */
+  /** Creates a directory for the data and logs of the processes. */
   static Path directory() throws IOException {
     return Files.createTempDirectory("weir-bench");
   }
 
-  /** Where it says what it does. */
+  /** Returns the receiver of progress messages. */
   static Consumer<String> progress(Shell shell) {
     return step -> shell.output().note("  " + step);
   }

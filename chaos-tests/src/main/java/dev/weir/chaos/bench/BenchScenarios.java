@@ -3,7 +3,7 @@ package dev.weir.chaos.bench;
 import dev.weir.messages.WeirException;
 import java.util.List;
 
-/** All scenarios, in the order in which they are listed. */
+/** All scenarios, in the order of {@code weir bench ls}. */
 final class BenchScenarios {
 
   static final List<BenchScenario> ALL =
@@ -26,7 +26,6 @@ final class BenchScenarios {
 
   private BenchScenarios() {}
 
-  /** The one of that name. */
   static BenchScenario of(String name) {
     return ALL.stream()
         .filter(each -> each.name().equals(name))

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir bench}: Weir against what a user would pick instead, side by side. */
+/** {@code weir bench}: measures Weir side by side with its alternatives. */
 @Command(
     name = "bench",
     header = "Measures Weir against what you would use instead.",
@@ -45,7 +45,7 @@ public final class BenchVerb implements Verb {
         "say weir bench ls, weir bench run SCENARIO, or weir bench compare A.json B.json");
   }
 
-  /** The scenarios that there are. */
+  /** {@code weir bench ls}. */
   @Command(name = "ls", header = "Lists the scenarios.", footer = "  weir bench ls")
   static final class LsVerb implements Verb {
 
@@ -62,7 +62,7 @@ public final class BenchVerb implements Verb {
     }
   }
 
-  /** Two runs of a scenario. */
+  /** {@code weir bench compare}. */
   @Command(
       name = "compare",
       header = "Compares the ratios of two runs of a scenario.",
@@ -82,7 +82,7 @@ public final class BenchVerb implements Verb {
     }
   }
 
-  /** One scenario. */
+  /** {@code weir bench run}. */
   @Command(
       name = "run",
       header = "Runs a scenario, and prints both sides and their ratio.",
@@ -171,7 +171,7 @@ public final class BenchVerb implements Verb {
       }
     }
 
-    /** Not told as other failures are: their status may ask to try again. */
+    /** Bypasses the usual error handling, whose exit status could suggest a retry. */
     private int withoutFigure(Output output, String why) {
       output.note("weir: " + why);
       if (output.isJson()) {

@@ -19,8 +19,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
 /**
- * Many reads at once, and what they cost. The database is frozen until all of them have come in,
- * for a second at most, so that they meet: what is counted is who joins whom, not who is late.
+ * Sends many reads at once and counts the resulting queries. The database stays frozen until all
+ * reads have arrived, for one second at most. The count thus depends on coalescing and not on
+ * arrival times.
  */
 final class Burst {
 
@@ -28,7 +29,7 @@ final class Burst {
   private static final String RETRIES = "weir_failover_retries_total";
   private static final String CAME_IN = "weir_reads_total{at=\"clients\"}";
 
-  /** Nodes give up a database from which nothing came for two seconds. */
+  /** Must stay below the two seconds after which nodes drop a silent database. */
   private static final long LONGEST_HOLD_NANOS = 1_000_000_000L;
 
   private static final long PAUSE_NANOS = 20_000_000;
@@ -36,13 +37,13 @@ final class Burst {
   private static final int AWAKENING = 200;
 
   /**
-   * What a burst cost.
+   * The cost of one burst.
    *
-   * @param reads that were asked
-   * @param cameIn reads that the nodes had got when the database went on
-   * @param failed of them, by code
-   * @param queries that the nodes made of them
-   * @param retries of these queries, after a failure
+   * @param reads reads sent
+   * @param cameIn reads that the nodes had received when the database thawed
+   * @param failed failed reads, by error code
+   * @param queries queries that the nodes sent
+   * @param retries queries repeated after a failure
    */
   record Cost(
       String what,
@@ -63,8 +64,8 @@ final class Burst {
   }
 
   /**
-   * A burst that nothing disturbs. One whose reads had not all come in when the database had to go
-   * on says nothing and is fired again, {@value #TRIES} times at most.
+   * Sends a burst without a fault. Repeats it, up to {@value #TRIES} tries, if some reads arrive
+   * only after the database thaws.
    */
   Cost fire(String what, int reads, IntFunction<History> request) {
     Cost cost = fire(what, reads, request, () -> 0);
@@ -74,18 +75,18 @@ final class Burst {
     return cost;
   }
 
-  /** Something that is done while the reads wait. */
+  /** A fault injected while the reads wait. */
   interface Disturbance {
 
-    /** Returns how many queries it made the nodes forget. */
+    /** Returns the number of queries that the fault removed from the nodes' counters. */
     long disturb();
   }
 
   /**
-   * Fires; blocks until every read has ended.
+   * Sends a burst and blocks until every read has ended.
    *
-   * @param disturbance takes place when the reads have come in, before the database goes on, and
-   *     takes no time
+   * @param disturbance runs after the reads have arrived and before the database thaws; must be
+   *     quick
    */
   Cost fire(String what, int reads, IntFunction<History> request, Disturbance disturbance) {
     keepAwake(request);
@@ -113,8 +114,8 @@ final class Burst {
   }
 
   /**
-   * Reads along the way that the burst will take: a node asks a connection to its database that was
-   * idle for a second whether it lives, and drops it a second later. It must not ask early.
+   * Uses the connections that the burst will use. A node pings a database connection after one idle
+   * second and drops it a second later. That ping must not start early.
    */
   private void keepAwake(IntFunction<History> request) {
     List<CompletableFuture<Page>> pages = new ArrayList<>();
@@ -125,7 +126,7 @@ final class Burst {
     Map<ErrorCode, Integer> unused = failures(pages);
   }
 
-  /** Blocks until all have ended. */
+  /** Blocks until all reads have ended. */
   private static Map<ErrorCode, Integer> failures(List<CompletableFuture<Page>> pages) {
     Map<ErrorCode, Integer> failures = new TreeMap<>();
     for (CompletableFuture<Page> page : pages) {
@@ -138,7 +139,7 @@ final class Burst {
     return failures;
   }
 
-  /** Blocks until so many reads have come in since the nodes began; returns how many have. */
+  /** Waits until the nodes have received {@code reads} reads in total, and returns their count. */
   private long awaitAll(long reads, long endNanos) {
     long cameIn = total(count(CAME_IN));
     while (cameIn < reads && ticker.nanos() - endNanos < 0) {
@@ -148,12 +149,12 @@ final class Burst {
     return cameIn;
   }
 
-  /** What a node that is about to be killed has made of the reads, and will tell nobody. */
+  /** Returns a node's query counter. Read it before killing the node. */
   static long queriesOf(NodePlan node) {
     return (long) NodeMetrics.of(node).value(QUERIES);
   }
 
-  /** By how much the nodes' counts have grown, those of a node that was started anew from zero. */
+  /** Returns the increase of a counter over all nodes. A restarted node counts from zero. */
   private long grown(String series, Map<NodePlan, Long> before) {
     long grown = 0;
     for (Map.Entry<NodePlan, Long> now : count(series).entrySet()) {

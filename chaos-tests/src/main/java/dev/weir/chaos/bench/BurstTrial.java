@@ -18,9 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * What many readers of one channel cost the database: ten thousand that ask the same, the same
- * while the channel's owner is killed and comes back, and a thousand that follow the channel, each
- * from another place.
+ * Counts the queries caused by many readers of one channel. The cases are 10,000 identical reads,
+ * the same while the owner is killed and restarted, and 1,000 followers at different positions.
  */
 final class BurstTrial implements AutoCloseable {
 
@@ -33,28 +32,31 @@ final class BurstTrial implements AutoCloseable {
 
   private static final int MOST_QUERIES = 1;
 
-  /** Together with the burst's own hold less than nodes bear of a silent database. */
+  /**
+   * Together with the burst's freeze, this stays below the time for which nodes tolerate a silent
+   * database.
+   */
   private static final long LONGEST_WAY_NANOS = 400_000_000;
 
   private static final long PAUSE_NANOS = 10_000_000;
 
-  /** The owner's, the standby's that takes its place, and that of the next table's owner. */
+  /** One each from the owner, its standby, and the owner in the next range table. */
   private static final int MOST_QUERIES_ON_THE_MOVE = 3;
 
   /**
-   * One in the air; then one of those who gathered at the owner meanwhile, and at last one of those
-   * who gathered at other nodes. No two of them are under way at the same time.
+   * The first query, one for the waiters at the owner, and one for the waiters at other nodes. They
+   * run one after the other.
    */
   private static final int MOST_QUERIES_OF_FOLLOWERS = 3;
 
   /**
    * All bursts of one kind.
    *
-   * @param most queries that one of them may cost
+   * @param most maximum queries allowed per burst
    */
   record Bursts(List<Cost> costs, int most) {
 
-    /** Of the dearest. */
+    /** Returns the queries of the most expensive burst. */
     long queries() {
       return costs.stream().mapToLong(Cost::queries).max().orElse(0);
     }
@@ -66,7 +68,7 @@ final class BurstTrial implements AutoCloseable {
           .sum();
     }
 
-    /** Whether each was whole, and cheap. */
+    /** Whether every burst arrived completely, succeeded and stayed within the limit. */
     boolean isMet() {
       return costs.stream()
           .allMatch(cost ->
@@ -92,12 +94,12 @@ final class BurstTrial implements AutoCloseable {
     for (int i = 0; i < MESSAGES; i++) {
       ids.add(clients.getFirst().channel(CHANNEL).append(1, "message " + i));
     }
-    // So that each has heard of the table, and has its connections.
+    // Each client loads the range table and opens its connections.
     clients.forEach(client -> client.channel(CHANNEL).latest(1));
   }
 
   List<Bursts> run(int bursts) {
-    // Processes that have just started take longer to let ten thousand in than a database is held.
+    // Cold processes cannot accept 10,000 reads within the freeze.
     told(burst.fire("warm-up", IDENTICAL, BurstTrial::newest));
     List<Cost> identical = new ArrayList<>();
     for (int i = 0; i < bursts; i++) {
@@ -135,7 +137,7 @@ final class BurstTrial implements AutoCloseable {
     return region.nodes().stream().filter(node -> !node.equals(killed)).toList();
   }
 
-  /** Until all who had asked the killed node wait at others, if that is while they can be held. */
+  /** Waits briefly until the killed node's reads are waiting at the other nodes. */
   private void awaitWaiting(List<NodePlan> nodes) {
     long end = ticker.nanos() + LONGEST_WAY_NANOS;
     while (FlightRegion.sum(nodes, "weir_flight_waiters") < IDENTICAL && ticker.nanos() < end) {
@@ -147,13 +149,16 @@ final class BurstTrial implements AutoCloseable {
     return new History(CHANNEL, Slice.newest(), 50);
   }
 
-  /** After an id that nobody else names, and that need not exist, behind one of the last. */
+  /**
+   * Reads after an id that is unique to this reader and near the end of the channel. The id need
+   * not exist.
+   */
   private History tail(int reader) {
     long seen = ids.get(MESSAGES - TAIL + reader % TAIL).value();
     return new History(CHANNEL, Slice.after(new MessageId(seen + reader / TAIL)), 2 * TAIL);
   }
 
-  /** Whose queries a read of the channel costs. */
+  /** Finds the channel's owner: the node whose query counter rises on a read. */
   private NodePlan owner() {
     Map<NodePlan, Long> before = new HashMap<>();
     region.nodes().forEach(node -> before.put(node, Burst.queriesOf(node)));

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Channels to read, numbered; all messages of one bucket, the present one. */
+/** Numbered channels for benchmarks. All their messages lie in the current bucket. */
 final class Channels {
 
   private static final long BUCKET_MILLIS = Duration.ofDays(10).toMillis();
@@ -21,9 +21,9 @@ final class Channels {
   private final long firstMillis;
 
   /**
-   * Channels without a message.
+   * Creates empty channels.
    *
-   * @param nowMillis since 1970
+   * @param nowMillis Unix time
    */
   Channels(BareDriver driver, long nowMillis) {
     this.driver = driver;
@@ -35,7 +35,7 @@ final class Channels {
     return ChannelId.ofName("bench-" + number);
   }
 
-  /** Of the messages of every channel. */
+  /** Returns the id of a message, which is the same in every channel. */
   MessageId id(int message) {
     return MessageId.of(firstMillis + message, 0, MessageId.IMPORT_WORKER, 0);
   }
@@ -44,7 +44,7 @@ final class Channels {
     return "message " + number + WORDS;
   }
 
-  /** Stores them, the bucket's entry in the index first; blocks. */
+  /** Stores each channel's bucket index entry and then its messages. Blocks. */
   void fill(int channels, int messages) throws InterruptedException {
     Semaphore free = new Semaphore(AT_ONCE);
     AtomicInteger failures = new AtomicInteger();
@@ -64,7 +64,7 @@ final class Channels {
     }
   }
 
-  /** Once more if it fails: a database that has just started may stand still for a moment. */
+  /** Retries once, because a freshly started database may stall briefly. */
   private static <T> void store(
       Supplier<CompletionStage<T>> insert, AtomicInteger failures, Semaphore free) {
     var _ =

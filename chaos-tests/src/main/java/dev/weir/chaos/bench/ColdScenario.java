@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Nobody reads what another one reads. */
+/** Measures Weir's overhead when no two reads can be coalesced. */
 final class ColdScenario implements BenchScenario {
 
   private static final int ROUNDS = 3;
@@ -30,13 +30,13 @@ final class ColdScenario implements BenchScenario {
   private static final int WARM_UP = 10;
   private static final int PAGE = 50;
 
-  /** In each channel: more than a page, as in any channel that is used. */
+  /** Messages per channel: more than a page, as in any active channel. */
   private static final int MESSAGES = 60;
 
   private static final int CHANNELS = 4_000;
   private static final double RATE = 400;
 
-  /** With so many times as many callers no thread runs out of work, on either side. */
+  /** This multiple of the callers keeps every thread of both contenders busy. */
   private static final int CROWD = 4;
 
   private static final long AUTHOR = 7;
@@ -98,8 +98,8 @@ final class ColdScenario implements BenchScenario {
   }
 
   /**
-   * Writes from the far future, which a node refuses before it asks its database: what the way to
-   * it, through its rooms and back takes.
+   * Sends appends dated in the far future, which the node rejects without a query. They measure the
+   * round trip through the request pipeline.
    */
   private static Side refusals(Arena arena) {
     return new Side(

@@ -5,17 +5,17 @@ import dev.weir.chaos.cluster.NodeMetrics;
 import java.util.stream.Stream;
 
 /**
- * What clients have asked a node, and what it has asked its database, since it began.
+ * A node's read counters since its start.
  *
- * @param reads of clients
- * @param queries statements that read; most pages take two, of the index and of a bucket
+ * @param reads reads received from clients
+ * @param queries read statements sent; most pages take two, for the index and a bucket
  */
 record Demand(double reads, double queries) {
 
   /**
-   * By a node's own count.
+   * Reads the counters from a node's metrics.
    *
-   * @throws NoFigureException if it could not be asked
+   * @throws NoFigureException if the node did not answer
    */
   static Demand of(NodeMetrics metrics) {
     if (metrics.epoch() == 0) {
@@ -29,7 +29,7 @@ record Demand(double reads, double queries) {
   }
 
   /**
-   * Statements for each read since then.
+   * Returns the statements per read since an earlier snapshot.
    *
    * @throws NoFigureException if there was no read
    */

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Messages are changed one by one; held to the target of appending. */
+/** Measures the latency of single edits, with the same target as appends. */
 final class EditScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;

@@ -15,14 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Many connections get the same page: what that costs a node, and what it costs others. */
+/**
+ * Compares the CPU time that a node and other servers need to send one page to many connections.
+ */
 final class FanoutScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;
   private static final int WARM_UP = 6;
   private static final Duration WINDOW = Duration.ofSeconds(3);
 
-  /** What Weir is held against, and how much of it may be used. */
+  /** The maximum ratio of Weir's CPU time to a contender's. */
   private record Goal(String id, double most) {}
 
   private static final Map<String, Goal> GOALS =

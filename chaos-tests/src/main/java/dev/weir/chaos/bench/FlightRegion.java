@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A region of three nodes that takes bursts of ten thousand requests, and beside it a stranger: a
- * node on the same database that knows nobody and believes to own everything, too.
+ * A region of three nodes that accepts bursts of 10,000 requests. An optional isolated node uses
+ * the same database, knows no peers and therefore owns all ranges too.
  */
 final class FlightRegion implements AutoCloseable {
 
@@ -27,12 +27,12 @@ final class FlightRegion implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(20_000, 64 << 20, 3);
 
-  /** A node that works off a burst is slow, not dead: nobody asks another one again. */
+  /** Long enough that clients do not retry elsewhere while a node works through a burst. */
   private static final Duration SUSPECT_AFTER = Duration.ofSeconds(5);
 
   /**
-   * Of a node: a burst is to meet no limit and to wait for a database that is held, and reads that
-   * come within the second of that are under way at the same time.
+   * With these settings a burst hits no limit and outlasts the frozen database. All reads during
+   * the freeze may join one flight.
    */
   private static final Map<String, String> SETTINGS =
       Map.of(
@@ -52,7 +52,7 @@ final class FlightRegion implements AutoCloseable {
     this.cluster = Cluster.start(List.of(plan), ClusterTuning.FAST, directory, progress);
   }
 
-  /** Starts the three; blocks until they serve by one table. */
+  /** Starts the three nodes and blocks until they share one range table. */
   static FlightRegion start(Path directory, Ticker ticker, Consumer<String> progress) {
     FlightRegion region = new FlightRegion(directory, ticker, progress);
     try {
@@ -64,7 +64,7 @@ final class FlightRegion implements AutoCloseable {
     }
   }
 
-  /** The three. */
+  /** Returns the three nodes, without the isolated one. */
   List<NodePlan> nodes() {
     return plan.nodes();
   }
@@ -73,7 +73,7 @@ final class FlightRegion implements AutoCloseable {
     return stranger;
   }
 
-  /** Starts the stranger; blocks until it owns everything, by its own word. */
+  /** Starts the isolated node and blocks until it owns all ranges. */
   void startStranger() {
     cluster.start(
         new RegionPlan(plan.region(), plan.number(), plan.databaseAddress(), List.of(stranger))
@@ -99,7 +99,7 @@ final class FlightRegion implements AutoCloseable {
     cluster.start(plan, node);
   }
 
-  /** A client that begins with these nodes. */
+  /** Connects a client with these nodes as contact points. */
   static WeirClient clientOf(List<NodePlan> nodes) {
     return WeirClient.connect(
         ClientConfig.of(nodes.stream().map(NodePlan::listen).toList())
@@ -118,7 +118,7 @@ final class FlightRegion implements AutoCloseable {
         SUSPECT_AFTER);
   }
 
-  /** The sum of a value over nodes. */
+  /** Sums a metric over nodes. */
   static long sum(List<NodePlan> nodes, String series) {
     return nodes.stream().mapToLong(node -> (long) NodeMetrics.of(node).value(series)).sum();
   }

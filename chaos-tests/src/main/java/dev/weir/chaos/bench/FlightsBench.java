@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Whether reads that share a query are cheap, are unnoticed by other channels, and are never older
- * than what their session knows.
+ * Checks that coalesced reads are cheap, leave other channels unaffected and keep the session
+ * guarantees.
  */
 final class FlightsBench {
 
   /**
-   * What was measured.
+   * The results of the three trials.
    *
-   * @param bursts identical reads, the same while the owner goes and comes, and followers
+   * @param bursts identical reads, the same during an owner change, and followers
    */
   record Result(List<Bursts> bursts, StormTrial.Result storm, SessionTrial.Result sessions) {
 

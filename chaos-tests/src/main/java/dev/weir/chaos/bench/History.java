@@ -8,11 +8,10 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A made-up history to store: the same messages as JSON lines for Weir, and as values for the bare
- * driver.
+ * Generated messages, available as JSON lines for Weir and as values for the bare driver.
  *
- * @param channels names, apart from every other round's
- * @param times of message {@code i}, in milliseconds since 1970
+ * @param channels channel names, unique to the round
+ * @param times Unix time of each message, in milliseconds
  */
 record History(String[] channels, long[] times, String[] contents) {
 

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Clients that have said who they are and then ask nothing. */
+/** Connections that complete the handshake and then send nothing. */
 final class IdleConnections implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -31,7 +31,7 @@ final class IdleConnections implements AutoCloseable {
     this.node = node;
   }
 
-  /** Connects until there are so many; blocks until the node has greeted each. */
+  /** Opens connections up to this total. Blocks until each handshake is complete. */
   void grow(int connections) throws IOException {
     while (sockets.size() < connections) {
       Socket socket = new Socket();
@@ -49,7 +49,7 @@ final class IdleConnections implements AutoCloseable {
     }
   }
 
-  /** Fails if the node has closed one: then the memory of so many was not measured. */
+  /** Fails if the node has closed a connection, which would invalidate the memory measurement. */
   void requireOpen() throws IOException {
     for (Socket socket : sockets) {
       socket.setSoTimeout(1);
@@ -58,12 +58,12 @@ final class IdleConnections implements AutoCloseable {
           throw new NoFigureException("the node closed an idle connection");
         }
       } catch (SocketTimeoutException _) {
-        // Open, and silent.
+        // The connection is open and idle.
       }
     }
   }
 
-  /** What a process has in memory, as Linux tells it. */
+  /** Returns the resident set size of a process. Linux only. */
   static long residentBytes(long pid) throws IOException {
     return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
         .filter(line -> line.startsWith("VmRSS:"))

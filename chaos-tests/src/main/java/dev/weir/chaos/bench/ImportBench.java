@@ -28,8 +28,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * How fast a history is imported through a node, against the bare driver that inserts the same
- * messages into the same database one by one, with as many requests in flight. Rounds alternate.
+ * Compares an import through a node with single inserts by the bare driver. Both use the same
+ * messages, database and concurrency, in alternating rounds.
  */
 final class ImportBench {
 
@@ -40,20 +40,15 @@ final class ImportBench {
   private static final Region REGION = new Region("eu");
 
   /**
-   * What to measure.
+   * The size of the benchmark.
    *
-   * @param messages of each round
-   * @param rounds of each side
-   * @param concurrency requests in flight, of each side
+   * @param messages per round
+   * @param rounds per contender
+   * @param concurrency requests in flight per contender
    */
   record Plan(int messages, int rounds, int concurrency) {}
 
-  /**
-   * What was measured.
-   *
-   * @param weir messages per second, round by round
-   * @param driver the rival's
-   */
+  /** Messages per second in each round. */
   record Result(Plan plan, List<Double> weir, List<Double> driver) {}
 
   private final Plan plan;

@@ -8,7 +8,7 @@ import dev.weir.node.cli.Shell;
 import java.io.IOException;
 import java.util.List;
 
-/** How fast a history comes in. */
+/** Measures import throughput. */
 final class ImportScenario implements BenchScenario {
 
   @Override

@@ -21,7 +21,7 @@ import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** The innermost parts alone, by JMH, each in a process of its own. */
+/** Runs the JMH microbenchmarks, each in its own process. */
 final class MicroScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;
@@ -88,7 +88,7 @@ final class MicroScenario implements BenchScenario {
         allocated(result));
   }
 
-  /** Bytes that one run of the benchmark allocates. */
+  /** Returns the bytes allocated per operation. */
   private static double allocated(RunResult result) {
     return result.getSecondaryResults().entrySet().stream()
         .filter(each -> each.getKey().endsWith("gc.alloc.rate.norm"))

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a node in front of a database that can do only so much answers in time: first the most that
- * it ever does, with the limit that learns nothing, so that the one under test does not set its own
- * bar; then three times that is offered, then less than it can do. Once with that limit, and once
- * as nodes are.
+ * Measures a node's goodput when its database is the bottleneck.
+ *
+ * <p>The peak is measured with the fixed concurrency limit, so that the adaptive limit does not set
+ * its own target. Each limit then gets three times the peak, followed by a load below the peak.
  */
 final class OverloadBench {
 
@@ -26,13 +26,13 @@ final class OverloadBench {
   private static final Duration SETTLED = Duration.ofSeconds(30);
 
   /**
-   * What one node answered.
+   * The results for one kind of limit.
    *
-   * @param during three times the peak
-   * @param settling the ten seconds after it, at less than the peak
-   * @param settled and the thirty after these
-   * @param retries requests that reached the node or the database again, of those offered
-   * @param limit at the end of the overload
+   * @param during at three times the peak
+   * @param settling the next 10 s, below the peak
+   * @param settled the 30 s after that
+   * @param retries share of the offered requests that reached the node or the database again
+   * @param limit the concurrency limit at the end of the overload
    */
   record Trial(Outcome during, Outcome settling, Outcome settled, double retries, double limit) {
 
@@ -46,9 +46,9 @@ final class OverloadBench {
   }
 
   /**
-   * What was measured.
+   * The results for both limits.
    *
-   * @param peak the most that was answered in time in a second
+   * @param peak highest goodput, in requests per second
    */
   record Result(double peak, Trial adaptive, Trial fixed) {
 
@@ -83,7 +83,7 @@ final class OverloadBench {
     }
   }
 
-  /** The most that is answered in time, of rates that rise until two bring no more. */
+  /** Raises the rate until two steps in a row add no goodput, and returns the highest goodput. */
   private double peak(OverloadRegion region) {
     double best = 0;
     int worse = 0;

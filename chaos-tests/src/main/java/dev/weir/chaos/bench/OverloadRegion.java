@@ -26,9 +26,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * A node, with a limit that learns nothing at first, and its database, full of channels and warm,
- * of which the database is then given so little of a processor that it is the bottleneck, whatever
- * node and load need.
+ * One node in front of a filled, warm database whose CPU quota makes it the bottleneck. The node
+ * starts with the fixed concurrency limit.
  */
 final class OverloadRegion implements AutoCloseable {
 
@@ -63,7 +62,7 @@ final class OverloadRegion implements AutoCloseable {
     this.load = new OpenLoad(client, CHANNELS, TIMEOUT, ticker);
   }
 
-  /** Starts both, fills and warms them, and takes from the database; blocks for a minute. */
+  /** Starts, fills and warms the region, then throttles the database. Blocks for about a minute. */
   static OverloadRegion start(Path directory, Ticker ticker, Consumer<String> progress) {
     OverloadRegion region = new OverloadRegion(directory, ticker, progress);
     try {
@@ -80,12 +79,11 @@ final class OverloadRegion implements AutoCloseable {
     }
   }
 
-  /** The load of this region's channels. */
   OpenLoad load() {
     return load;
   }
 
-  /** The same node anew, with the limit that nodes have; blocks until it serves. */
+  /** Restarts the node with the adaptive limit and blocks until it is ready. */
   void restartAdaptive() {
     client.close();
     cluster.stop(node().id());
@@ -94,19 +92,19 @@ final class OverloadRegion implements AutoCloseable {
     load = new OpenLoad(client, CHANNELS, TIMEOUT, ticker);
   }
 
-  /** Requests that the node has answered, one way or another. */
+  /** Returns the number of requests that the node has completed, including failures. */
   long received() {
     return (long) NodeMetrics.of(node()).sum("weir_requests_seconds_count{");
   }
 
-  /** Queries that the node sent the database again, after a failure or beside a slow one. */
+  /** Returns the number of retries and hedges that the node has sent. */
   long repeated() {
     NodeMetrics metrics = NodeMetrics.of(node());
     return (long)
         (metrics.value("weir_failover_retries_total") + metrics.value("weir_flight_hedges_total"));
   }
 
-  /** Requests that the node gives the database at once. */
+  /** Returns the node's current limit of concurrent database requests. */
   double limit() {
     return NodeMetrics.of(node()).value("weir_work_limit");
   }

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How long a region of three nodes takes to form, and what its callers notice when an owner is
- * killed, frozen, drained, joined by another, and when all are restarted one by one.
+ * Measures how long three nodes take to form a region, and how a kill, a freeze and a rolling
+ * restart affect callers.
  */
 final class OwnershipBench {
 
@@ -22,7 +22,7 @@ final class OwnershipBench {
   private static final String DATABASE = "127.0.1.8";
   private static final Duration FROZEN = Duration.ofSeconds(8);
 
-  /** Before that, callers wait for compilers and a database that began anew, whoever is killed. */
+  /** Until then, JIT compilation and the cold database dominate latency. */
   private static final Duration WARM_UP = Duration.ofSeconds(20);
 
   /**
@@ -99,7 +99,7 @@ final class OwnershipBench {
                     .orElseThrow());
   }
 
-  /** One after the other: stopped in order, started, awaited. */
+  /** Stops and starts the nodes gracefully, one at a time. */
   static void restartAll(RegionTrial trial) {
     for (NodePlan node : trial.region().nodes()) {
       trial.cluster().stop(node.id());

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 
-/** Weir and the bare driver: the sides that all scenarios have. */
+/** The two contenders of every side-by-side scenario. */
 final class Pair {
 
   static final String WEIR = "weir";
@@ -22,7 +22,7 @@ final class Pair {
     return List.of(new Side(BARE, bare), new Side(WEIR, weir));
   }
 
-  /** Weir's figure by the bare driver's, round by round. */
+  /** Divides Weir's result by the bare driver's, round by round. */
   static Ratio ratio(
       String id,
       String meaning,

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Everybody asks what is new since he came, each since another message. */
+/** Measures many pollers of one channel, each reading after a different message. */
 final class PollScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;

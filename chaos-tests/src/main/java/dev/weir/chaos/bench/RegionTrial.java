@@ -29,8 +29,8 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * A region of some nodes under load, to which things are done while every call is counted and every
- * acknowledged message remembered.
+ * A region under load, for injecting faults. Counts every call and remembers every acknowledged
+ * message.
  */
 final class RegionTrial implements AutoCloseable {
 
@@ -43,12 +43,12 @@ final class RegionTrial implements AutoCloseable {
   private static final Duration AFTER = Duration.ofSeconds(3);
 
   /**
-   * What one disturbance did.
+   * The effect of one fault.
    *
-   * @param calls answered from two seconds before it to three after all was well again
-   * @param failed of them
-   * @param slowestMillis of them
-   * @param healedMillis until all nodes that are there served by one new table
+   * @param calls calls answered from 2 s before the fault until 3 s after the recovery
+   * @param failed calls that failed in that time
+   * @param slowestMillis highest latency in that time
+   * @param healedMillis time until all live nodes shared a new range table
    */
   record Figures(String what, long calls, long failed, double slowestMillis, double healedMillis) {}
 
@@ -80,7 +80,7 @@ final class RegionTrial implements AutoCloseable {
     load.onAcknowledged(acknowledged::add);
   }
 
-  /** A region {@code eu} of nodes {@code eu-1} and so on, whose database is not counted. */
+  /** Plans a region {@code eu} with nodes {@code eu-1}, {@code eu-2} and so on. */
   static RegionPlan plan(int nodes, int basePort, String databaseAddress) {
     return new RegionPlan(
         new Region("eu"),
@@ -91,7 +91,7 @@ final class RegionTrial implements AutoCloseable {
             .toList());
   }
 
-  /** Starts the region, all nodes at once, and then the load; blocks. */
+  /** Starts all nodes at once and then the load. Blocks. */
   static RegionTrial start(
       RegionPlan region, int perSecond, Path directory, Ticker ticker, Consumer<String> progress) {
     Cluster cluster =
@@ -112,7 +112,7 @@ final class RegionTrial implements AutoCloseable {
     }
   }
 
-  /** From the start of the nodes' processes until all served by one table of all. */
+  /** Returns the time from launching the nodes until they shared one range table. */
   double formedMillis() {
     return formedMillis;
   }
@@ -126,9 +126,9 @@ final class RegionTrial implements AutoCloseable {
   }
 
   /**
-   * Does something to the region while it is under load, and waits until all is well again.
+   * Injects a fault and waits for the recovery.
    *
-   * @param there the nodes that are there afterwards, by a new table; empty if it stays the same
+   * @param there the members of the next range table; empty to skip that wait
    */
   Figures disturb(String what, Runnable disturbance, List<NodePlan> there) {
     load.interval();
@@ -145,20 +145,20 @@ final class RegionTrial implements AutoCloseable {
     return figures(what, healed);
   }
 
-  /** What came since the last figures were taken. */
+  /** Returns the counts since the previous call. */
   Figures figures(String what, double healedMillis) {
     Tally tally = load.interval();
     return new Figures(
         what, tally.reads() + tally.appends(), tally.errors(), tally.slowestMillis(), healedMillis);
   }
 
-  /** Stops the load, and waits for what is under way. */
+  /** Stops the load and waits for the requests in flight. */
   void settle() {
     load.close();
     Patience.await("the last answers", () -> load.inFlight() == 0, ticker);
   }
 
-  /** The acknowledged messages that cannot be read, out of {@link #acknowledged}. */
+  /** Returns the acknowledged messages that cannot be read. */
   List<Append> missing() {
     List<Append> missing = new ArrayList<>();
     for (Append append : acknowledged) {
@@ -176,7 +176,7 @@ final class RegionTrial implements AutoCloseable {
     return acknowledged.size();
   }
 
-  /** Failures so far, by code. */
+  /** Describes the failures so far, by error code. */
   String errors() {
     return load.total().errorsByCode();
   }
@@ -185,7 +185,7 @@ final class RegionTrial implements AutoCloseable {
     Patience.pass(time, ticker);
   }
 
-  /** Blocks until these nodes, and no others, serve by one table that is newer than an epoch. */
+  /** Blocks until exactly these nodes share one range table newer than {@code afterEpoch}. */
   static void awaitOneTable(List<NodePlan> nodes, long afterEpoch, Ticker ticker) {
     Patience.await(
         "one table of " + nodes.stream().map(NodePlan::id).toList(),

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 
-/** How a node's cost grows with channels, connections, ranges and members. */
+/** Measures how a node's cost grows with channels, connections, ranges and members. */
 final class ScaleScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;
@@ -79,7 +79,7 @@ final class ScaleScenario implements BenchScenario {
     }
   }
 
-  /** Reads of channels of which nobody has written one: what grows is what a node remembers. */
+  /** Reads empty channels, so that only the node's per-channel state grows. */
   private static Side side(Arena arena, long channels) {
     return new Side(
         channels + " channels",

@@ -20,8 +20,8 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 
 /**
- * Two thousand sessions that change over between three nodes and a stranger that believes to own
- * everything, too: recorded, and checked.
+ * Records and checks 2,000 sessions that switch between three nodes and an isolated node that owns
+ * all ranges too.
  */
 final class SessionTrial {
 
@@ -30,14 +30,14 @@ final class SessionTrial {
   private static final long FIRST_CHANNEL = 1_000_000;
   private static final long SEED = 1;
 
-  /** Longer than a read may take: what was acknowledged so long ago is read by everybody. */
+  /** Exceeds any read's duration, so every read must see writes acknowledged this long before. */
   private static final Duration OLDEST_FLIGHT = Duration.ofSeconds(30);
 
   /**
-   * What came of it.
+   * The result of the check.
    *
-   * @param violated how often, see the progress for where
-   * @param reads that nodes answered, by how they came about
+   * @param violated number of violations; the progress output lists them
+   * @param reads reads that the nodes answered, by their role in a flight
    */
   record Result(
       long operations,
@@ -49,7 +49,7 @@ final class SessionTrial {
 
     private static final int LEAST_SHARE = 1_000;
 
-    /** Whether nothing was violated, and the readers would have seen it. */
+    /** Whether nothing was violated and the load was dense enough to reveal a violation. */
     boolean isMet() {
       return violated == 0
           && failed * LEAST_SHARE <= operations

@@ -5,11 +5,11 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
 /**
- * What the command line says; a scenario looks at what concerns it.
+ * The options of {@code weir bench run}. Each scenario uses those that apply to it.
  *
- * @param rounds of each side; if empty, the scenario's own number
- * @param perSecond of open loads; if empty, the scenario's own rate
- * @param nodeJvm more flags of {@code java} for the node
+ * @param rounds rounds per contender; empty for the scenario's default
+ * @param perSecond rate of open-loop loads; empty for the scenario's default
+ * @param nodeJvm extra JVM flags for the node
  */
 record Settings(
     int messages,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The sides' medians of all rounds, load by load. */
+/** A table of medians over all rounds, with one row per load and contender. */
 final class SideTable {
 
   private static final List<String> COLUMNS =
@@ -42,7 +42,7 @@ final class SideTable {
         median(samples, each -> each.microsPerAnswer(each.cpu().databaseNanos())));
   }
 
-  /** One figure of each round. */
+  /** Extracts one value from each round. */
   static List<Double> each(List<Sample> samples, ToDoubleFunction<Sample> figure) {
     return samples.stream().mapToDouble(figure).boxed().toList();
   }

@@ -20,7 +20,9 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-/** Many channels, few of them busy; held to the target of reads that weir cannot help. */
+/**
+ * Measures a Zipf-distributed load over many channels, with the same target as uncoalesced reads.
+ */
 final class SpreadScenario implements BenchScenario {
 
   private static final int ROUNDS = 5;
@@ -92,7 +94,7 @@ final class SpreadScenario implements BenchScenario {
         .thenCompose(id -> arena.driver().insert(channel, id, Channels.content(number)));
   }
 
-  /** Both sides draw the same channels. */
+  /** Seeded by the request number, so that both contenders draw the same channels. */
   private static double unit(long number) {
     RandomGenerator random = new SplittableRandom(number);
     return random.nextDouble();

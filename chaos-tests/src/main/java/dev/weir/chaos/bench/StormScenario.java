@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Everybody reads what one channel has just got. */
+/** Measures many concurrent readers of one channel's newest page. */
 final class StormScenario implements BenchScenario {
 
   private static final int ROUNDS = 3;

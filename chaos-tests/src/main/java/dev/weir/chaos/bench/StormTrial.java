@@ -13,9 +13,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
- * Whether channels notice that another one storms: their reads' 99th percentile alone, while ten
- * times as many requests go to one other channel, and alone again. Open loop, by when requests were
- * due. Other users' clients storm: what is shared is the nodes and the database.
+ * Checks that a hot channel does not slow down other channels. Measures their read p99 before,
+ * during and after a tenfold load on one channel. The load is open-loop. The hot channel has its
+ * own client, so only the nodes and the database are shared.
  */
 final class StormTrial {
 
@@ -30,13 +30,13 @@ final class StormTrial {
   private static final Duration MEASURED = Duration.ofSeconds(10);
 
   /**
-   * What the other channels noticed, the best comparison of at most three.
+   * The best of up to three comparisons.
    *
-   * @param beforeMillis 99th percentile of their reads before the storm
-   * @param duringMillis and in it
-   * @param afterMillis and after it
-   * @param errors of theirs, of all requests, in the storm
-   * @param stormPerSecond reads of the storming channel that were answered
+   * @param beforeMillis read p99 of the other channels before the storm
+   * @param duringMillis their p99 during the storm
+   * @param afterMillis their p99 after the storm
+   * @param errors share of their requests that failed during the storm
+   * @param stormPerSecond answered reads of the hot channel
    */
   record Result(
       double beforeMillis,

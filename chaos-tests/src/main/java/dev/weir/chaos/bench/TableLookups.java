@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** What it takes to plan a table of ranges, and to find a channel's owner in it. */
+/** Times the planning of a range table and the lookup of a channel's owner. */
 final class TableLookups {
 
   private static final int LOOKUPS = 5_000_000;
@@ -42,7 +42,7 @@ final class TableLookups {
     return new Figures("tables", List.of("ranges", "nodes", "lookup_nanos", "plan_millis"), rows);
   }
 
-  /** The best of some rounds: everything that disturbs makes it slower. */
+  /** Takes the best round, because noise only adds time. */
   private List<Object> row(int ranges, int nodes) {
     double lookup = Double.MAX_VALUE;
     double plan = Double.MAX_VALUE;

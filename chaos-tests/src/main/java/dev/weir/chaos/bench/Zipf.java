@@ -2,7 +2,7 @@ package dev.weir.chaos.bench;
 
 import java.util.Arrays;
 
-/** Channel {@code i} is drawn in proportion to {@code 1 / (i + 1)}: Zipf's law. */
+/** Draws channel {@code i} with a probability proportional to {@code 1 / (i + 1)}. */
 final class Zipf {
 
   private final double[] upTo;
@@ -19,7 +19,7 @@ final class Zipf {
     }
   }
 
-  /** The channel at a place of [0, 1). */
+  /** Maps a uniform value in [0, 1) to a channel. */
   int at(double unit) {
     int found = Arrays.binarySearch(upTo, unit);
     return Math.min(upTo.length - 1, found < 0 ? -found - 1 : found + 1);

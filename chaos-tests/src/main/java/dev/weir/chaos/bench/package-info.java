@@ -1,8 +1,7 @@
 /**
- * Benchmarks: Weir and what a user would pick instead, side by side in one run, as ratios.
+ * Benchmarks that run Weir and its alternatives side by side and report ratios.
  *
- * <p>Start at {@link dev.weir.chaos.bench.BenchScenario}. Blocks its caller for as long as it
- * measures.
+ * <p>Start at {@link dev.weir.chaos.bench.BenchScenario}. A measurement blocks its caller.
  */
 @NullMarked
 package dev.weir.chaos.bench;

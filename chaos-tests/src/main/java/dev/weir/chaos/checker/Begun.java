@@ -5,15 +5,15 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * Which of a channel's messages somebody had begun to write at a time. Ids follow time, but clocks
- * differ, so it is an end that is told: above it there was nothing yet.
+ * The highest message of a channel whose write had started by a given time. Clocks differ, so ids
+ * follow time only roughly: lower messages may start later.
  */
 final class Begun {
 
-  /** When messages began to be written, ascending. */
+  /** Start times of the writes, ascending. */
   private final long[] nanos;
 
-  /** The place after the highest of the messages that began up to then. */
+  /** For each start time, the index after the highest message started so far. */
   private final int[] ends;
 
   Begun(Biographies messages) {
@@ -33,7 +33,7 @@ final class Begun {
     }
   }
 
-  /** The place after the highest message that began to be written before a time. */
+  /** Returns the index after the highest message whose write started before {@code time}. */
   int endAt(long time) {
     int at = Arrays.binarySearch(nanos, time);
     int from = at < 0 ? -at - 1 : at;

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The messages of one channel that somebody wrote, or tried to, in the order of their ids. */
+/** The timelines of all messages of one channel with an attempted write, sorted by id. */
 final class Biographies {
 
   private final long[] ids;
@@ -22,7 +22,6 @@ final class Biographies {
     }
   }
 
-  /** Those that some operations wrote. */
   static Biographies of(Operation[] operations) {
     Map<Long, List<Operation>> writes = new HashMap<>();
     for (Operation operation : operations) {
@@ -46,12 +45,12 @@ final class Biographies {
     return all[place];
   }
 
-  /** The place of an id, negative if nobody wrote it. */
+  /** Returns the index of the message, or a negative number if it was never written. */
   int find(long id) {
     return Arrays.binarySearch(ids, id);
   }
 
-  /** The first place whose id is not below this one; their number if there is none. */
+  /** Returns the first index whose id is at least {@code id}, or the size if there is none. */
   int ceiling(long id) {
     int place = find(id);
     return place < 0 ? -place - 1 : place;

@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Everything that was written of one message, version by version. */
+/** All attempted writes of one message, grouped by version. */
 final class Biography {
 
   private final long id;
@@ -16,10 +16,10 @@ final class Biography {
   private final int[] versions;
   private final Edition[] editions;
 
-  /** Of this version and all above: the write that was acknowledged first. */
+  /** For each version, the earliest acknowledgement of it or of a higher version. */
   private final Acknowledgement[] firstFrom;
 
-  /** A write that was acknowledged, and when; never, if there is none. */
+  /** An acknowledged write and its end time. */
   private record Acknowledgement(long endedNanos, Optional<Operation> write) {
 
     static final Acknowledgement NEVER = new Acknowledgement(Long.MAX_VALUE, Optional.empty());
@@ -50,7 +50,6 @@ final class Biography {
     }
   }
 
-  /** Of a message that some operations wrote, or tried to. */
   static Biography of(long id, List<Operation> writes) {
     Operation[] sorted = writes.toArray(Operation[]::new);
     Arrays.sort(sorted, Comparator.comparingInt(Biography::version));
@@ -78,28 +77,27 @@ final class Biography {
     return id;
   }
 
-  /** Its versions, oldest first. */
+  /** The versions, oldest first. */
   List<Edition> editions() {
     return Arrays.asList(editions);
   }
 
-  /** When the first write of it began that may have been kept; at the end of time if none may. */
+  /** Start of the first write that may have been applied; {@code Long.MAX_VALUE} if all failed. */
   long begunNanos() {
     return begunNanos;
   }
 
-  /** The place of a version among the editions, negative if nobody tried to write it. */
+  /** Returns the index of the version, or a negative number if it was never attempted. */
   int indexOf(int version) {
     return Arrays.binarySearch(versions, version);
   }
 
-  /** One of its versions; none if nobody tried to write that. */
   Optional<Edition> edition(int version) {
     int at = indexOf(version);
     return at < 0 ? Optional.empty() : Optional.of(editions[at]);
   }
 
-  /** Whether any of its versions was asked for more than once. */
+  /** Whether any version was sent more than once. */
   boolean isRepeated() {
     for (Edition edition : editions) {
       if (edition.isRepeated()) {
@@ -109,13 +107,16 @@ final class Biography {
     return false;
   }
 
-  /** Whether a version may have been there before a time. */
+  /** Whether the version may have been stored before {@code nanos}. */
   boolean mayHave(int version, long nanos) {
     int at = indexOf(version);
     return at >= 0 && editions[at].begunNanos() < nanos;
   }
 
-  /** The first write of at least this version that was acknowledged, if that was before a time. */
+  /**
+   * The first acknowledged write of this version or a higher one, if it ended before the given
+   * time.
+   */
   Optional<Operation> acknowledged(int leastVersion, long beforeNanos) {
     int at = Arrays.binarySearch(versions, leastVersion);
     int from = at < 0 ? -at - 1 : at;

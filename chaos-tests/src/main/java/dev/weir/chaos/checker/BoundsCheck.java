@@ -9,15 +9,20 @@ import dev.weir.chaos.observed.ReadCounts;
 import dev.weir.chaos.observed.Refuge;
 import java.time.Duration;
 
-/** What can be told from a few numbers: maxima (I11), amplification (I17), agreement (I18). */
+/**
+ * Checks counters against their bounds: limits (I11), amplification (I17) and table agreement
+ * (I18).
+ */
 final class BoundsCheck {
 
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(5);
 
-  /** Where all ask for one page at the same time, so many readers share a query at least. */
+  /** Minimum readers per query when all read one page at the same time. */
   private static final int LEAST_SHARED = 2;
 
-  /** A flight of readers who have seen another region may ask again in another way. */
+  /**
+   * Above 100, because a flight whose readers have seen a remote region may need a second query.
+   */
   private static final int MOST_READS_PERCENT = 125;
 
   private final int leastSamples;
@@ -38,7 +43,6 @@ final class BoundsCheck {
     }
   }
 
-  /** Few reads prove nothing. */
   void judge(Queries some) {
     ReadCounts reads = some.reads();
     if (reads.flights() >= leastSamples) {
@@ -61,7 +65,7 @@ final class BoundsCheck {
     }
   }
 
-  /** Retries have their credit. */
+  /** Retries beyond the initial credit may be 10 % of the first tries. */
   void judge(Amplification some) {
     findings.judged(Invariant.AMPLIFICATION);
     if ((some.retries() - some.credit()) * 10 > some.firstTries()) {
@@ -82,7 +86,7 @@ final class BoundsCheck {
     }
   }
 
-  /** Some are sent there all the same, to find out whether it is better again. */
+  /** Allows 10 % of remote answers, because nodes probe whether the remote region has recovered. */
   void judge(Refuge some) {
     if (some.answers() >= leastSamples) {
       findings.judged(Invariant.AMPLIFICATION, some.answers());

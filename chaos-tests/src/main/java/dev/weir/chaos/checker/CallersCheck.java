@@ -13,34 +13,36 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * How callers fare in stretches of time: after the last heal (I12), beside a storm (I15), where a
- * fault has no business (I19). Too few operations prove nothing about a share, a rate or a
- * percentile, and are not judged; shares are counted all the same, to be added up over many runs.
+ * Checks error rate, goodput and latency after the last fault (I12), during a storm (I15), and for
+ * callers that a fault should not affect (I19).
+ *
+ * <p>A period with too few operations is skipped. Its failure rate is still recorded, so that many
+ * runs can be added up.
  */
 final class CallersCheck {
 
   private static final int PER_MILLE = 1;
   private static final int ONE_PERCENT = 10;
 
-  /** Of a thousand; of few operations so many may be slow by chance. */
+  /** Slow operations allowed per thousand in a small sample. */
   private static final int MANY_SLOW = 100;
 
   private static final double GOODPUT = 0.95;
   private static final int P99_GROWTH = 2;
 
-  /** Two counts of the same rate are further apart by chance in one of some hundred runs. */
+  /** Tolerance in standard deviations. Chance exceeds it once in several hundred runs. */
   private static final double DEVIATIONS = 3;
 
-  /** The time before the faults, and the one after they were healed. */
+  /** Operations before the first fault and after the last one. */
   private record Healed(Recovery recovery, Watch before, Watch after) {}
 
-  /** What others than the hot channel's callers met, before and in a storm. */
+  /** Operations on all but the hot channel, before and during a storm. */
   private record Beside(Storm storm, Watch before, Watch during) {}
 
-  /** Those whom a fault does not touch. */
+  /** Operations that a fault should not affect. */
   private record Spared(SingleFault fault, Watch watch) {}
 
-  /** Fewer say nothing about a share of 0.1 %; those of many runs are added up. */
+  /** Minimum sample for checking a failure rate of 0.1 %. */
   private static final int LEAST_FOR_A_SHARE = CheckerSettings.DEFAULT_LEAST_SAMPLES;
 
   private final int leastSamples;
@@ -87,7 +89,6 @@ final class CallersCheck {
     return watch;
   }
 
-  /** Takes in an operation on a channel. */
   void take(Operation operation) {
     for (Watch watch : watches) {
       watch.take(operation);
@@ -102,7 +103,7 @@ final class CallersCheck {
     }
   }
 
-  /** Judges what was taken in. */
+  /** Call after all operations have been added. */
   void judge() {
     healed.forEach(this::judge);
     beside.forEach(this::judge);
@@ -140,7 +141,7 @@ final class CallersCheck {
         });
   }
 
-  /** What a time of so many seconds must have answered, less what chance may take. */
+  /** The minimum number of answers in {@code seconds}, allowing for random variation. */
   private static double leastAnswered(Watch before, double seconds, double together) {
     double times = seconds / before.seconds();
     double expected = GOODPUT * before.answered() * times;
@@ -158,9 +159,7 @@ final class CallersCheck {
     }
   }
 
-  /**
-   * A hundred operations tell whether many are slower, a thousand whether the 99th percentile is.
-   */
+  /** From 1,000 operations on, 1 % may be slow; in a smaller sample, 10 %. */
   private void judgeSlowness(Beside one, double mostMillis) {
     Share slow = one.during().slowerThan(mostMillis);
     findings.share(Invariant.STORM_SLOWS, slow);

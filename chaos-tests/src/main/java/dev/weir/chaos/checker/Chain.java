@@ -6,38 +6,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A register that only grows, and the strong reads of it: its values follow each other, and none
- * comes back.
+ * Decides linearizability for a register whose value only increases.
  *
- * <p>Each value has a time by which it, or a later one, must be there: the end of what was
- * acknowledged first, or showed it first, of all values from it on. And a time before which it
- * cannot be there: the latest beginning of a read that showed less, or of the write of something
- * that was shown and is not later. The operations fit into an order if, and only if, the second is
- * never after the first:
+ * <p>Each value has a latest and an earliest time to take effect. The latest is the first end of an
+ * acknowledged write or a read of this or a higher value. The earliest is the last start of a read
+ * of a lower value, or of the write of an observed value that is not higher. A linearization exists
+ * exactly if no earliest time is after its latest time:
  *
  * <pre>
  *   value 1          ──[ write ]──
- *   value 2    ──[ write ]─[ read ]──          must be there by the end of this read
- *   value 1                         ──[ read ]──   and cannot before this one begins
+ *   value 2    ──[ write ]─[ read ]──              2 takes effect before this read ends
+ *   value 1                         ──[ read ]──   and after this one starts: a conflict
  * </pre>
  *
- * Both follow from the values in their order, once up and once down.
+ * One pass down the values and one pass up compute both times.
  */
 final class Chain {
 
-  /** Two operations that fit into no order: what one says must end before what the other says. */
+  /** Two operations whose results contradict their order in real time. */
   record Conflict(Operation later, Operation earlier) {}
 
-  /** When one value was written, and the reads of it. */
+  /** The writes and reads of one value. */
   static final class Zone {
     private @Nullable Operation begun;
     private @Nullable Operation firstEnd;
     private @Nullable Operation lastStart;
 
     /**
-     * Something wrote it, or may have.
+     * Adds a write that may have been applied.
      *
-     * @param lasts whether nothing may take it along
+     * @param lasts false if the value may vanish with a permanently lost region
      */
     void written(Edition edition, boolean lasts) {
       Operation possible = edition.firstPossible().orElse(null);
@@ -49,7 +47,6 @@ final class Chain {
       }
     }
 
-    /** A read showed it. */
     void read(Operation read, boolean lasts) {
       lastStart = later(lastStart, read);
       if (lasts) {
@@ -57,7 +54,7 @@ final class Chain {
       }
     }
 
-    /** What told first that it is there; nothing if that does not last, or nobody was told. */
+    /** The first operation to confirm the value; null if there is none or the value may vanish. */
     @Nullable Operation firstEnd() {
       return firstEnd;
     }
@@ -65,12 +62,12 @@ final class Chain {
 
   private final List<Zone> zones;
 
-  /** Of values in their order. */
+  /** Takes one zone per value, in ascending order. */
   Chain(List<Zone> zones) {
     this.zones = zones;
   }
 
-  /** Two operations that prove that there is no order; none if there is one. */
+  /** Returns a counterexample, or empty if the operations are linearizable. */
   Optional<Conflict> conflict() {
     @Nullable Operation[] thereBy = new Operation[zones.size()];
     Operation first = null;
@@ -93,7 +90,7 @@ final class Chain {
     return Optional.empty();
   }
 
-  /** Whether one was over when the other one began. */
+  /** Whether {@code one} ended before {@code other} started. */
   static boolean isBefore(Operation one, Operation other) {
     return one.span().endedNanos() < other.span().startedNanos();
   }

@@ -16,9 +16,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The check of one channel: goes through all events in the order of time. When a read begins, its
- * answer, which the history knows already, is held against what its session knows; when an
- * operation ends, its session learns.
+ * Checks the session guarantees of one channel by replaying its events in time order. At the start
+ * of a read, its recorded answer is compared with the session's view. At the end of an operation,
+ * the view is updated.
  *
  * <pre>
  *   A  ──[ append m ]──────────[ hands its token to B ]
@@ -39,10 +39,10 @@ final class ChannelCheck {
   private final DegradedCheck degraded;
   private final Map<Integer, Memory> sessions = new HashMap<>();
 
-  /** Of the reads under way. */
+  /** Cached for the reads in progress, by operation. */
   private final @Nullable Shown[] shownBy;
 
-  /** The place after the highest message that anybody has begun to write: nothing is above it. */
+  /** The index after the highest message whose write has started. */
   private int end;
 
   ChannelCheck(ChannelHistory channel, CheckerSettings settings, Findings findings) {
@@ -92,8 +92,8 @@ final class ChannelCheck {
   }
 
   /**
-   * A session that has never seen what it changes learns nothing of it where there are several
-   * regions: what it changed may be on its way here.
+   * With several regions, an edit of a message that the session has never seen promises nothing,
+   * because the append may still be replicating.
    */
   private void acknowledged(Event event, Operation write, int place, int version) {
     Memory memory = memoryOf(write.session());
@@ -174,7 +174,7 @@ final class ChannelCheck {
     }
   }
 
-  /** A read that begins now shows all that was acknowledged to anybody before this moment. */
+  /** A read that starts now must show every write acknowledged before the returned time. */
   private OptionalLong knownToAll(long nowNanos) {
     if (oldestFlightNanos.isPresent()) {
       return OptionalLong.of(nowNanos - oldestFlightNanos.getAsLong());
@@ -184,7 +184,7 @@ final class ChannelCheck {
         : OptionalLong.empty();
   }
 
-  /** What a page may not show whatever is known. */
+  /** Checks order and content of a page, which do not depend on the session. */
   private void judgeAlone(Operation read, Action.Read page) {
     findings.judged(Invariant.WHOLE_PAGE);
     List<Sighting> sightings = page.sightings();
@@ -212,7 +212,7 @@ final class ChannelCheck {
     }
   }
 
-  /** What everybody must have read by now. */
+  /** Checks the read against writes that are old enough to be visible to all sessions. */
   private void judgeByTime(Operation read, Biography message, int version, long longAgo) {
     if (version != ABSENT) {
       findings.judged(Invariant.RESURRECTED);
@@ -234,7 +234,7 @@ final class ChannelCheck {
     }
   }
 
-  /** What a strong read must show: all that was acknowledged to anybody before it began. */
+  /** A strong read must show every write acknowledged before it started. */
   private void judgeStrong(Operation read, Biography message, int version) {
     if (version == ABSENT && mayBeDeleted(message, read)) {
       return;
@@ -259,14 +259,14 @@ final class ChannelCheck {
             .isPresent();
   }
 
-  /** Whether a read that owes a version shows less. */
+  /** Whether the read shows an older state than the {@code known} version. */
   static boolean contradicts(Operation read, Biography message, int version, int known) {
     return version == ABSENT
         ? known != Version.DELETED && !mayBeDeleted(message, read)
         : version < known;
   }
 
-  /** What a session was promised of what an operation told of. */
+  /** The invariant that requires {@code read} to reflect {@code source}. */
   private static Invariant promise(Operation read, Operation source) {
     if (source.session() != read.session()) {
       return Invariant.HANDED_OVER;
@@ -280,7 +280,7 @@ final class ChannelCheck {
     return message.mayHave(Version.DELETED, read.span().endedNanos());
   }
 
-  /** What one replica showed an EVENTUAL read, others need not hold yet: it promises nothing. */
+  /** EVENTUAL reads leave the view unchanged, because other replicas may lack what they show. */
   private void absorb(Event event, Operation read, Action.Read page) {
     Memory memory = memoryOf(read.session());
     Shown shown = shownBy(event.operation(), page);
@@ -305,7 +305,7 @@ final class ChannelCheck {
       } else if (known
           && owes
           && memory.version() != Version.DELETED
-          // What the session learned while it read may be newer than what it read.
+          // A version learned during the read may be newer than its answer.
           && memory.sinceNanos() <= read.span().startedNanos()
           && mayBeDeleted(message, read)) {
         findings.deletionSeen();

@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What concerns one channel: its operations and those that are about no channel in particular, in
- * the order in which they were recorded, and what was written of each message.
+ * The operations on one channel and all session hand-overs, in recorded order, with the timeline of
+ * each message.
  */
 final class ChannelHistory {
 
@@ -23,7 +23,7 @@ final class ChannelHistory {
     this.messages = Biographies.of(operations);
   }
 
-  /** The places of each channel's operations in a history, by the channel's number. */
+  /** Maps each channel number to the indexes of its operations in the history. */
   static Map<Integer, int[]> places(RecordedHistory history) {
     int size = history.size();
     Map<Integer, int[]> places = new TreeMap<>();
@@ -55,7 +55,6 @@ final class ChannelHistory {
     return places;
   }
 
-  /** What concerns a channel. */
   static ChannelHistory of(int channel, RecordedHistory history, int[] places) {
     Operation[] operations = new Operation[places.length];
     for (int i = 0; i < places.length; i++) {
@@ -68,7 +67,7 @@ final class ChannelHistory {
     return number;
   }
 
-  /** Not to be changed. */
+  /** Callers must not modify the array. */
   Operation[] operations() {
     return operations;
   }

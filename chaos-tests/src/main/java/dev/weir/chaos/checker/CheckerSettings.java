@@ -7,18 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a check is to know of a run.
+ * Properties of a run that the checks depend on.
  *
- * @param oldestFlight no read is answered by a query that began so long before it; empty if several
- *     regions were asked, one of which may lack what another one has for as long as it is cut off
- * @param lostForGood the numbers of the regions whose databases were lost during the run and did
- *     not come back with what they had: what they alone had acknowledged may be missing
- * @param skew how far the clocks of a region's nodes may have been apart, and so the times that a
- *     region tells
- * @param leastSamples so many operations must have ended before a share, a rate or a percentile of
- *     them is judged
- * @param calm times in which nothing disturbed any region, nor shortly before
- * @param replicated in calm times a read shows what any region acknowledged so long before it
+ * @param oldestFlight maximum age of a query that answers a read; empty with several regions,
+ *     because a partitioned region can lag without bound
+ * @param lostForGood regions whose data was permanently lost; writes that only they acknowledged
+ *     may be missing
+ * @param skew maximum clock difference between the nodes of a region
+ * @param leastSamples minimum number of operations for checking a rate or percentile
+ * @param calm periods without a current or recent fault in any region
+ * @param replicated maximum replication lag in calm periods
  */
 public record CheckerSettings(
     Optional<Duration> oldestFlight,
@@ -28,13 +26,10 @@ public record CheckerSettings(
     List<Period> calm,
     Duration replicated) {
 
-  /** Enough for a share of 0.1 %, and for ten beyond the 99th percentile. */
+  /** Enough for a rate of 0.1 %, and for ten samples above the 99th percentile. */
   public static final int DEFAULT_LEAST_SAMPLES = 1_000;
 
-  /**
-   * Of nodes on one machine: their hybrid clocks run ahead of it by a few milliseconds, each by
-   * others.
-   */
+  /** Skew of nodes on one machine: each hybrid clock runs a few milliseconds ahead. */
   public static final Duration ONE_MACHINE = Duration.ofMillis(10);
 
   public CheckerSettings {
@@ -45,13 +40,13 @@ public record CheckerSettings(
     }
   }
 
-  /** Of a run of several regions on one machine, none of which is lost. */
+  /** Settings for several regions on one machine, without data loss. */
   public static CheckerSettings ofSeveralRegions() {
     return new CheckerSettings(
         Optional.empty(), Set.of(), ONE_MACHINE, DEFAULT_LEAST_SAMPLES, List.of(), Duration.ZERO);
   }
 
-  /** Of a run of one region on one machine. */
+  /** Settings for one region on one machine. */
   public static CheckerSettings ofOneRegion(Duration oldestFlight) {
     return new CheckerSettings(
         Optional.of(oldestFlight),
@@ -62,25 +57,24 @@ public record CheckerSettings(
         Duration.ZERO);
   }
 
-  /** The same, where regions were lost for good. */
+  /** Returns a copy with these permanently lost regions. */
   public CheckerSettings lost(Set<Integer> regions) {
     return new CheckerSettings(oldestFlight, regions, skew, leastSamples, calm, replicated);
   }
 
-  /** The same, where the clocks of a region's nodes were apart by so much at most. */
+  /** Returns a copy with this maximum clock skew. */
   public CheckerSettings skewed(Duration most) {
     return new CheckerSettings(oldestFlight, lostForGood, most, leastSamples, calm, replicated);
   }
 
-  /** The same with another number of samples. */
   public CheckerSettings withLeastSamples(int samples) {
     return new CheckerSettings(oldestFlight, lostForGood, skew, samples, calm, replicated);
   }
 
   /**
-   * The same with times in which nothing disturbed any region, nor shortly before.
+   * Returns a copy with these calm periods.
    *
-   * @param within in them a read shows what any region acknowledged so long before it
+   * @param within maximum replication lag in them
    */
   public CheckerSettings calm(List<Period> periods, Duration within) {
     return new CheckerSettings(oldestFlight, lostForGood, skew, leastSamples, periods, within);

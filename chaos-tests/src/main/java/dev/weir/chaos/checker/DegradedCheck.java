@@ -15,19 +15,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whether a degraded answer owns up to all that it lacks: {@code may miss writes of R acknowledged
- * before T} excuses what its session learned from an answer of region R that was given before T, by
- * R's clock; not what the region that answers now has shown or kept itself, nor what any other one
- * has, nor what is later.
+ * Checks that a degraded answer declares everything it lacks (I20).
+ *
+ * <p>{@code may miss writes of R acknowledged before T} excuses only versions that the session
+ * learned from region R before T, by R's clock. It never excuses versions learned from the
+ * answering region.
  */
 final class DegradedCheck {
 
   private static final long NANOS_PER_MICRO = 1_000;
 
-  /** A node asks once a second whether all regions are back. */
+  /** Length of one episode. A node tests once a second whether all regions are back. */
   private static final Duration TRIAL = Duration.ofSeconds(2);
 
-  /** Of a region. */
+  /** Maximum nodes per region. */
   private static final int MOST_NODES = 4;
 
   private final ChannelHistory channel;
@@ -35,7 +36,7 @@ final class DegradedCheck {
   private final List<Period> calm;
   private final Findings findings;
 
-  /** Degraded answers of calm times, by the region that gave them. */
+  /** Degraded answers in calm periods, by answering region. */
   private final Map<Integer, List<Operation>> needless = new TreeMap<>();
 
   DegradedCheck(ChannelHistory channel, CheckerSettings settings, Findings findings) {
@@ -46,8 +47,8 @@ final class DegradedCheck {
   }
 
   /**
-   * Takes in a read of a session that knows something of another region, if it began and ended in a
-   * calm time: then every region could be asked, and the answer need not be degraded.
+   * Records a read in a calm period whose session has seen a remote region. All regions are
+   * reachable then, so the answer should not be degraded.
    */
   void judgeNeed(Operation read, Memory memory) {
     int region = read.told().region();
@@ -61,9 +62,8 @@ final class DegradedCheck {
   }
 
   /**
-   * Judges the degraded answers of calm times. After a disturbance each node lets one read find out
-   * whether all regions are back, and degrades those that come with it. So a region may be wrong
-   * once for each of its nodes.
+   * Allows one episode of degraded answers per node in calm periods. After a fault each node tests
+   * the regions with one read, and degrades the reads concurrent with it.
    */
   void finish() {
     for (List<Operation> reads : needless.values()) {
@@ -74,7 +74,7 @@ final class DegradedCheck {
     }
   }
 
-  /** How often reads came, if those of two seconds count once; they are in the order of time. */
+  /** Counts episodes of two seconds in reads that are sorted by time. */
   private static int times(List<Operation> reads) {
     int times = 0;
     long until = Long.MIN_VALUE;
@@ -91,10 +91,10 @@ final class DegradedCheck {
     return period.holds(span.startedNanos()) && period.holds(span.endedNanos());
   }
 
-  /** Holds a degraded answer against what its session knows, region by region. */
+  /** Compares a degraded answer with the session's view, region by region. */
   void judge(Operation read, Action.Read page, Shown shown, Memory memory) {
     Degraded said = read.told().degraded().orElseThrow();
-    // What nobody knows where it came from proves nothing.
+    // Versions from an unknown region are skipped.
     for (int region = 0; region < memory.regions() + Told.NOBODY; region++) {
       Knowledge knowledge = memory.of(region);
       for (int at = knowledge.ceiling(shown.first()); at < knowledge.size(); at++) {
@@ -115,10 +115,7 @@ final class DegradedCheck {
     }
   }
 
-  /**
-   * Whether the session knows of an edit that the answering region kept, of a message that another
-   * one did: without that, there is nothing to show.
-   */
+  /** Whether a missing edit is excused because the append of its message is excused. */
   private boolean lacksTheMessage(
       Operation read, Biography message, int version, Operation source) {
     boolean isEdit =

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One version of a message: all tries to write it, which have the effect of one. */
+/** One version of a message and all attempts to write it. Together they count as one write. */
 final class Edition {
 
   private final int version;
@@ -42,22 +42,23 @@ final class Edition {
     return tries;
   }
 
-  /** When the first try began that may have kept it; at the end of time if all failed. */
+  /**
+   * Start of the first attempt that may have been applied; {@code Long.MAX_VALUE} if all failed.
+   */
   long begunNanos() {
     return begun == null ? Long.MAX_VALUE : begun.span().startedNanos();
   }
 
-  /** The first try that may have kept it. */
+  /** The first attempt that may have been applied. */
   Optional<Operation> firstPossible() {
     return Optional.ofNullable(begun);
   }
 
-  /** Whether it may have been kept. */
+  /** Whether any attempt may have been applied. */
   boolean isPossible() {
     return begun != null;
   }
 
-  /** The try that was acknowledged first. */
   Optional<Operation> kept() {
     return Optional.ofNullable(kept);
   }
@@ -66,7 +67,9 @@ final class Edition {
     return tries.size() > 1;
   }
 
-  /** Whether regions that were lost for good may have taken it along, whoever has seen it. */
+  /**
+   * Whether the version may have vanished with permanently lost regions, even after it was read.
+   */
   boolean mayVanish(Set<Integer> lost) {
     return !lost.isEmpty() && tries.stream().allMatch(one -> mayVanish(one, lost));
   }

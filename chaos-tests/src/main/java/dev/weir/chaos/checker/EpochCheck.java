@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether epochs only grow, and lead nothing where a newer one was seen (I10): incarnation by
- * incarnation. A flight that a deposed owner has begun before it was deposed is its own to finish.
+ * Checks that each node incarnation adopts only increasing epochs and starts no flight under an
+ * outdated one (I10). A former owner may finish its running flights.
  */
 final class EpochCheck {
 
   private final Findings findings;
 
-  /** What each incarnation had seen at most, from when on. */
+  /** The valid adoptions of each incarnation, in time order. */
   private final Map<Long, List<Adoption>> newest = new HashMap<>();
 
   EpochCheck(Findings findings) {
@@ -67,7 +67,7 @@ final class EpochCheck {
     }
   }
 
-  /** How many of the adoptions were before a time. */
+  /** Counts the adoptions before {@code nanos}. */
   private static int adoptedBefore(List<Adoption> adoptions, long nanos) {
     int low = 0;
     int high = adoptions.size();

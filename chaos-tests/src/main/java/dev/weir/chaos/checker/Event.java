@@ -6,22 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Something that happened to one operation.
+ * The start or end of an operation.
  *
- * @param operation its place among those of its channel
+ * @param operation its index in the channel's history
  */
 record Event(long nanos, Kind kind, int operation) implements Comparable<Event> {
 
-  /** In the order in which they count if the clock cannot tell. */
+  /** The order of the constants breaks ties in time. */
   enum Kind {
-    /**
-     * An operation ended, or a session was taken over: in the order in which they were recorded.
-     */
+    /** The end of an operation, or a session hand-over. Ties keep their recorded order. */
     ENDED,
     BEGUN
   }
 
-  /** Everything that happened to some operations, in the order of time. */
+  /** Returns the events of the operations, sorted by time. */
   static List<Event> of(Operation[] operations) {
     List<Event> events = new ArrayList<>(2 * operations.length);
     for (int i = 0; i < operations.length; i++) {

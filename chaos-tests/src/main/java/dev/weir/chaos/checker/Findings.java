@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Gathers a verdict. */
+/** Collects counts and violations for a {@link Verdict}. */
 final class Findings {
 
   private static final int INVARIANTS = Invariant.values().length;
@@ -28,12 +28,11 @@ final class Findings {
   private long strong;
   private long degraded;
 
-  /** Something could have violated an invariant. */
+  /** Counts one case that was checked against the invariant. */
   void judged(Invariant invariant) {
     judged[invariant.ordinal()]++;
   }
 
-  /** So much could have violated an invariant. */
   void judged(Invariant invariant, long more) {
     judged[invariant.ordinal()] += more;
   }
@@ -44,19 +43,17 @@ final class Findings {
     }
   }
 
-  /** As above, of what no operation tells. */
   void violated(Invariant invariant, String subject) {
     violated(invariant, subject, List.of());
   }
 
-  /** As above, of what no message tells. */
   void violated(Invariant invariant, String subject, List<Operation> operations) {
     if (violated[invariant.ordinal()]++ < Verdict.MAX_TOLD) {
       violations.add(new Violation(invariant, subject, operations));
     }
   }
 
-  /** So many failed, of which a share may. */
+  /** Adds to the failure rate that the invariant bounds. */
   void share(Invariant invariant, Share more) {
     shares.merge(invariant, more, Share::and);
   }

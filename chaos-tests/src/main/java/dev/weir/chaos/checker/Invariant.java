@@ -1,8 +1,8 @@
 package dev.weir.chaos.checker;
 
 /**
- * What a run may violate, under the number that the drills know it by. I16, that nothing
- * unauthorised succeeds, is not among them: there is no authorisation yet.
+ * The invariants that are checked after a run, with the numbers that reports use. I16, that no
+ * unauthorised request succeeds, is tested on real connections in the node's tests.
  */
 public enum Invariant {
   LOST_WRITE("I1", "what was acknowledged is not there"),

@@ -3,9 +3,8 @@ package dev.weir.chaos.checker;
 import java.util.Arrays;
 
 /**
- * What one session knows of one channel: for each message that it has written, seen or been told
- * of, the newest version. Messages go by their place among the channel's messages; sorted, because
- * sessions learn mostly of the newest.
+ * The newest version of each message of one channel that a session has written, read or been
+ * handed. Entries are sorted by message index, so most insertions are at the end.
  */
 final class Knowledge {
 
@@ -16,7 +15,7 @@ final class Knowledge {
   private int[] messages = new int[INITIAL];
   private int[] versions = new int[INITIAL];
 
-  /** The operations that showed the versions, by their places. */
+  /** Index of the operation that revealed each version. */
   private int[] operations = new int[INITIAL];
 
   /** When the session learned the versions. */
@@ -26,7 +25,7 @@ final class Knowledge {
     return size == 0;
   }
 
-  /** Where a message is, or {@link #UNKNOWN}. */
+  /** Returns the entry of a message, or {@link #UNKNOWN}. */
   int find(int message) {
     return Math.max(UNKNOWN, Arrays.binarySearch(messages, 0, size, message));
   }
@@ -35,12 +34,12 @@ final class Knowledge {
     return size;
   }
 
-  /** The place of the message that is known at one place here. */
+  /** The message index of an entry. */
   int message(int at) {
     return messages[at];
   }
 
-  /** The first place here whose message is not before one. */
+  /** The first entry whose message index is at least {@code message}. */
   int ceiling(int message) {
     int at = Arrays.binarySearch(messages, 0, size, message);
     return at < 0 ? -at - 1 : at;
@@ -58,7 +57,7 @@ final class Knowledge {
     return sinceNanos[at];
   }
 
-  /** Takes in a version, unless a newer one is known. */
+  /** Records a version, unless it or a newer one is known. */
   void learn(int message, int version, int operation, long nowNanos) {
     int at = Arrays.binarySearch(messages, 0, size, message);
     if (at < 0) {
@@ -73,7 +72,7 @@ final class Knowledge {
     sinceNanos[at] = nowNanos;
   }
 
-  /** Takes in all that another session knows. */
+  /** Merges another session's versions. */
   void learn(Knowledge other, long nowNanos) {
     if (size == 0 && other.size > 0) {
       size = other.size;

@@ -15,22 +15,20 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * Which acknowledged writes are not there afterwards (I1): what a whole channel holds at the end is
- * held against all that anybody was acknowledged.
+ * Acknowledged writes that are missing from the final contents of their channels (I1).
  *
- * @param counts by how durable the writes were to be, and who acknowledged them
- * @param first some of those that are missing, at most {@value #MAX_TOLD}
+ * @param counts by requested durability and acknowledging region
+ * @param first the first missing writes, at most {@value #MAX_TOLD}
  */
 public record Losses(Map<Kind, Count> counts, List<Operation> first) {
 
-  /** As many are told one by one. */
   public static final int MAX_TOLD = 20;
 
   /**
-   * A kind of writes.
+   * A group of writes.
    *
    * @param durability such as {@code every_region}
-   * @param region the number of the region whose database acknowledged them
+   * @param region the region whose database acknowledged them
    */
   public record Kind(String durability, int region) implements Comparable<Kind> {
     @Override
@@ -40,7 +38,7 @@ public record Losses(Map<Kind, Count> counts, List<Operation> first) {
     }
   }
 
-  /** How many of a kind were acknowledged, and how many of these are missing. */
+  /** The acknowledged writes of a group, and how many of them are missing. */
   public record Count(long acknowledged, long missing) {
     Count and(boolean isMissing) {
       return new Count(acknowledged + 1, missing + (isMissing ? 1 : 0));
@@ -53,10 +51,9 @@ public record Losses(Map<Kind, Count> counts, List<Operation> first) {
   }
 
   /**
-   * Counts.
+   * Compares the history with the final contents.
    *
-   * @param contents what each channel of the history holds, by the channel's number: the version of
-   *     each message that is there
+   * @param contents maps a channel number to the stored version of each message
    */
   public static Losses of(RecordedHistory history, IntFunction<Map<Long, Integer>> contents) {
     Map<Integer, Map<Long, Integer>> channels = new TreeMap<>();
@@ -81,17 +78,15 @@ public record Losses(Map<Kind, Count> counts, List<Operation> first) {
     return new Losses(counts, first);
   }
 
-  /** All that are missing. */
   public long missing() {
     return counts.values().stream().mapToLong(Count::missing).sum();
   }
 
-  /** All that were acknowledged. */
   public long acknowledged() {
     return counts.values().stream().mapToLong(Count::acknowledged).sum();
   }
 
-  /** The messages that somebody at least tried to delete, and may have. */
+  /** Messages with a deletion that may have been applied. */
   private static Set<Long> deletable(RecordedHistory history) {
     Set<Long> messages = new HashSet<>();
     for (int i = 0; i < history.size(); i++) {
@@ -114,7 +109,6 @@ public record Losses(Map<Kind, Count> counts, List<Operation> first) {
     return version < write.version();
   }
 
-  /** For people. */
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();

@@ -4,32 +4,31 @@ import dev.weir.chaos.history.Told;
 import java.util.Arrays;
 
 /**
- * What one session knows of one channel, and from which region's answers: what one region showed is
- * owed by that region whatever becomes of others.
+ * The versions that one session knows of one channel, by the region that revealed them. A region
+ * must keep showing its own versions even if other regions fail.
  */
 final class Memory {
 
   private static final Knowledge NOTHING = new Knowledge();
 
-  /** By the region's number, what came from nobody knows where first. */
+  /** Indexed by region number + 1; index 0 is the unknown region. */
   private Knowledge[] byRegion = {NOTHING};
 
   private int version;
   private int operation;
   private long sinceNanos;
 
-  /** As many regions as may know something, counting that of {@link Told#NOBODY}. */
+  /** The number of region slots, including {@link Told#NOBODY}. */
   int regions() {
     return byRegion.length;
   }
 
-  /** What is known from a region's answers. */
   Knowledge of(int region) {
     int place = region - Told.NOBODY;
     return place < byRegion.length ? byRegion[place] : NOTHING;
   }
 
-  /** Whether another region's answers have told something. */
+  /** Whether the session knows a version from any other region. */
   boolean knowsMoreThan(int region) {
     for (int place = 1; place < byRegion.length; place++) {
       if (place != region - Told.NOBODY && !byRegion[place].isEmpty()) {
@@ -39,12 +38,12 @@ final class Memory {
     return false;
   }
 
-  /** Takes in a version that a region's answer told of, unless a newer one is known from it. */
+  /** Records a version from a region, unless that region has revealed a newer one. */
   void learn(int region, int message, int learned, int source, long nowNanos) {
     own(region - Told.NOBODY).learn(message, learned, source, nowNanos);
   }
 
-  /** Takes in all that another session knows. */
+  /** Merges another session's view. */
   void learn(Memory other, long nowNanos) {
     for (int place = 0; place < other.byRegion.length; place++) {
       if (!other.byRegion[place].isEmpty()) {
@@ -65,7 +64,9 @@ final class Memory {
     return byRegion[place];
   }
 
-  /** Looks up the newest version of a message that is known; false if none is. */
+  /**
+   * Finds the newest known version of a message for the accessors below; false if there is none.
+   */
   boolean recall(int message) {
     boolean found = false;
     for (Knowledge each : byRegion) {
@@ -80,12 +81,12 @@ final class Memory {
     return found;
   }
 
-  /** The version that was recalled. */
+  /** The version found by the last look-up. */
   int version() {
     return version;
   }
 
-  /** The operation that showed it, by its place. */
+  /** Index of the operation that revealed it. */
   int operation() {
     return operation;
   }

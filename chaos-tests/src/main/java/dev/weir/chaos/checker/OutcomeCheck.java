@@ -8,13 +8,12 @@ import dev.weir.chaos.observed.Replies;
 import java.util.List;
 
 /**
- * Whether each request had one outcome, by its deadline (I13): of operations whose deadline is
- * known, and of what connections saw. One that nobody had told anything when the history was closed
- * is late if it should have ended by then.
+ * Checks that each request has exactly one outcome by its deadline (I13), in the history and on the
+ * connections. An operation still open when the history closed is late if its deadline had passed.
  */
 final class OutcomeCheck {
 
-  /** A timer may be so late. */
+  /** Tolerance for late timers. */
   private static final long LATE_NANOS = 50_000_000;
 
   private static final long NANOS_PER_MICRO = 1_000;

@@ -10,24 +10,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One message as two registers that only grow, and the strong reads of it: whether it is there (not
- * yet, there, deleted), and what it says (version by version). Each read looks at both, at each at
- * a moment of its own within its span:
+ * Models one message as two monotonic registers: presence (absent, present, deleted) and content
+ * (by version). A strong read observes each register at a separate moment of its span:
  *
  * <pre>
- *   whether it is there   ──[ append ]──────[ delete ]───────────────
- *   what it says          ──[ version 0 ]────────────────[ edit ]────
- *   a read                      ──[ there … … … … … … … … … what the edit says ]──
+ *   presence   ──[ append ]──────[ delete ]───────────────
+ *   content    ──[ version 0 ]────────────────[ edit ]────
+ *   a read           ──[ present … … … … … … … … edited content ]──
  * </pre>
  *
- * So a read that is under way while a message is deleted may show it once more, even as it was
- * edited thereafter; one that began after anybody was told of the deletion may not.
+ * A read that overlaps a deletion may therefore show the message, even with a later edit. A read
+ * that starts after the deletion was acknowledged or observed must not show it.
  */
 final class Register {
 
   private final Biography message;
 
-  /** Of each version that is not the deletion. */
+  /** One zone per version, except the deletion. */
   private final List<Zone> versions = new ArrayList<>();
 
   private final Zone there = new Zone();
@@ -38,9 +37,9 @@ final class Register {
   private long reads;
 
   /**
-   * A register that nobody has read yet.
+   * Creates a register without reads.
    *
-   * @param lost regions whose databases were lost for good
+   * @param lost regions whose data was permanently lost
    */
   Register(Biography message, Set<Integer> lost) {
     this.message = message;
@@ -63,12 +62,11 @@ final class Register {
     return message.id();
   }
 
-  /** How many reads there were. */
   long reads() {
     return reads;
   }
 
-  /** A read showed a version. One that was never written is somebody else's finding. */
+  /** Adds a read. Versions that were never written are left to {@link ChannelCheck}. */
   void read(int version, Operation read) {
     int at = message.indexOf(version);
     if (at >= 0 && message.editions().get(at).isPossible()) {
@@ -79,19 +77,19 @@ final class Register {
     }
   }
 
-  /** A read covered the message and did not show it. */
+  /** Adds a read that covered the message and did not show it. */
   void readAbsent(Operation read) {
     reads++;
     absent.add(read);
   }
 
-  /** Two operations that prove that there is no order; none if there is one. */
+  /** Returns a counterexample, or empty if the operations are linearizable. */
   Optional<Conflict> conflict() {
     Operation firstTold = Chain.earlier(there.firstEnd(), deleted.firstEnd());
     boolean lasts =
         message.edition(Version.DELETED).filter(one -> !one.mayVanish(lost)).isPresent();
     for (Operation read : absent) {
-      // Not there yet, if nobody had been told otherwise.
+      // Absence means "not yet appended", unless an earlier operation confirmed the message.
       if (firstTold != null && Chain.isBefore(firstTold, read)) {
         if (!deletable) {
           return Optional.of(new Conflict(read, firstTold));

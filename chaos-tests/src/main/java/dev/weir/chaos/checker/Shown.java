@@ -5,15 +5,15 @@ import dev.weir.chaos.history.Sighting;
 import java.util.Arrays;
 import java.util.List;
 
-/** A page's messages by their places among the channel's. */
+/** The versions on a page, by each message's index in the channel. */
 final class Shown {
 
-  /** The version of what is not there. */
+  /** The version of a message that is not on the page. */
   static final int ABSENT = -1;
 
   private final int first;
 
-  /** Place in the upper half, version in the lower one, ascending. */
+  /** Message index in the upper 32 bits, version in the lower 32, ascending. */
   private final long[] sorted;
 
   private final int size;
@@ -35,19 +35,19 @@ final class Shown {
     size = count;
   }
 
-  /** The place where the coverage begins. */
+  /** The first message index that the page covers. */
   int first() {
     return first;
   }
 
-  /** The place after the highest message that is shown; 0 if there is none. */
+  /** The index after the highest message on the page; 0 for an empty page. */
   int end() {
     return size == 0 ? 0 : (int) (sorted[size - 1] >>> Integer.SIZE) + 1;
   }
 
   /**
-   * The version that is shown, {@link #ABSENT} if the message is not. Of one that is there twice
-   * the older version counts: it is the one that may be wrong.
+   * Returns the version on the page, or {@link #ABSENT}. For a duplicate it returns the older
+   * version, because that one may be stale.
    */
   int version(int place) {
     int at = Arrays.binarySearch(sorted, 0, size, key(place));

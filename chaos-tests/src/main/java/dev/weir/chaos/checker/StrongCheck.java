@@ -9,32 +9,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the STRONG reads of one channel and all writes fit into one order, message by message
- * (I3): linearizability of a register, decided by zones as Gibbons and Korach do (Testing Shared
- * Memories, 1997), which unique versions make possible in n log n.
+ * Checks that the STRONG reads and all writes of each message of a channel are linearizable (I3).
+ * Uses the zones of Gibbons and Korach (Testing Shared Memories, 1997), which take O(n log n)
+ * because versions are unique.
  *
- * <p>A message is two registers that only grow: whether it is there (<i>not yet</i>, <i>there</i>,
- * <i>deleted</i>), and what it says, where each write lifts it to its version unless it is higher
- * already. That is what is promised, since the later time wins whatever arrives first, and a
- * message has one writer, who counts. So a write that was overtaken changes nothing, and a plain
- * register, in which it could, would let older content come back.
+ * <p>A message is a {@link Register}. It is monotonic because the latest timestamp wins and each
+ * message has one writer. A plain register would let an overtaken write restore older content.
  *
  * <ul>
- *   <li>An acknowledged write takes effect within its span; one whose outcome is unknown at any
- *       time after it began, or never; one that failed never.
- *   <li>Several tries of a version are one write: it begins with the first that did not fail, and
- *       is over with the first that was acknowledged.
- *   <li>A read of a page reads every message that the page covers, each at a moment of its own
- *       within the read's span: a page is no snapshot. So it does with both registers of a message:
- *       see {@link Register}.
- *   <li>A message that is not there is <i>not yet</i> or <i>deleted</i>, whichever fits: not yet,
- *       if nothing that ended before the read shows otherwise.
+ *   <li>An acknowledged write takes effect within its span. A write with unknown outcome takes
+ *       effect at any time after its start, or never. A failed write has no effect.
+ *   <li>All attempts of a version are one write, from the first that did not fail to the first
+ *       acknowledgement.
+ *   <li>A page is not a snapshot: it reads each covered message at a separate moment of its span.
+ *   <li>An absent message counts as not yet appended, unless an earlier operation confirmed it.
+ *       Then it counts as deleted.
  * </ul>
  *
- * <p>So three things are wrong: a read that lacks what was acknowledged before it, a deletion among
- * it; a read that lacks what an earlier one showed; and a read of what had not begun to be written
- * when something newer was there. Reads of other levels, and degraded ones, do not count; nor does
- * what regions that were lost for good may have taken along.
+ * <p>The check ignores other read levels, degraded reads, and versions that may have vanished with
+ * a permanently lost region.
  */
 final class StrongCheck {
 
@@ -45,7 +38,7 @@ final class StrongCheck {
 
   private final Begun begun;
 
-  /** The reads of each message that some strong read covers. */
+  /** By message index; null if no strong read covers the message. */
   private final @Nullable Register[] registers;
 
   StrongCheck(ChannelHistory channel, CheckerSettings settings, Findings findings) {

@@ -10,14 +10,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a whole channel holds at the end, held against all that anybody was told: the version of
- * each message is the highest that was acknowledged, or a higher one whose outcome is unknown.
+ * Compares a channel's final contents with its history. Each message must have its highest
+ * acknowledged version, or a higher one with unknown outcome.
  *
- * <p>An older one is a lost write (I1), one that was deleted is back (I2); if that version was
- * asked for more than once, the repetition had a second effect (I8). What was only ever reported
- * failed is not there, nor is what is not there missing because of a deletion that was (I14).
+ * <p>An older version is a lost write (I1) or a resurrected message (I2). If that version was sent
+ * more than once, the retry had a second effect (I8). Writes reported as failed must have no effect
+ * (I14).
  *
- * <p>Only a region that was lost for good may take along what it alone was to keep.
+ * <p>A permanently lost region excuses the writes that only it had to store.
  */
 final class SweepCheck {
 
@@ -109,7 +109,7 @@ final class SweepCheck {
     return owed.version() == Version.DELETED ? Invariant.RESURRECTED : Invariant.LOST_WRITE;
   }
 
-  /** The highest version that must be there still. */
+  /** The highest version that must have survived. */
   private @Nullable Edition owed(Biography message) {
     Edition owed = null;
     for (Edition edition : message.editions()) {

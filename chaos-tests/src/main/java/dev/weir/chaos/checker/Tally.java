@@ -1,11 +1,10 @@
 package dev.weir.chaos.checker;
 
 /**
- * How often an invariant was looked at.
+ * How often an invariant was checked and violated.
  *
- * @param judged how many of what it is about could have violated it; what each counts is said at
- *     {@link Checkers}. With 0 the invariant was not checked at all
- * @param violated how many did
+ * @param judged cases that could have violated it; 0 means that the run proves nothing about it
+ * @param violated cases that violated it
  */
 public record Tally(long judged, long violated) {
 

@@ -10,14 +10,13 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What became of a check.
+ * The result of checking a run.
  *
- * @param tallies how often each invariant was looked at, and violated
- * @param violations the first of each, at most {@value #MAX_TOLD}
- * @param shares how many of the operations that some invariants are about failed, be they enough to
- *     be judged or not
- * @param degraded answers that said that they may fall short, by why and of which region
- * @param seen what the readers saw: a history in which nobody saw anything proves nothing
+ * @param tallies how often each invariant was checked and violated
+ * @param violations the first {@value #MAX_TOLD} of each invariant
+ * @param shares failure rates by invariant, including samples too small to check
+ * @param degraded degraded answers by reason and region
+ * @param seen how much the reads exercised the checks
  */
 public record Verdict(
     Map<Invariant, Tally> tallies,
@@ -26,21 +25,20 @@ public record Verdict(
     Map<String, Long> degraded,
     Seen seen) {
 
-  /** As many violations of an invariant are told one by one. */
+  /** Maximum violations listed per invariant. */
   public static final int MAX_TOLD = 20;
 
   /**
-   * What the readers of a history saw.
+   * How much the reads of a history exercised the checks.
    *
-   * @param reads that were answered
-   * @param compared messages on pages, or missing there, of which the session knew something
-   * @param closeReads that began within ten milliseconds of when their session had learned of one
-   *     of the messages that they cover
-   * @param edits messages of which the session saw a newer version than before
-   * @param deletions messages that the session saw before and then no more
-   * @param strong reads that had to show what anybody had been acknowledged
-   * @param degraded reads whose answer said that it may fall short: nothing is held against them
-   *     but what no answer may show, and what they do not own up to
+   * @param reads answered reads
+   * @param compared messages compared with a version that the session knew
+   * @param closeReads reads that started within 10 ms after the session learned of a covered
+   *     message
+   * @param edits times that a session saw a newer version of a known message
+   * @param deletions times that a session saw a known message disappear
+   * @param strong reads checked as STRONG
+   * @param degraded reads with a degraded answer
    */
   public record Seen(
       long reads,
@@ -62,7 +60,7 @@ public record Verdict(
     degraded = Collections.unmodifiableMap(new TreeMap<>(degraded));
   }
 
-  /** How often anything was violated. */
+  /** The total number of violations. */
   public long violated() {
     return tallies.values().stream().mapToLong(Tally::violated).sum();
   }
@@ -75,7 +73,7 @@ public record Verdict(
     return tallies.getOrDefault(invariant, Tally.NONE);
   }
 
-  /** What could have violated each invariant; without those that nothing could. */
+  /** Checked cases by invariant, omitting zeros. */
   public Map<Invariant, Long> judged() {
     Map<Invariant, Long> judged = new EnumMap<>(Invariant.class);
     tallies.forEach((invariant, tally) -> {
@@ -86,7 +84,7 @@ public record Verdict(
     return judged;
   }
 
-  /** The invariants that nothing was held against: of them the run proves nothing. */
+  /** The invariants without any checked case. */
   public Set<Invariant> unjudged() {
     Set<Invariant> unjudged = EnumSet.noneOf(Invariant.class);
     tallies.forEach((invariant, tally) -> {
@@ -97,7 +95,7 @@ public record Verdict(
     return unjudged;
   }
 
-  /** All that are told, for people. */
+  /** The listed violations as text. */
   public String told() {
     return violations.stream().map(Violation::toString).collect(Collectors.joining("\n"));
   }

@@ -7,11 +7,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something that should not have been.
+ * One violation of an invariant.
  *
- * @param subject what it is about, such as {@code message 12}
- * @param operations those that tell, the one that should not have been answered so first; none if
- *     no operation of the history tells
+ * @param subject what it concerns, such as {@code message 12}
+ * @param operations the operations that prove it, the offending one first; may be empty
  */
 public record Violation(Invariant invariant, String subject, List<Operation> operations) {
 
@@ -20,10 +19,9 @@ public record Violation(Invariant invariant, String subject, List<Operation> ope
   }
 
   /**
-   * An operation that contradicts another one.
+   * Creates a violation for one message.
    *
-   * @param message the id of the message that tells
-   * @param before what it contradicts; empty if it condemns itself
+   * @param before the contradicted operation; empty if the offending one is wrong by itself
    */
   static Violation of(
       Invariant invariant, long message, Operation told, Optional<Operation> before) {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Watches some operations of a stretch of time: those that began in it, whenever they ended. */
+/** Collects latencies and failures of the matching operations that start in a period. */
 final class Watch {
 
   private final Period period;
@@ -20,7 +20,7 @@ final class Watch {
     this.which = which;
   }
 
-  /** Takes in an operation, if it is one of them. */
+  /** Ignores operations that do not match or start outside the period. */
   void take(Operation operation) {
     if (!period.holds(operation.span().startedNanos()) || !which.test(operation)) {
       return;
@@ -36,7 +36,6 @@ final class Watch {
     return new Share(operations, failed);
   }
 
-  /** How many took longer. */
   Share slowerThan(double millis) {
     long limit = (long) (millis * 1e6);
     return new Share(
@@ -55,7 +54,7 @@ final class Watch {
     return period.length().toNanos() / (double) TimeUnit.SECONDS.toNanos(1);
   }
 
-  /** The time that 99 of 100 did not exceed, answered or not; 0 without any. */
+  /** Includes failed operations; 0 for an empty window. */
   double p99Millis() {
     if (operations == 0) {
       return 0;

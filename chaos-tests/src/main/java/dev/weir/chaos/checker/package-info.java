@@ -1,10 +1,7 @@
 /**
- * Judges recorded histories, and what was seen beside: is anything there that was promised never to
- * be?
+ * Checks recorded histories and observations against Weir's invariants.
  *
- * <p>Start at {@link dev.weir.chaos.checker.Checkers}, which has every invariant, or at {@link
- * dev.weir.chaos.checker.SessionChecker}, which has those that histories of sessions tell by
- * themselves. For one thread.
+ * <p>Start at {@link dev.weir.chaos.checker.Checkers}. Not thread-safe.
  */
 @NullMarked
 package dev.weir.chaos.checker;

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
 
-/** Asks nodes' ports for operators; the first to answer decides. Blocks, seconds at most. */
+/**
+ * HTTP client for the nodes' admin ports. Tries the nodes in order until one answers. Blocks for a
+ * few seconds per node at most.
+ */
 public final class AdminPort {
 
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -37,7 +40,7 @@ public final class AdminPort {
   private final ClientConfig.Security security;
   private final HttpClient http;
 
-  /** Reads the files of TLS and the access token, so that a mistake shows at once. */
+  /** Reads the TLS files and the access token, so that mistakes show at once. */
   public AdminPort(ClientConfig.Security security) {
     this.security = security;
     var _ = security.credentials().get();
@@ -52,12 +55,12 @@ public final class AdminPort {
     this.http = builder.build();
   }
 
-  /** The TLS settings and credentials, which also serve at the nodes' client ports. */
+  /** Returns the TLS settings and credentials, which also apply to the client ports. */
   public ClientConfig.Security security() {
     return security;
   }
 
-  /** The body of a node's answer; empty if the node refuses, or does not answer in time. */
+  /** Returns the response body; empty if the node refuses or times out. */
   public Optional<byte[]> poll(NodeAddress node, String path, Duration timeout) {
     try {
       return Optional.of(send(node, "GET", path, timeout))
@@ -69,21 +72,21 @@ public final class AdminPort {
   }
 
   /**
-   * Asks for a document.
+   * Fetches a JSON document.
    *
-   * @throws WeirException {@code UNAVAILABLE} if no node gives it; {@code UNAUTHENTICATED} or
-   *     {@code FORBIDDEN} if a node refuses the credentials
+   * @throws WeirException {@code UNAVAILABLE} if no node returns it; {@code UNAUTHENTICATED} or
+   *     {@code FORBIDDEN} if a node rejects the credentials
    */
   public <T> T get(List<NodeAddress> nodes, String path, Class<T> type) {
     return ask(nodes, "GET", path, type);
   }
 
-  /** Asks to do something; the same otherwise. */
+  /** Sends a POST request. Fails like {@link #get}. */
   public <T> T post(List<NodeAddress> nodes, String path, Class<T> type) {
     return ask(nodes, "POST", path, type);
   }
 
-  /** What time it is for a node, to the second. */
+  /** Returns a node's wall time, to the second. */
   public Instant clock(NodeAddress node) {
     String there =
         send(node, "GET", "/livez", PATIENCE)
@@ -94,7 +97,7 @@ public final class AdminPort {
     return ZonedDateTime.parse(there, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant();
   }
 
-  /** Whether a node calls itself ready to get requests. */
+  /** Whether the node reports itself ready. */
   public boolean isReady(NodeAddress node) {
     return send(node, "GET", "/readyz", PATIENCE).statusCode() == OK;
   }

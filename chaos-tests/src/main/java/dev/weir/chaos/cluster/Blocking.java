@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Runs blocking work apart from the common pool, where loads run. On two processors that pool has
+ * Runs blocking work outside the common pool, which the loads use. On two processors that pool has
  * one thread.
  */
 public final class Blocking {

@@ -10,8 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gathers what nodes tell of their breakers, several times a second: a node that is killed takes
- * its own timeline with it.
+ * Polls the nodes' circuit breaker transitions four times a second, because a killed node loses its
+ * timeline.
  */
 public final class BreakerWatch implements AutoCloseable {
 
@@ -24,12 +24,11 @@ public final class BreakerWatch implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("breaker-watch").factory());
 
-  /** Begins to watch. */
   public BreakerWatch(List<NodePlan> nodes) {
     this(nodes, AdminPort.PLAIN);
   }
 
-  /** Begins to watch nodes that may be protected. */
+  /** Starts polling. */
   public BreakerWatch(List<NodePlan> nodes, AdminPort port) {
     this.port = port;
     this.nodes = List.copyOf(nodes);
@@ -45,7 +44,7 @@ public final class BreakerWatch implements AutoCloseable {
     }
   }
 
-  /** Every move that was made since a moment, in the order of time. */
+  /** Returns the transitions since a wall time, oldest first. */
   public List<NodeBreakers.Move> since(long wallMicros) {
     synchronized (moves) {
       List<NodeBreakers.Move> later = new ArrayList<>(moves);

@@ -4,20 +4,20 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.Elsewhere;
 import java.util.List;
 
-/** How clients find the nodes of a plan. */
+/** Creates client configurations from region plans. */
 public final class Clients {
 
   private Clients() {}
 
-  /** A client of one region that knows no other. */
+  /** Configures a client for one region, without failover. */
   public static ClientConfig of(RegionPlan only) {
     return ClientConfig.of(only.nodes().stream().map(NodePlan::listen).toList());
   }
 
   /**
-   * A client that is at home in one region and knows the others.
+   * Configures a client with a home region and failover.
    *
-   * @param all in the order of failover, which begins anew after the home
+   * @param all all regions; failover starts after the home region and wraps around
    */
   public static ClientConfig of(RegionPlan home, List<RegionPlan> all) {
     ClientConfig config = of(home);

@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Some regions on this machine: one database with a data centre in each, and nodes in front of
- * them, all of them processes of their own. What {@link #start} returns serves.
+ * A multi-region cluster of processes on this machine. Each region has one database member, as its
+ * own data centre, and some nodes.
  */
 public final class Cluster implements AutoCloseable {
 
-  /** A line in a node's log, between what one process told and the next one. */
+  /** The line that marks a restart in a node's log. */
   public static final String STARTED_AGAIN = "== started again";
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -52,11 +52,10 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Starts the databases, then the nodes, and blocks until all of them serve.
+   * Starts the databases, then the nodes, and blocks until all are ready.
    *
-   * @param tuning how large and fast the processes are
-   * @param directory keeps data, configuration and logs; a later start finds the data again
-   * @param progress is told what goes on, in a few words
+   * @param directory holds data, configuration and logs; a later start reuses the data
+   * @param progress receives short progress messages
    */
   public static Cluster start(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
@@ -70,7 +69,7 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Starts the databases alone; {@link #startNodes} is to follow. */
+  /** Starts only the databases. Call {@link #startNodes} next. */
   public static Cluster startDatabases(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     progress.accept("starting " + regions.size() + " databases");
@@ -89,8 +88,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Trains the nodes' start-up cache, once for each build: with a node of its own beside the first
-   * region's, which starts, and is stopped. Whatever goes wrong only costs time at later starts.
+   * Trains the nodes' start-up cache once per build, by starting and stopping an extra node. A
+   * failure only slows down later starts.
    */
   private void train(Consumer<String> progress) {
     if (!java.isUntrained()) {
@@ -119,7 +118,7 @@ public final class Cluster implements AutoCloseable {
       new CacheFile(cache).deleteOlderGenerations();
     } catch (IOException | WeirException e) {
       progress.accept("no start-up cache");
-      // A node that ends at its start, at a taken port for one, says nothing about training.
+      // A node that exits at start-up, for example on a taken port, is not a training failure.
       if (started || process.isAlive()) {
         new CacheFile(cache).trainingFailed(e);
       }
@@ -128,7 +127,7 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Starts all nodes at once, and blocks until all of them serve. */
+  /** Starts all nodes at once and blocks until they are ready. */
   public void startNodes(Consumer<String> progress) {
     progress.accept(
         "starting " + regions.stream().mapToInt(r -> r.nodes().size()).sum() + " nodes");
@@ -147,7 +146,7 @@ public final class Cluster implements AutoCloseable {
     nodes.put(node.id(), NodeProcess.launch(node, command, special.environment(), log));
   }
 
-  /** What a node has told since this cluster was started, whenever it was started anew. */
+  /** Returns a node's log file, which covers all its restarts in this cluster. */
   public Path log(NodeId node) {
     return file("logs", node + ".log");
   }
@@ -173,7 +172,7 @@ public final class Cluster implements AutoCloseable {
     return arguments;
   }
 
-  /** Starts a node of a region, one of its plan or another one, and blocks until it serves. */
+  /** Starts a node and blocks until it is ready. The node need not be in the region's plan. */
   public void start(RegionPlan region, NodePlan node) {
     launch(region, node);
     process(node.id()).awaitReady(READY_LIMIT);
@@ -184,23 +183,23 @@ public final class Cluster implements AutoCloseable {
     process(node).kill();
   }
 
-  /** Freezes a node (SIGSTOP): it is there and does nothing. */
+  /** Freezes a node (SIGSTOP). */
   public void pause(NodeId node) {
     process(node).signal("STOP");
   }
 
-  /** Lets a frozen node go on (SIGCONT). */
+  /** Resumes a frozen node (SIGCONT). */
   public void resume(NodeId node) {
     process(node).signal("CONT");
   }
 
-  /** Kills all nodes of a region that run (SIGKILL), all but at once. */
+  /** Kills all running nodes of a region at nearly the same time (SIGKILL). */
   public void killNodes(RegionPlan region) {
     alive(region).forEach(node -> node.signal("KILL"));
     alive(region).forEach(NodeProcess::kill);
   }
 
-  /** Starts those nodes of a region that do not run, and blocks until they serve. */
+  /** Starts a region's stopped nodes and blocks until they are ready. */
   public void startNodes(RegionPlan region) {
     Set<NodeId> running =
         alive(region).stream().map(node -> node.plan().id()).collect(Collectors.toSet());
@@ -229,8 +228,8 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Starts a region's database with the data that it has, and blocks until it serves and sees those
-   * of other regions. Nothing to do if it runs.
+   * Starts a region's database on its existing data, unless it is running. Blocks until it is ready
+   * and sees the other members.
    */
   public void startDatabase(RegionPlan region) {
     if (!isDatabaseRunning(region)) {
@@ -243,27 +242,26 @@ public final class Cluster implements AutoCloseable {
     return database.isRunning(memberOf(region));
   }
 
-  /** The process id of a region's database, which runs. */
+  /** Returns the process id of a region's running database. */
   public long databasePid(RegionPlan region) {
     return database.pid(memberOf(region));
   }
 
-  /** The process id of a node. */
   public long pid(NodeId node) {
     return process(node).pid();
   }
 
-  /** Has a node collect its garbage; blocks until it has. */
+  /** Runs a full garbage collection in a node. Blocks. */
   public void collectGarbage(NodeId node) {
     JvmCommand.run(process(node).pid(), "GC.run");
   }
 
-  /** Files and sockets that a node has open. */
+  /** Counts a node's open file descriptors. */
   public int openFiles(NodeId node) {
     return OpenFiles.count(process(node).pid());
   }
 
-  /** Lets a node have at most so many open; those that it has it keeps. */
+  /** Limits a node's file descriptors. Those already open stay open. */
   public void limitFiles(NodeId node, int most) {
     OpenFiles.limit(process(node).pid(), most);
   }
@@ -278,12 +276,12 @@ public final class Cluster implements AutoCloseable {
     Signals.send("CONT", database.pid(memberOf(region)));
   }
 
-  /** Lets a region's database use only so much of one processor, until the quota is closed. */
+  /** Limits a region's database to a share of one processor until the quota is closed. */
   public CpuQuota limitDatabase(RegionPlan region, double share) {
     return CpuQuota.of(database.pid(memberOf(region)), share);
   }
 
-  /** Stops a node in order (as SIGTERM does), and blocks until it has ended. */
+  /** Stops a node gracefully, like SIGTERM, and blocks until it has exited. */
   public void stop(NodeId node) {
     process(node).askToStop();
     process(node).awaitEnd(STOP_LIMIT);
@@ -301,7 +299,7 @@ public final class Cluster implements AutoCloseable {
     return region.database().name();
   }
 
-  /** The processes that run, for people: a line each. */
+  /** Describes each running process in one line. */
   public List<String> inventory() {
     List<String> lines = new ArrayList<>();
     for (RegionPlan region : regions) {
@@ -331,7 +329,7 @@ public final class Cluster implements AutoCloseable {
     return lines;
   }
 
-  /** Where everything is kept. */
+  /** Returns the directory of data, configuration and logs. */
   public Path directory() {
     return directory;
   }

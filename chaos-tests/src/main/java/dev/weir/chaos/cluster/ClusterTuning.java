@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How large and how fast a cluster's processes are.
+ * JVM settings for a cluster's processes.
  *
  * @param database heap and compiler of the databases
- * @param nodeJvm heap, collector and compiler of the nodes, as flags of {@code java}
- * @param special what some nodes have beside that
- * @param instead folders of classes that take the place of the nodes' own
+ * @param nodeJvm JVM flags of all nodes
+ * @param special additional settings of single nodes
+ * @param instead class directories that precede the nodes' class path
  */
 public record ClusterTuning(
     DatabaseTuning database,
@@ -21,20 +21,15 @@ public record ClusterTuning(
     Map<NodeId, Special> special,
     List<Path> instead) {
 
-  /** Where a node that can be debugged listens for a debugger. */
+  /** The JDWP port of a debuggable node. */
   public static final int DEBUGGER_PORT = 7_999;
 
-  /**
-   * What one node has for itself.
-   *
-   * @param jvm more flags of {@code java}
-   * @param environment more variables
-   */
+  /** Additional JVM flags and environment variables for one node. */
   public record Special(List<String> jvm, Map<String, String> environment) {
 
     static final Special NOTHING = new Special(List.of(), Map.of());
 
-    /** A node that a debugger can reach into. */
+    /** Lets a debugger attach to the node. */
     public static final Special DEBUGGABLE =
         new Special(
             List.of(
@@ -50,15 +45,15 @@ public record ClusterTuning(
 
   private static final int BENCH_DATABASE_MEGABYTES = 1_024;
 
-  /** Small and quick to start: shows how things behave, not how fast they are. */
+  /** Small and quick to start, for testing behaviour. */
   public static final ClusterTuning SMALL =
       new ClusterTuning(
           DatabaseTuning.DEFAULT,
           List.of("-Xms48m", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
 
   /**
-   * With the optimising compiler and room: for measuring. Without the start-up cache's profiles,
-   * which are of a node that served nobody and would make it slow for good.
+   * For measuring: a larger heap and the optimising compiler. Ignores the start-up cache's
+   * profiles, which come from an idle node and would keep the code slow.
    */
   public static final ClusterTuning FAST =
       new ClusterTuning(
@@ -72,17 +67,17 @@ public record ClusterTuning(
     instead = List.copyOf(instead);
   }
 
-  /** Of nodes that run what was built, as it is. */
+  /** Creates settings without extras or patched classes. */
   public ClusterTuning(DatabaseTuning database, List<String> nodeJvm) {
     this(database, nodeJvm, Map.of(), List.of());
   }
 
-  /** The same, with some of the nodes' classes replaced by those in a folder. */
+  /** Returns a copy in which the classes in a directory replace the nodes' own. */
   public ClusterTuning instead(Path classes) {
     return new ClusterTuning(database, nodeJvm, special, List.of(classes));
   }
 
-  /** The same, with more flags of {@code java} for each node. */
+  /** Returns a copy with more JVM flags for each node. */
   public ClusterTuning withNodeJvm(List<String> flags) {
     List<String> all = new ArrayList<>(nodeJvm);
     all.addAll(flags);

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * A process that may use only so much of a processor: a control group of the kernel's, version 2 or
- * 1, whichever the machine has. So a database can be the bottleneck beside a load generator on the
- * same machine. The slices are short, so that it seems slow rather than away now and then.
+ * Limits a process's CPU time with a cgroup (v1 or v2). This lets a database be the bottleneck
+ * beside a load generator on the same machine. The period is short, so that the process appears
+ * slow rather than paused.
  */
 public final class CpuQuota implements AutoCloseable {
 
@@ -27,10 +27,10 @@ public final class CpuQuota implements AutoCloseable {
   }
 
   /**
-   * Limits a process, with all of its threads.
+   * Limits all threads of a process.
    *
    * @param share of one processor, above 0
-   * @throws WeirException {@code UNAVAILABLE} without the right to do so, or without control groups
+   * @throws WeirException {@code UNAVAILABLE} without permission or without cgroups
    */
   static CpuQuota of(long pid, double share) {
     long quotaMicros = Math.max(1_000, (long) (share * PERIOD_MICROS));
@@ -64,7 +64,7 @@ public final class CpuQuota implements AutoCloseable {
     Files.writeString(group.resolve(file), Long.toString(value));
   }
 
-  /** Lets the process have all again. */
+  /** Removes the limit. */
   @Override
   public void close() {
     try {

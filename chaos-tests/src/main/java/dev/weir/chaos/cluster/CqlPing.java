@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** Whether a database answers CQL: it is sent OPTIONS, and must say SUPPORTED. Blocks shortly. */
+/** Checks whether a database answers the CQL request OPTIONS with SUPPORTED. */
 public final class CqlPing {
 
   private static final int LIMIT_MILLIS = 300;
@@ -19,7 +19,7 @@ public final class CqlPing {
 
   private CqlPing() {}
 
-  /** Whether the database of a region does, within 300 ms. */
+  /** Whether a region's database answers within 300 ms. */
   public static boolean answers(RegionPlan region) {
     try (Socket socket = new Socket()) {
       socket.connect(

@@ -6,9 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/**
- * {@code weir node --embedded} as a process: a node and its database, which live and die together.
- */
+/** A {@code weir node --embedded} process, with the database that it starts. */
 public final class EmbeddedProcess implements AutoCloseable {
 
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -21,10 +19,10 @@ public final class EmbeddedProcess implements AutoCloseable {
   }
 
   /**
-   * Starts both, and blocks until the node serves.
+   * Starts the process and blocks until the node is ready.
    *
-   * @param database where its database listens
-   * @param directory keeps data and log; a later start finds them again
+   * @param database the database's listen address
+   * @param directory holds data and log; a later start reuses them
    */
   public static EmbeddedProcess start(NodePlan plan, NodeAddress database, Path directory) {
     List<String> arguments =

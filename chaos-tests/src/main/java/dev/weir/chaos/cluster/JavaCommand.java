@@ -5,15 +5,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How a main class is started in a process of its own: with this process's JVM. */
+/** Builds the command line that runs a main class with this process's JDK. */
 public final class JavaCommand {
 
-  /** The command's main class, {@code weir}. */
+  /** The main class of {@code weir}. */
   public static final String WEIR = "dev.weir.node.cli.Weir";
 
   /**
-   * What Netty and the database's driver need to be quiet, and what makes servers quick: as the
-   * launcher starts a node.
+   * The flags that the launcher gives a node. They silence warnings of Netty and the driver, and
+   * speed up servers.
    */
   private static final List<String> ALWAYS =
       List.of(
@@ -23,7 +23,7 @@ public final class JavaCommand {
           "-Dio.netty.recycler.maxCapacityPerThread=0",
           "-Dio.netty.allocator.lowMemory=false");
 
-  /** A flag of Linux's JVMs alone. */
+  /** Only Linux JVMs accept this flag. */
   private static final List<String> HUGE_PAGES =
       Files.exists(Path.of("/sys/kernel/mm/transparent_hugepage"))
           ? List.of("-XX:+UseTransparentHugePages")
@@ -32,15 +32,15 @@ public final class JavaCommand {
   private JavaCommand() {}
 
   /**
-   * One that runs from the class path of this process.
+   * Uses this process's class path.
    *
-   * @param flags of the JVM
+   * @param flags JVM flags
    */
   public static List<String> of(List<String> flags, String main, List<String> arguments) {
     return of(flags, System.getProperty("java.class.path"), main, arguments);
   }
 
-  /** One that runs from another class path. */
+  /** Uses the given class path. */
   public static List<String> of(
       List<String> flags, String classPath, String main, List<String> arguments) {
     List<String> command = new ArrayList<>();

@@ -20,9 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How nodes are started as processes of this machine: with this JVM, from the jars that this
- * process runs from, and with an ahead-of-time cache of their classes if one was trained, which
- * halves their start.
+ * Builds the command line of a node process from this process's JDK and jars. Uses an ahead-of-time
+ * cache if one was trained, which halves the start-up time.
  */
 final class NodeJava {
 
@@ -33,17 +32,17 @@ final class NodeJava {
   private final boolean onlyJars;
 
   /**
-   * Nodes with these options of the JVM.
+   * Creates the builder.
    *
-   * @param jvm a cache is only good for those that it was trained with
-   * @param instead folders of classes that take the place of this process's
+   * @param jvm JVM flags; a cache is valid only for the flags it was trained with
+   * @param instead class directories that precede the class path
    */
   NodeJava(List<String> jvm, List<Path> instead) {
     this.jvm = List.copyOf(jvm);
     String own = System.getProperty("java.class.path");
     List<String> jars =
         Arrays.stream(own.split(File.pathSeparator)).filter(each -> each.endsWith(JARS)).toList();
-    // Folders of classes, as in tests, do without a cache; nodes need none of the tests'.
+    // The cache works only with jars, and nodes need no test classes.
     boolean isBuilt =
         jars.stream()
             .anyMatch(jar -> Path.of(jar).getFileName().toString().startsWith("weir-node-"));
@@ -55,15 +54,14 @@ final class NodeJava {
             .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** Nodes that run the classes of this process. */
   NodeJava(List<String> jvm) {
     this(jvm, List.of());
   }
 
   /**
-   * The command that starts a node, with the cache if there is one.
+   * Returns the command that starts a node.
    *
-   * @param more flags of the JVM, of this node alone
+   * @param more JVM flags for this node only
    */
   List<String> command(List<String> arguments, List<String> more) {
     Path cache = cache();
@@ -74,17 +72,16 @@ final class NodeJava {
     return java(flags, arguments);
   }
 
-  /** The same without more flags. */
   List<String> command(List<String> arguments) {
     return command(arguments, List.of());
   }
 
-  /** The command of a node that trains a cache, which is at {@code output} when it has ended. */
+  /** Returns the command of a training run, which writes the cache to {@code output} on exit. */
   List<String> training(Path output, List<String> arguments) {
     return java(List.of("-XX:AOTCacheOutput=" + output), arguments);
   }
 
-  /** Whether a cache can be trained and was not. */
+  /** Whether a cache is possible but missing. */
   boolean isUntrained() {
     return onlyJars && new CacheFile(cache()).needsTraining(InstantSource.system());
   }
@@ -98,7 +95,7 @@ final class NodeJava {
     return JavaCommand.of(flags, classPath, JavaCommand.WEIR, all);
   }
 
-  /** Where the cache of these jars, options and this JVM is, or would be. */
+  /** Returns the cache's path for these jars, flags and JDK. The file may not exist. */
   Path cache() {
     return WorkDirectories.writable(
             Path.of(System.getProperty("weir.home", "."), "chaos-tests", "target", "start-up"))

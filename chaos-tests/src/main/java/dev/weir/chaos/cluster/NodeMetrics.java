@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a node says of itself at {@code /metrics}; nothing while it cannot be asked. */
+/** A snapshot of a node's {@code /metrics}. It is empty if the node does not answer. */
 public final class NodeMetrics {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -17,12 +17,12 @@ public final class NodeMetrics {
     this.values = values;
   }
 
-  /** Asks a node; blocks, for two seconds at most. */
+  /** Fetches the metrics. Blocks for two seconds at most. */
   public static NodeMetrics of(NodePlan node) {
     return of(node, AdminPort.PLAIN);
   }
 
-  /** The same for a node that may be protected. */
+  /** Fetches the metrics of a node that may require TLS or an access token. */
   public static NodeMetrics of(NodePlan node, AdminPort port) {
     String body =
         port.poll(node.admin(), "/metrics", PATIENCE)
@@ -38,12 +38,12 @@ public final class NodeMetrics {
                     (one, other) -> one)));
   }
 
-  /** A value, 0 if there is none. */
+  /** Returns a series' value; 0 if absent. */
   public double value(String series) {
     return values.getOrDefault(series, 0.0);
   }
 
-  /** The sum over all series that begin so. */
+  /** Sums all series with this prefix. */
   public double sum(String beginning) {
     return values.entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(beginning))
@@ -51,17 +51,17 @@ public final class NodeMetrics {
         .sum();
   }
 
-  /** The number of the table that it serves by. */
+  /** Returns the epoch of the node's range table. */
   public long epoch() {
     return (long) value("weir_ownership_epoch");
   }
 
-  /** How many nodes it sees in its region, itself among them. */
+  /** Returns the number of members that the node sees, including itself. */
   public long members() {
     return (long) value("weir_ownership_members");
   }
 
-  /** How many ranges it owns. */
+  /** Returns the number of ranges that the node owns. */
   public long owned() {
     return (long) value("weir_ownership_ranges{state=\"owned\"}");
   }

@@ -5,10 +5,9 @@ import dev.weir.topology.NodeId;
 import java.util.Optional;
 
 /**
- * One node to run: its name, where clients reach it, where operators do, where the other nodes of
- * its region do, and where those of other regions do.
+ * A node's id and its addresses for clients, operators, peers and remote regions.
  *
- * @param namespace the network namespace that it runs in, if not in this process's
+ * @param namespace the node's network namespace; empty for this process's
  */
 public record NodePlan(
     NodeId id,
@@ -22,12 +21,12 @@ public record NodePlan(
   private static final int CLUSTER_OFFSET = 100;
   private static final int BRIDGE_OFFSET = 500;
 
-  /** A node of this machine: its ports lie 80, 100 and 500 above that for clients. */
+  /** Plans a node on loopback. Its other ports are 80, 100 and 500 above the client port. */
   public static NodePlan local(String id, int port) {
     return at(id, "127.0.0.1", port, Optional.empty());
   }
 
-  /** A node in a network namespace of its own, on the usual ports. */
+  /** Plans a node in a network namespace, on the default ports. */
   public static NodePlan in(String namespace, String id, String address) {
     return at(id, address, 7_400, Optional.of(namespace));
   }

@@ -19,16 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/**
- * A node in a process of its own, ended by closing its standard input: so it also ends when the
- * process that started it is killed.
- */
+/** A node's process. It stops when its standard input closes, so it never outlives its parent. */
 final class NodeProcess {
 
-  /** What a node prints, alone at the start of a line, once it serves. */
+  /** The node prints this at the start of a line when it is ready. */
   private static final String READY = "ready";
 
-  /** What the names of settings begin with in the environment. */
+  /** Prefix of the environment variables that configure a node. */
   private static final String SETTINGS = "WEIR_";
 
   private static final int LOG_LINES = 10;
@@ -46,11 +43,11 @@ final class NodeProcess {
   }
 
   /**
-   * Starts the process; does not wait for it.
+   * Starts the process without waiting for it.
    *
-   * @param command as {@link NodeJava} makes it
-   * @param environment more variables than this process has
-   * @param log is added to
+   * @param command built by {@link NodeJava}
+   * @param environment additional variables
+   * @param log the file to append to
    */
   static NodeProcess launch(
       NodePlan plan, List<String> command, Map<String, String> environment, Path log) {
@@ -63,8 +60,8 @@ final class NodeProcess {
       builder.environment().putAll(environment);
       Process process = builder.start();
       NodeProcess node = new NodeProcess(plan, log, process);
-      // Reading a pipe holds a virtual thread's carrier: as many nodes as cores, and no other
-      // virtual thread of this process would run again.
+      // Reading a pipe blocks a virtual thread's carrier. With as many nodes as cores, all other
+      // virtual threads would starve.
       Thread.ofPlatform().daemon().name("output of " + plan.id()).start(node::read);
       return node;
     } catch (IOException e) {
@@ -105,7 +102,6 @@ final class NodeProcess {
     return process.isAlive();
   }
 
-  /** Blocks until the node serves. */
   void awaitReady(Duration limit) {
     try {
       ready.get(limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -135,7 +131,7 @@ final class NodeProcess {
     }
   }
 
-  /** Asks the node to drain and stop; does not wait for it. */
+  /** Makes the node drain and stop. Does not wait. */
   void askToStop() {
     try {
       process.getOutputStream().close();
@@ -144,7 +140,7 @@ final class NodeProcess {
     }
   }
 
-  /** Blocks until the process is gone; kills it after {@code limit}. */
+  /** Blocks until the process has exited. Kills it after {@code limit}. */
   void awaitEnd(Duration limit) {
     try {
       if (!process.waitFor(limit)) {
@@ -161,7 +157,7 @@ final class NodeProcess {
     Signals.send(name, process.pid());
   }
 
-  /** Kills the process and those that it started (SIGKILL), as a power cut would. */
+  /** Kills the process and its descendants (SIGKILL), as a power cut would. */
   void kill() {
     List<ProcessHandle> all =
         Stream.concat(process.descendants(), Stream.of(process.toHandle())).toList();

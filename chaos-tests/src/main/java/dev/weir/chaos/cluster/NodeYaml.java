@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The configuration of a node, as it follows from the plan of all regions. */
+/** Generates a node's configuration file from the region plans. */
 final class NodeYaml {
 
   private final List<RegionPlan> regions;
@@ -21,17 +21,18 @@ final class NodeYaml {
   }
 
   /**
-   * The file's text.
+   * Returns the file's text.
    *
-   * @param regions all of them
-   * @param region the node's own, which may be left out of {@code regions}: then it knows no other
-   * @param node one of the region's plan, or another one
+   * @param regions all regions
+   * @param region the node's region; if it is not in {@code regions}, the node knows no remote
+   *     region
+   * @param node need not be in the region's plan
    */
   static String of(List<RegionPlan> regions, RegionPlan region, NodePlan node) {
     return new NodeYaml(regions, region, node).own() + ofOthers(regions, region, node);
   }
 
-  /** What a node is told of other regions; nothing if there are none that know of its own. */
+  /** Returns the settings for remote regions; empty if there are none. */
   static String ofOthers(List<RegionPlan> regions, RegionPlan region, NodePlan node) {
     return regions.size() > 1 && regions.contains(region)
         ? new NodeYaml(regions, region, node).others()
@@ -76,7 +77,10 @@ final class NodeYaml {
             regions.stream().map(each -> each.region() + "=1").collect(Collectors.joining(", ")));
   }
 
-  /** Who the other regions are, in the order of failover: that of the plan, after the own one. */
+  /**
+   * Lists the remote regions in failover order, which is plan order starting after the local
+   * region.
+   */
   private String others() {
     String peers =
         RegionPlan.after(region, regions).stream()

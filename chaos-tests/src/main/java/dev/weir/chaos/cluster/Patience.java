@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for what processes of this machine come to. Blocks; for any thread. */
+/** Blocking waits for the state of other processes. Thread-safe. */
 public final class Patience {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -21,7 +21,6 @@ public final class Patience {
 
   private Patience() {}
 
-  /** Blocks for a time. */
   public static void pass(Duration time, Ticker ticker) {
     long end = ticker.nanos() + time.toNanos();
     while (ticker.nanos() - end < 0) {
@@ -29,14 +28,14 @@ public final class Patience {
     }
   }
 
-  /** Blocks until something holds, for a minute at most. */
+  /** Blocks until the condition holds. Fails after a minute. */
   public static void await(String what, BooleanSupplier condition, Ticker ticker) {
     if (!holdsWithin(LIMIT, condition, ticker)) {
       throw new IllegalStateException("waited in vain for " + what);
     }
   }
 
-  /** Blocks until something holds, or the limit has passed; says whether it holds. */
+  /** Blocks until the condition holds or the limit has passed. Returns whether it holds. */
   public static boolean holdsWithin(Duration limit, BooleanSupplier condition, Ticker ticker) {
     long end = ticker.nanos() + limit.toNanos();
     while (!condition.getAsBoolean()) {
@@ -49,8 +48,8 @@ public final class Patience {
   }
 
   /**
-   * Repeats a call while nodes are out of reach or too slow. After the limit that failure is
-   * thrown.
+   * Retries a call while nodes are unreachable or too slow. Throws the last failure after the
+   * limit.
    */
   public static <T> T untilAvailable(Duration limit, Supplier<T> call, Ticker ticker) {
     long end = ticker.nanos() + limit.toNanos();

@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One region to run: a database and some nodes.
+ * The database and nodes of one region.
  *
  * @param number the region's number in message ids
  * @param databaseAddress an address of this machine
- * @param databaseNamespace the network namespace with that address; empty for this process's own
- * @param settings of every node, beside those that follow from the plan
+ * @param databaseNamespace the network namespace with that address; empty for this process's
+ * @param settings additional configuration for every node
  */
 public record RegionPlan(
     Region region,
@@ -28,22 +28,22 @@ public record RegionPlan(
     settings = Map.copyOf(settings);
   }
 
-  /** A region whose nodes have the settings that follow from the plan. */
+  /** Plans a region without additional configuration. */
   public RegionPlan(Region region, int number, String databaseAddress, List<NodePlan> nodes) {
     this(region, number, databaseAddress, Optional.empty(), nodes, Map.of());
   }
 
-  /** The same with these settings. */
+  /** Returns a copy with these settings. */
   public RegionPlan with(Map<String, String> more) {
     return new RegionPlan(region, number, databaseAddress, databaseNamespace, nodes, more);
   }
 
-  /** The same with its database in a network namespace, which has the database's address. */
+  /** Returns a copy whose database runs in a network namespace. */
   public RegionPlan withDatabaseIn(String namespace) {
     return new RegionPlan(region, number, databaseAddress, Optional.of(namespace), nodes, settings);
   }
 
-  /** The others of some regions: those after a region, then those before it. */
+  /** Returns the regions after {@code home}, followed by those before it. */
   static List<RegionPlan> after(RegionPlan home, List<RegionPlan> all) {
     int place = all.indexOf(home);
     return Stream.concat(

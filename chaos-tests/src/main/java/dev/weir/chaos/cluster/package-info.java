@@ -1,9 +1,8 @@
 /**
- * Whole clusters as processes of this machine: databases and nodes, region by region.
+ * Runs clusters of databases and nodes as processes of this machine.
  *
- * <p>Start at {@link dev.weir.chaos.cluster.Cluster}. Every process dies with the one that started
- * it. Starting and stopping blocks, and is for one thread; each process has a thread that reads its
- * output.
+ * <p>Start at {@link dev.weir.chaos.cluster.Cluster}. Every process exits with its parent. Starting
+ * and stopping block and belong to one thread. Each process has a thread that reads its output.
  */
 @NullMarked
 package dev.weir.chaos.cluster;

@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes orders from other processes of this user, through a socket in the demo's directory: a line
- * each, as at the prompt, and a line in answer, which begins with {@code ok} or {@code no}. Harm
- * lasts as long as the connection that ordered it, or until it expires.
+ * Accepts commands from other processes of this user on a Unix socket in the demo's directory.
+ *
+ * <p>A command is one line, as at the prompt. The reply is one line that begins with {@code ok} or
+ * {@code no}. A fault ends when it expires or its connection closes.
  */
 final class Control implements AutoCloseable {
 
-  /** The socket's name in the demo's directory. */
   private static final String SOCKET = "control.sock";
 
-  /** A socket's path may be so long on every system, its end included. */
+  /** A socket path of this length, with its terminator, works on every system. */
   private static final int MAX_PATH_BYTES = 100;
 
   private static final Logger log = LoggerFactory.getLogger(Control.class);
@@ -47,7 +47,10 @@ final class Control implements AutoCloseable {
     this.socket = socket;
   }
 
-  /** Where the demo of a directory listens: beside the temporary files if its path is long. */
+  /**
+   * Returns the socket of the demo in a directory. If that path is too long, the socket is in the
+   * temporary directory.
+   */
   static Path socket(Path directory) {
     Path socket = directory.toAbsolutePath().normalize().resolve(SOCKET);
     String text = socket.toString();
@@ -58,7 +61,7 @@ final class Control implements AutoCloseable {
             "weir-%016x.sock".formatted(ChannelId.stableId(text)));
   }
 
-  /** Listens, on threads of its own. */
+  /** Starts listening, on daemon threads. */
   static Control listen(Demo demo, Path directory) {
     Path socket = socket(directory);
     try {

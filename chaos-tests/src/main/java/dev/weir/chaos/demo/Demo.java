@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A running demo: the cluster, a client in each region, and their load. Closing it, from any
- * thread, ends everything it started.
+ * A running demo: the cluster, a client in each region, and their load. Any thread may close it,
+ * which stops everything that it started.
  */
 final class Demo implements AutoCloseable {
 
@@ -43,7 +43,7 @@ final class Demo implements AutoCloseable {
 
   private final Ticker ticker;
 
-  /** Each load draws from a part of its own: two loads with one seed would send the same texts. */
+  /** Split for each load, because two loads with the same seed would send the same texts. */
   private final SplittableRandom random;
 
   private final Cluster cluster;
@@ -72,9 +72,9 @@ final class Demo implements AutoCloseable {
   }
 
   /**
-   * Starts the cluster and the load; blocks until the first request of each region is answered.
+   * Starts the cluster and the load. Blocks until each region answers and is warm.
    *
-   * @param requestsPerSecond of each region; 0 for no load
+   * @param requestsPerSecond per region; 0 for no load
    */
   static Demo start(
       DemoSites sites,
@@ -124,8 +124,8 @@ final class Demo implements AutoCloseable {
   }
 
   /**
-   * Lets a load run that is not counted until a second of it was quick and without errors, for half
-   * a minute at most: processes that have just started are slow enough to be taken for broken.
+   * Runs an uncounted load until one second is fast and free of errors, for 30 s at most. Cold
+   * processes are slow enough to trigger a failover.
    */
   private void warmUp(int requestsPerSecond) {
     List<ChatLoad> warming =
@@ -148,7 +148,7 @@ final class Demo implements AutoCloseable {
     return second.errors() == 0 && second.reads() > 0 && second.readMillis(99) < CALM_MILLIS;
   }
 
-  /** How long everything took to be up. */
+  /** Returns how long the start took. */
   long startedMillis() {
     return startedMillis;
   }
@@ -161,7 +161,7 @@ final class Demo implements AutoCloseable {
     return cluster.directory();
   }
 
-  /** Blocks until the demo is closed, or {@code limit} is over; says each second how it goes. */
+  /** Emits a status line each second, until the demo is closed or {@code limit} has passed. */
   void watch(Optional<Duration> limit, Consumer<String> line) throws InterruptedException {
     while (!closing.await(1, TimeUnit.SECONDS)) {
       var _ = nextSecond();
@@ -173,9 +173,9 @@ final class Demo implements AutoCloseable {
   }
 
   /**
-   * Looks at what came since the last call, once a second, always on the same thread.
+   * Evaluates the requests since the last call. Call once a second, always on the same thread.
    *
-   * @return what has changed for the clients of a region, by its name
+   * @return by the clients' home region, any change in which regions serve them
    */
   Map<String, String> nextSecond() {
     long now = ticker.nanos();
@@ -206,7 +206,7 @@ final class Demo implements AutoCloseable {
             interval.readMillis(99));
   }
 
-  /** How the last second went. */
+  /** Returns the status line of the last second. */
   String lastLine() {
     return lastLine;
   }
@@ -215,7 +215,7 @@ final class Demo implements AutoCloseable {
     return regions;
   }
 
-  /** Does what a command of harm says, and tells so. */
+  /** Injects or heals a fault, and adds it to the event log. */
   void harm(DemoCommand command, String who, Instant now) {
     if (closed) {
       return;
@@ -241,7 +241,7 @@ final class Demo implements AutoCloseable {
     return happenings;
   }
 
-  /** Ends the load, waits for the requests in flight, and says what came of it all. */
+  /** Stops the load, waits for the requests in flight, and returns the totals. */
   DemoReport report() throws InterruptedException {
     loads.forEach(load -> load.load().close());
     double seconds = millisSince(loadBegunNanos) / 1_000.0;

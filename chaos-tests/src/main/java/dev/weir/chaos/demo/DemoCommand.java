@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What can be said at the demo's prompt. */
+/** A command of the demo's prompt and control socket. */
 sealed interface DemoCommand {
 
-  /** Something that can be harmed. */
+  /** The processes that a fault applies to. */
   sealed interface Victim {
 
-    /** Its name at the prompt. */
+    /** Returns the name used at the prompt. */
     String word();
 
     /** A region: its nodes and its database. */
@@ -45,40 +45,40 @@ sealed interface DemoCommand {
   /** Kills processes (SIGKILL). */
   record Kill(Victim victim) implements DemoCommand {}
 
-  /** Lets processes run for a tenth of the time only. */
+  /** Throttles processes to a tenth of the time. */
   record Slow(Victim victim) implements DemoCommand {}
 
   /** Freezes processes (SIGSTOP). */
   record Freeze(Victim victim) implements DemoCommand {}
 
-  /** Has a region's database answer some statements with errors. */
+  /** Makes a region's database fail some statements. */
   record Spoil(Victim victim) implements DemoCommand {}
 
-  /** Stops nodes in order, one after the other, and starts each again. */
+  /** Restarts nodes gracefully, one at a time. */
   record Restart(Victim victim) implements DemoCommand {}
 
-  /** Lets nothing pass from one to the other; in the other direction neither, if both ways. */
+  /** Drops all packets between two targets, in one direction or both. */
   record Cut(Victim from, Victim to, boolean bothWays) implements DemoCommand {}
 
-  /** Undoes everything that was done. */
+  /** Ends all faults. */
   record Heal() implements DemoCommand {}
 
-  /** Says how it goes. */
+  /** Shows the faults, the processes and the last second's load. */
   record Status() implements DemoCommand {}
 
   /** Lists the channels that are read most. */
   record Hot() implements DemoCommand {}
 
-  /** Lists what happened. */
+  /** Lists past events. */
   record Past() implements DemoCommand {}
 
-  /** Says what can be said. */
+  /** Lists the commands. */
   record Help() implements DemoCommand {}
 
   /** Ends the demo. */
   record Quit() implements DemoCommand {}
 
-  /** As it is said. */
+  /** Returns the command as it is typed. */
   default String word() {
     return switch (this) {
       case Kill kill -> "kill " + kill.victim().word();
@@ -97,7 +97,7 @@ sealed interface DemoCommand {
     };
   }
 
-  /** What a line says; empty of an empty one. */
+  /** Parses a line; the result is empty if the line is blank. */
   static Optional<DemoCommand> parse(String line, List<RegionPlan> regions) {
     String[] words = line.strip().toLowerCase(Locale.ROOT).split("\\s+");
     if (words[0].isEmpty()) {
@@ -155,7 +155,6 @@ sealed interface DemoCommand {
     throw WeirException.invalid("say cut ONE OTHER, or cut ONE to OTHER, of regions or nodes");
   }
 
-  /** Everything that can be harmed. */
   static List<Victim> victims(List<RegionPlan> regions) {
     List<Victim> victims = new ArrayList<>();
     for (RegionPlan region : regions) {

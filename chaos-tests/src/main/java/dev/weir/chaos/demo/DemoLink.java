@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Orders for a demo that runs in another process of this user. What it harmed is healed by the demo
- * when this is closed, or its process ends in whatever way. Blocks; for any thread.
+ * Sends commands to a demo that runs in another process of this user. The demo heals this client's
+ * faults when the client closes or its process dies. Blocking and thread-safe.
  */
 public final class DemoLink implements AutoCloseable {
 
@@ -41,9 +41,9 @@ public final class DemoLink implements AutoCloseable {
   }
 
   /**
-   * Gives an order, as at the demo's prompt; returns what the demo says.
+   * Sends a prompt command and returns the reply.
    *
-   * @throws WeirException {@code UNAVAILABLE} if it refuses, or is gone
+   * @throws WeirException {@code UNAVAILABLE} if the demo refuses it or has exited
    */
   public synchronized String ask(String order) {
     try {
@@ -70,7 +70,7 @@ public final class DemoLink implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException _) {
-      // The demo hears of it all the same.
+      // The demo sees the connection end anyway.
     }
   }
 }

@@ -10,10 +10,10 @@ import java.util.List;
 /** What the demo runs: regions {@code eu} and {@code us}, two nodes each. */
 final class DemoPlan {
 
-  /** The first node listens where every other command looks by default. */
+  /** The first node's port, which is the default contact of every command. */
   static final int BASE_PORT = 7400;
 
-  /** The databases' addresses begin with this. */
+  /** The prefix of the databases' addresses. */
   static final String NETWORK = "127.0.1";
 
   private static final double APPEND_SHARE = 0.05;
@@ -21,7 +21,7 @@ final class DemoPlan {
   private static final double HOT_SHARE = 0.3;
   private static final int PAGE_LIMIT = 50;
 
-  /** Of each request of the load. */
+  /** The timeout of each request of the load. */
   static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private DemoPlan() {}
@@ -31,7 +31,7 @@ final class DemoPlan {
         requestsPerSecond, APPEND_SHARE, CHANNELS, HOT_SHARE, PAGE_LIMIT, TIMEOUT);
   }
 
-  /** The regions, apart from those of another base port and network. */
+  /** Returns the regions. Demos with different base ports and networks can run side by side. */
   static List<RegionPlan> regions(int basePort, String network) {
     return List.of(
         new RegionPlan(

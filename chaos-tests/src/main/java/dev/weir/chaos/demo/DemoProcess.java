@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** A demo without load in a process of its own, which ends with the one that started it. */
+/** A demo without load in a child process, which exits with its parent. */
 public final class DemoProcess implements AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -29,7 +29,6 @@ public final class DemoProcess implements AutoCloseable {
 
   private final Process process;
 
-  /** Why it could not start. */
   private final CompletableFuture<String> complaint = new CompletableFuture<>();
 
   private DemoProcess(Process process) {
@@ -37,10 +36,10 @@ public final class DemoProcess implements AutoCloseable {
   }
 
   /**
-   * Starts one.
+   * Launches the process without waiting for it.
    *
-   * @param options of {@code weir demo}, beside those that make it one without load
-   * @param progress is told each step of its start
+   * @param options further options of {@code weir demo}
+   * @param progress receives each step of the start
    */
   public static DemoProcess start(List<String> options, Path directory, Consumer<String> progress) {
     List<String> arguments =
@@ -80,12 +79,12 @@ public final class DemoProcess implements AutoCloseable {
         }
       }
     } catch (IOException _) {
-      // It has ended.
+      // The process has exited.
     }
     complaint.complete("it ended");
   }
 
-  /** Blocks until it takes orders. */
+  /** Blocks until the demo accepts commands. */
   public DemoLink await(Path directory, Ticker ticker) {
     long end = ticker.nanos() + START_LIMIT.toNanos();
     while (process.isAlive() && ticker.nanos() - end < 0) {
@@ -102,7 +101,7 @@ public final class DemoProcess implements AutoCloseable {
         "the demo did not start: %s; %s says more".formatted(why, directory.resolve("demo.log")));
   }
 
-  /** Ends it and all that it started; blocks until it is gone. */
+  /** Stops the demo and its children, and waits for its exit. */
   @Override
   public void close() {
     try {

@@ -16,10 +16,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The demo's prompt: does what is typed, and says what happens meanwhile above the line that is
- * being typed.
- */
+/** The demo's interactive prompt. Executes commands, and prints new events above the input line. */
 final class DemoPrompt {
 
   private static final String PROMPT = "weir> ";
@@ -27,7 +24,7 @@ final class DemoPrompt {
   private static final int LINES = 16;
   private static final long LOOK_MILLIS = 200;
 
-  /** In place of a line: there are no more. */
+  /** Queued at the end of the input. */
   private static final String END = "quit";
 
   private final Demo demo;
@@ -45,7 +42,7 @@ final class DemoPrompt {
     this.zone = zone;
   }
 
-  /** Reads and does what is typed, until it is quit, or the input ends. */
+  /** Executes commands until {@code quit} or the end of the input. */
   void run(InputStream input) throws InterruptedException {
     Thread.ofPlatform().daemon().name("demo-input").start(() -> read(input));
     output.line("what now? help lists what can be said");
@@ -90,7 +87,7 @@ final class DemoPrompt {
     }
   }
 
-  /** Does what a line says; whether the prompt goes on. */
+  /** Executes a line; returns false for {@code quit}. */
   private boolean obey(String line) throws InterruptedException {
     try {
       Optional<DemoCommand> command = DemoCommand.parse(line, demo.regions());

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a demo measured, as its report says it.
+ * The measurements of a demo run.
  *
- * @param startedMillis from the launch until databases, nodes and load were up
+ * @param startedMillis time from the launch until databases, nodes and load were up
  * @param secondsOfLoad how long the load ran
- * @param total of all regions together
+ * @param total the requests of all regions
  */
 record DemoReport(long startedMillis, double secondsOfLoad, Tally total) {
 

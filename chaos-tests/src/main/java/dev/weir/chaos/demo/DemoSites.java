@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a demo runs.
+ * The regions, hosts and proxies of a demo.
  *
- * @param hosts one for each process; empty if all are on this one
- * @param proxies before the regions' databases, by region number; none if nodes ask them directly
+ * @param hosts a network namespace for each process; empty if all use loopback
+ * @param proxies database proxies by region number; empty if nodes connect directly
  */
 record DemoSites(
     List<RegionPlan> regions, Optional<RegionHosts> hosts, Map<Integer, DatabaseProxy> proxies)
@@ -23,7 +23,7 @@ record DemoSites(
   private static final int NODES = 2;
   private static final int RETRY_CREDIT = 50;
 
-  /** Of which packets and statements are harmed, where some are. */
+  /** Selects the packets and statements that a partial fault hits. */
   private static final long SEED = 0;
 
   DemoSites {
@@ -31,20 +31,20 @@ record DemoSites(
     proxies = Map.copyOf(proxies);
   }
 
-  /** All on this host. */
+  /** Runs all processes on loopback. */
   static DemoSites together(int basePort, String network) {
     return new DemoSites(DemoPlan.regions(basePort, network), Optional.empty(), Map.of());
   }
 
-  /** Each on a host of its own, which takes root. */
+  /** Runs each process in its own network namespace. Needs root. */
   static DemoSites apart(Ticker ticker) {
     RegionHosts hosts = RegionHosts.create(List.of("eu", "us"), NODES, SEED, ticker);
     return new DemoSites(hosts.plans(), Optional.of(hosts), Map.of());
   }
 
   /**
-   * The same with a proxy before each database, so that it can be told to answer with errors; and
-   * with nodes that have little credit for second attempts, for a demo is asked little.
+   * Adds a proxy that can inject errors in front of each database. Also lowers the nodes' retry
+   * credit to fit the demo's low request rate.
    */
   DemoSites proxied() {
     Map<Integer, DatabaseProxy> before = new HashMap<>();
@@ -59,7 +59,7 @@ record DemoSites(
     return new DemoSites(plans, hosts, before);
   }
 
-  /** Flags of the nodes' JVMs that this place asks for. */
+  /** Returns the JVM flags that nodes need in this topology. */
   List<String> nodeJvm() {
     return proxies.isEmpty() ? List.of() : List.of(DatabaseProxy.NODE_FLAG);
   }

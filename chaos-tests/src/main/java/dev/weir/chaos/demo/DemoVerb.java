@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code weir demo}: see what Weir does, with one command. */
+/** {@code weir demo}: runs two regions on this machine. */
 @Command(
     name = "demo",
     header = "Runs two regions on this machine, under load.",
@@ -128,7 +128,7 @@ public final class DemoVerb implements Verb {
         Files.writeString(report, result.json() + "\n");
       }
       conclude(output, result);
-      // Whoever kills what he likes may well see errors.
+      // Errors are expected when the user injects faults.
       return prompts || result.isGood() ? ExitStatus.OK : ExitStatus.FAILED;
     }
   }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The faults that one connection has ordered. They are healed when they expire, and on close. */
+/** The faults that one connection has injected. They are healed when they expire, and on close. */
 final class ExpiringFaults implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ExpiringFaults.class);
@@ -26,7 +26,7 @@ final class ExpiringFaults implements AutoCloseable {
     this.timer = timer;
   }
 
-  /** Runs a command, and blocks meanwhile. Each fault starts the expiry anew. */
+  /** Runs a command, blocking. Each fault restarts the expiry timer. */
   void apply(DemoCommand command, Duration expiry) {
     switch (command) {
       case DemoCommand.Heal _ -> heal();

@@ -9,19 +9,15 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * What happened in a demo: the last {@value #MOST} things, and which of them nobody has seen yet.
- * Any thread may tell.
- */
+/** The last {@value #MOST} events of a demo. Tracks which are not yet shown. Thread-safe. */
 final class Happenings {
 
   private static final int MOST = 200;
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
-  /** One of them. */
+  /** A fault, a breaker transition, or a change of the serving region. */
   record Happening(Instant at, String who, String what) {
 
-    /** For people, in a time zone. */
     String line(ZoneId zone) {
       return "%s  %-6s %s"
           .formatted(TIME.format(at.atZone(zone)), who, ControlCharacters.escape(what));
@@ -43,14 +39,16 @@ final class Happenings {
     latest.addLast(happening);
   }
 
-  /** Those that were told since the last call. */
+  /** Returns the events added since the last call. */
   synchronized List<Happening> news() {
     List<Happening> news = List.copyOf(unseen);
     unseen.clear();
     return news;
   }
 
-  /** All that are kept, by when they happened, which is not the order in which they were told. */
+  /**
+   * Returns all retained events by time, which may differ from the order in which they were added.
+   */
   synchronized List<Happening> all() {
     return past.stream().sorted(Comparator.comparing(Happening::at)).toList();
   }

@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import tools.jackson.core.JacksonException;
 
-/** The channels that are read most, as each node of a region counts them. Blocks. */
+/** Fetches each node's most read channels for the prompt. Blocking. */
 final class HotChannels {
 
   private static final int MOST = 3;
@@ -24,7 +24,7 @@ final class HotChannels {
 
   private HotChannels() {}
 
-  /** For people, a line for each channel of each node. */
+  /** Returns a line for each channel of each node. */
   static List<String> lines(List<RegionPlan> regions) {
     List<String> lines = new ArrayList<>();
     for (RegionPlan region : regions) {

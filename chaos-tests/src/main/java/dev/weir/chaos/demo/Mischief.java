@@ -22,13 +22,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is done to a demo's cluster, and undone. Blocks; for any thread, one after the other. */
+/** Injects faults into a demo's cluster, and heals them. Blocking and thread-safe. */
 final class Mischief implements AutoCloseable {
 
-  /** Nothing is frozen for longer, even if the demo is killed meanwhile. */
+  /** A watchdog resumes a frozen process after this time, even if the demo was killed. */
   private static final Duration LONGEST = Duration.ofHours(1);
 
-  /** Too few for a breaker, which opens at half, and more than a retry budget has to give. */
+  /** Too low to open a breaker, which takes 50 %, but high enough to exhaust the retry budget. */
   private static final double SPOILT = 0.25;
 
   private static final Duration GUARDIAN_LIMIT = Duration.ofSeconds(10);
@@ -51,7 +51,6 @@ final class Mischief implements AutoCloseable {
     this.proxies = sites.proxies();
   }
 
-  /** Kills those of the victim's processes that run. */
   synchronized void kill(Victim victim) {
     switch (victim) {
       case Victim.Whole whole -> {
@@ -69,7 +68,7 @@ final class Mischief implements AutoCloseable {
     }
   }
 
-  /** Lets the victim's processes run for a tenth of the time. */
+  /** Throttles the target's processes to a tenth of the time. */
   synchronized void slow(Victim victim) {
     for (Process each : processes(victim)) {
       guard(each);
@@ -77,7 +76,6 @@ final class Mischief implements AutoCloseable {
     }
   }
 
-  /** Freezes the victim's processes. */
   synchronized void freeze(Victim victim) {
     for (Process each : processes(victim)) {
       guard(each);
@@ -96,7 +94,7 @@ final class Mischief implements AutoCloseable {
             cluster.directory().resolve("guardian.log").toFile()));
   }
 
-  /** A process that runs. */
+  /** A running node or database. */
   private record Process(String name, long pid, Runnable pause, Runnable resume) {}
 
   private List<Process> processes(Victim victim) {
@@ -133,9 +131,9 @@ final class Mischief implements AutoCloseable {
   }
 
   /**
-   * Has a region's database say of {@value #SPOILT} of its statements that it cannot do them now.
+   * Makes a region's database fail {@value #SPOILT} of its statements with a transient error.
    *
-   * @throws WeirException {@code UNAVAILABLE} if nothing stands before it that could
+   * @throws WeirException {@code UNAVAILABLE} if the database has no proxy
    */
   synchronized void spoil(Victim victim) {
     if (!(victim instanceof Victim.Database(RegionPlan region))) {
@@ -152,7 +150,7 @@ final class Mischief implements AutoCloseable {
     spoilt.add(region);
   }
 
-  /** Stops the victim's nodes in order, one after the other; returns when all serve again. */
+  /** Restarts the target's nodes gracefully, one at a time. Returns when all serve again. */
   synchronized void restart(Victim victim) {
     for (RegionPlan region : regions) {
       for (NodePlan node : region.nodes()) {
@@ -169,9 +167,9 @@ final class Mischief implements AutoCloseable {
   }
 
   /**
-   * Lets nothing pass.
+   * Drops all packets between two targets.
    *
-   * @throws WeirException {@code UNAVAILABLE} if all are on one host
+   * @throws WeirException {@code UNAVAILABLE} if all processes use loopback
    */
   synchronized void cut(DemoCommand.Cut asked) {
     RegionHosts all =
@@ -194,15 +192,15 @@ final class Mischief implements AutoCloseable {
     };
   }
 
-  /** Undoes everything; blocks until all databases and nodes serve. */
+  /** Ends all faults, and blocks until all databases and nodes serve. */
   synchronized void heal() {
     close();
-    // A node that starts waits for its database.
+    // A starting node waits for its database.
     Blocking.both(
         () -> regions.forEach(cluster::startDatabase), () -> regions.forEach(cluster::startNodes));
   }
 
-  /** What is not as it should be, as it is looked at now, for people; "all is well" if nothing. */
+  /** Probes the cluster and describes the active faults. */
   synchronized String told() {
     List<String> told = new ArrayList<>();
     for (RegionPlan region : regions) {
@@ -245,7 +243,7 @@ final class Mischief implements AutoCloseable {
             all.isCut(from, to, port(asked.to())) ? "no connection" : "packets still pass");
   }
 
-  /** Where what is asked last of a victim's hosts listens. */
+  /** Returns the port to probe on the target's last host. */
   private static int port(Victim victim) {
     return switch (victim) {
       case Victim.Whole whole -> whole.region().nodes().getLast().listen().port();
@@ -254,7 +252,7 @@ final class Mischief implements AutoCloseable {
     };
   }
 
-  /** Lets whatever is slow, frozen or cut off go on. */
+  /** Ends every fault except kills. */
   @Override
   public synchronized void close() {
     slow.forEach(SlowMotion::close);
@@ -276,7 +274,7 @@ final class Mischief implements AutoCloseable {
     try {
       resume.run();
     } catch (RuntimeException _) {
-      // It is gone, and needs nobody to let it go on.
+      // The process has exited.
     }
   }
 }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at a demo each second, on a thread of its own, and tells what has changed: who answers
- * whose clients, and which breakers moved.
+ * Polls a demo each second on its own thread. Logs breaker transitions, and changes in which region
+ * serves which clients.
  */
 final class Observer implements AutoCloseable {
 
@@ -32,7 +32,7 @@ final class Observer implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("demo-observer").factory());
 
-  /** Begins. */
+  /** Starts polling. */
   Observer(Demo demo, InstantSource clock) {
     this.demo = demo;
     this.clock = clock;
@@ -43,7 +43,7 @@ final class Observer implements AutoCloseable {
     var _ = scheduler.scheduleAtFixedRate(this::look, 1, 1, TimeUnit.SECONDS);
   }
 
-  /** A defect that is met once must not end the looking for ever. */
+  /** Catches exceptions, because one would cancel the schedule. */
   private void look() {
     try {
       Map<String, String> changes = demo.nextSecond();

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * What one connection orders. Closed, it heals what was harmed and not healed: whoever ordered it
- * may have been killed.
+ * Executes the commands of one control connection. Closing it heals the remaining faults, because
+ * the client may have been killed.
  */
 final class Orders implements AutoCloseable {
 
@@ -34,7 +34,7 @@ final class Orders implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("demo-expiry").factory()));
   }
 
-  /** Does what a line says, and returns the answer; blocks. */
+  /** Executes a line and returns the reply. Blocking. */
   String obey(String line) {
     try {
       return "ok " + answer(line.strip());
@@ -62,7 +62,7 @@ final class Orders implements AutoCloseable {
     return demo.mischief().told();
   }
 
-  /** As in a drill file: clients, then operators, then whether links can be cut. */
+  /** Returns the client addresses, then the admin addresses, in the syntax of a drill file. */
   private String sites() {
     return demo.regions().stream()
             .map(region ->

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntToLongFunction;
 
-/**
- * Who answers the clients of one region, in tenths: a change is told, what stays the same is not.
- */
+/** Tracks which regions serve one region's clients, in steps of 10 %, and reports changes. */
 final class Whereabouts {
 
   private static final int LEAST_ANSWERS = 10;
@@ -19,16 +17,16 @@ final class Whereabouts {
   private final List<RegionPlan> regions;
   private Map<String, Integer> last = new HashMap<>();
 
-  /** Of clients that are at home in a region, which answers them until it is seen otherwise. */
+  /** Assumes at first that the home region serves all requests. */
   Whereabouts(RegionPlan home, List<RegionPlan> regions) {
     this.regions = regions;
     last.put(home.region().name(), TENTHS);
   }
 
   /**
-   * What has changed since the last call; empty if nothing, or too few were answered.
+   * Describes the change since the last call; empty if there is none, or too few answers.
    *
-   * @param answers since then, of the region with a number
+   * @param answers the number of answers since the last call, by region number
    */
   Optional<String> look(IntToLongFunction answers) {
     long all = 0;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill;
 
-/** A drill is broken off. */
+/** Thrown to abort a drill. */
 final class Aborted extends Exception {
 
   Aborted(String why) {

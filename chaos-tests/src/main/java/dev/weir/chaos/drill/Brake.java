@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Why a drill is to be broken off: somebody said so, or a stop condition holds. */
+/** Decides whether to abort a drill, on request or because a stop condition holds. */
 final class Brake {
 
-  /** Fewer requests say nothing of a share. */
+  /** Rates and percentiles of fewer requests are ignored. */
   static final int LEAST = 20;
 
   private static final double PERCENT = 100;
@@ -21,21 +21,20 @@ final class Brake {
   private final AtomicReference<Optional<String>> said = new AtomicReference<>(Optional.empty());
 
   /**
-   * A brake that nobody has pulled.
+   * Creates the monitor.
    *
-   * @param stopFile pulls it when it is there
+   * @param stopFile the drill stops when this file exists
    */
   Brake(StopConditions conditions, Path stopFile) {
     this.conditions = conditions;
     this.stopFile = stopFile;
   }
 
-  /** Pulls it, from any thread. */
+  /** May be called from any thread. The first reason wins. */
   void pull(String why) {
     said.compareAndSet(Optional.empty(), Optional.of(why));
   }
 
-  /** Whether somebody has said so. */
   void look() throws Aborted {
     if (Files.exists(stopFile)) {
       pull("weir drill stop");
@@ -47,10 +46,10 @@ final class Brake {
   }
 
   /**
-   * Why the latest requests say that it is too much; empty if they do not.
+   * Describes the first stop condition that holds; empty if none does.
    *
-   * @param harmed of the harmed region's callers, over the window of the conditions
-   * @param others of each other region's, by its name
+   * @param harmed the affected region's requests in the stop window
+   * @param others each other region's requests, by region name
    */
   static Optional<String> tooMuch(
       StopConditions conditions, Stretch harmed, Map<String, Stretch> others) {
@@ -84,7 +83,6 @@ final class Brake {
     return stretch.operations() < LEAST ? 0 : PERCENT * stretch.failed() / stretch.operations();
   }
 
-  /** Whether the drill has been asked to stop. */
   boolean isPulled() {
     try {
       look();

@@ -14,11 +14,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Whether the other regions can carry what a region's callers ask, by live numbers: they need a
- * fifth more to spare than it has, as for an evacuation, and the drill's own callers beside.
+ * Checks with live numbers whether the other regions can take over a region's load, including the
+ * drill's. Like an evacuation, it requires a margin of 20 %.
  *
- * @param explained the numbers, in a line
- * @param refusal why not; empty if they can
+ * @param explained the numbers in one line
+ * @param refusal why the drill is refused; empty if it may run
  */
 record Capacity(String explained, Optional<String> refusal) {
 
@@ -26,14 +26,14 @@ record Capacity(String explained, Optional<String> refusal) {
   private static final double MARGIN = 1.2;
   private static final double MILLIS = 1_000;
 
-  /** A session waits for an answer, too. */
+  /** Assumed latency, which adds to a session's think time. */
   private static final double ANSWER_MILLIS = 5;
 
   /**
-   * Asks until the cluster answers and its numbers allow the drill, for the drill's {@code
-   * patience} at most. Regions that have just started are slow, and have not heard of each other.
+   * Repeats the check until it passes, for the drill's {@code patience} at most. Freshly started
+   * regions are slow and have no reports from each other.
    *
-   * @param enough whether any answer ends the wait
+   * @param enough whether a failed check also ends the wait
    */
   static Capacity awaited(
       DrillSpec spec, Supplier<RegionsView> regions, BooleanSupplier enough, Ticker ticker) {
@@ -87,7 +87,7 @@ record Capacity(String explained, Optional<String> refusal) {
             : Optional.of("the other regions have too little to spare"));
   }
 
-  /** Why a region cannot stand in; empty if it can. */
+  /** Returns why a region cannot take over; empty if it can. */
   private static Optional<String> obstacle(RegionView region) {
     if (!region.state().equals(RegionView.HERE) && !region.state().equals(RegionView.FRESH)) {
       return Optional.of("it has not been heard from lately");
@@ -104,7 +104,7 @@ record Capacity(String explained, Optional<String> refusal) {
     return region.ready() > 0 ? Optional.empty() : Optional.of("none of its nodes is ready");
   }
 
-  /** Requests a second that the drill's callers of one region send, about. */
+  /** Estimates the drill's requests per second in one region. */
   static double callers(DrillSpec spec, int regions) {
     double each = MILLIS / (spec.load().think().toMillis() + ANSWER_MILLIS);
     return spec.load().sessions() * each / Math.max(1, regions) + spec.load().hotReads();

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads what is there, in one region or in all, and holds it against what was acknowledged. */
+/** Reads the drill's channels and compares their contents with the acknowledged writes. */
 final class Convergence {
 
   private final DrillSpec spec;
@@ -34,14 +34,17 @@ final class Convergence {
     this.ticker = ticker;
   }
 
-  /** What each channel holds, by strong reads, tried until patience is over; empty in vain. */
+  /**
+   * Reads all channels at level STRONG, retrying for the drill's {@code patience}. Omits unreadable
+   * channels.
+   */
   Map<Integer, Map<Long, Integer>> everywhere(Target through) {
     Map<Integer, Map<Long, Integer>> contents = new HashMap<>();
     try (WeirClient client = crowd.direct(through)) {
       var _ =
           Patience.holdsWithin(spec.timing().patience(), () -> readAll(client, contents), ticker);
     } catch (WeirException _) {
-      // Nobody answers there: the channels that were not read are counted.
+      // The region is unreachable. The report counts the unread channels.
     }
     return contents;
   }
@@ -60,7 +63,10 @@ final class Convergence {
     }
   }
 
-  /** Acknowledged writes that each region alone lacks, waited for until patience is over. */
+  /**
+   * Counts the acknowledged writes that each region lacks; -1 if it is unreadable. Waits up to
+   * {@code patience} for zero.
+   */
   Map<String, Long> missing(List<Target> targets) {
     Map<String, Long> missing = new LinkedHashMap<>();
     for (Target target : targets) {
@@ -81,7 +87,7 @@ final class Convergence {
     return missing;
   }
 
-  /** What each channel holds in one region alone; empty if that cannot be read. */
+  /** Reads all channels in one region; empty if that fails. */
   Optional<Map<Integer, Map<Long, Integer>>> contents(Target survivor) {
     Map<Integer, Map<Long, Integer>> contents = new HashMap<>();
     try (WeirClient client = crowd.direct(survivor)) {
@@ -105,7 +111,10 @@ final class Convergence {
     }
   }
 
-  /** What was acknowledged before a moment; of later deletions only that they may have been. */
+  /**
+   * Returns the writes acknowledged before {@code nanos}. Other deletions are included with an
+   * unknown outcome.
+   */
   static RecordedHistory before(RecordedHistory history, long nanos) {
     RecordedHistory earlier = new RecordedHistory();
     int size = history.size();

@@ -17,14 +17,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks at every node's counters each second: what they grew by in each part of a drill, and what
- * changed in who belongs to a region. A node that was started anew counts from nothing.
+ * Samples each node's metrics every second. Records the counters' increase per drill phase, and
+ * membership changes. A restarted node counts from zero.
  */
 final class Counters implements AutoCloseable {
 
   private static final long PERIOD_MILLIS = 1_000;
 
-  /** What is counted, and as what nodes tell it. */
+  /** The sampled counters, with their series prefixes. */
   private enum Count {
     DATABASE_READS("weir_reads_total{at=\"database\""),
     REQUESTS("weir_requests_seconds_count{"),
@@ -40,10 +40,10 @@ final class Counters implements AutoCloseable {
     }
   }
 
-  /** Second attempts that a node may make now. */
+  /** The gauge of a node's remaining retry budget. */
   private static final String CREDIT = "weir_failover_budget";
 
-  /** Something that changed, on the ticker. */
+  /** A membership or bridge change, at a ticker time. */
   record Change(long nanos, String kind, String who, String what) {}
 
   private final AdminPort port;
@@ -57,7 +57,7 @@ final class Counters implements AutoCloseable {
   private final Map<String, Map<String, Double>> creditsAtBegin = new HashMap<>();
   private String part;
 
-  /** Begins to look. */
+  /** Starts sampling. */
   Counters(List<NodePlan> nodes, AdminPort port, String part, Ticker ticker) {
     this.port = port;
     this.ticker = ticker;
@@ -109,18 +109,18 @@ final class Counters implements AutoCloseable {
     }
   }
 
-  /** What grows from now on belongs to another part. */
+  /** Attributes further increases to the given phase. */
   synchronized void begin(String next) {
     part = next;
     creditsAtBegin.put(next, Map.copyOf(credits));
   }
 
-  /** What changed, in the order in which it was seen. */
+  /** Returns the changes in the order observed. */
   synchronized List<Change> changes() {
     return List.copyOf(changes);
   }
 
-  /** What grew in a part, to which callers asked so many reads. */
+  /** Returns the increases during a phase in which callers sent {@code asked} reads. */
   synchronized Usage usage(String of, long asked) {
     Map<String, Double> credit = creditsAtBegin.getOrDefault(of, Map.of());
     Usage all = Usage.asked(asked);

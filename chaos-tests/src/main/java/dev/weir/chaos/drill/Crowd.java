@@ -28,10 +28,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
 
-/** The callers of a drill, at home in every region, and what each of them noticed. */
+/** Generates and records a drill's load, with sessions in every region. */
 final class Crowd implements AutoCloseable {
 
-  /** No request takes longer. */
+  /** The deadline of every request. */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final long OPERATIONS = 100_000_000;
@@ -52,7 +52,7 @@ final class Crowd implements AutoCloseable {
   private final List<ChatLoad> more = new ArrayList<>();
   private final Surge surge;
 
-  /** Each further load draws from a part of its own. */
+  /** Split once for each extra load. */
   private final SplittableRandom random;
 
   private final SessionLoad load;
@@ -63,9 +63,9 @@ final class Crowd implements AutoCloseable {
   private boolean stopped;
 
   /**
-   * Callers that have not begun.
+   * Connects the clients without starting the load.
    *
-   * @param firstChannel of those that the drill has for itself
+   * @param firstChannel the first of the channels reserved for the drill
    */
   Crowd(
       DrillSpec spec,
@@ -120,7 +120,7 @@ final class Crowd implements AutoCloseable {
     return config;
   }
 
-  /** A client of one region that knows no other. */
+  /** Connects a client to one region, without failover. */
   WeirClient direct(Target only) {
     return WeirClient.connect(
         ClientConfig.of(only.clients()).withTimeout(TIMEOUT).withSecurity(security));
@@ -131,7 +131,7 @@ final class Crowd implements AutoCloseable {
     load.start();
   }
 
-  /** Begins to read one channel in every region, if the drill asks for that. */
+  /** Starts reading one channel in every region, if {@code load.hot-reads} is set. */
   void storm() {
     int reads = spec.load().hotReads();
     if (reads > 0) {
@@ -140,7 +140,7 @@ final class Crowd implements AutoCloseable {
     }
   }
 
-  /** To be called each second of a surge: asks for more in the drill's region, if that helps. */
+  /** Adds load in the affected region unless it already sheds requests. Call once per second. */
   void rise() {
     Tally lately = new Tally();
     more.forEach(each -> lately.add(each.interval()));
@@ -153,7 +153,7 @@ final class Crowd implements AutoCloseable {
     }
   }
 
-  /** The load uses channels of the drill, behind those that are judged. */
+  /** Extra loads use reserved channels above those that are checked. */
   private void begin(WeirClient client, ChatLoadConfig config) {
     long beyond = firstChannel + spec.load().channels();
     ChatLoad each =
@@ -162,17 +162,17 @@ final class Crowd implements AutoCloseable {
     each.start(scheduler);
   }
 
-  /** To how many requests a second beside the surge has come. */
+  /** Returns the surge's current requests per second. */
   int surge() {
     return surge.perSecond();
   }
 
-  /** Asks for as much as before; what is under way still comes in. */
+  /** Requests in flight still complete. */
   void calm() {
     more.forEach(ChatLoad::close);
   }
 
-  /** What became of all that was asked beyond the usual. */
+  /** Returns the totals of the hot reads and the surge. */
   Tally beyond() {
     Tally all = new Tally();
     more.forEach(each -> all.add(each.total()));
@@ -187,12 +187,11 @@ final class Crowd implements AutoCloseable {
     return firstChannel;
   }
 
-  /** What they noticed lately: cheap to look at. */
   Recent recent() {
     return recent;
   }
 
-  /** What those of a home noticed, of what one region can serve. */
+  /** Summarises a home region's requests that need only one region. */
   Stretch stretch(int home, long fromNanos, long toNanos) {
     return Stretch.of(
         load.history(),
@@ -201,7 +200,7 @@ final class Crowd implements AutoCloseable {
         each -> each.terms().home() == home && Stretch.needsOneRegion(each));
   }
 
-  /** Ends the load; blocks until the last answer. */
+  /** Stops the load and blocks until the last answer. */
   void stop() throws InterruptedException {
     if (begun && !stopped) {
       stopped = true;
@@ -210,7 +209,7 @@ final class Crowd implements AutoCloseable {
     }
   }
 
-  /** The first failure of each kind, in its own words. */
+  /** Returns the first error message for each error code. */
   Map<String, String> failures() {
     Map<String, String> failures = new TreeMap<>();
     load.examples().forEach((code, said) -> failures.put(code.name(), said));

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Which drill is meant, and to which demo it is done: {@code @Mixin} it. */
+/** A picocli mixin that selects a drill and the demo to run it on. */
 final class DrillOptions {
 
   @Parameters(
@@ -53,7 +53,7 @@ final class DrillOptions {
 
   @Mixin private Secured secured = new Secured();
 
-  /** The demo is unprotected: credentials in the shell's environment are another cluster's. */
+  /** The demo is unprotected, so credentials in the environment belong to another cluster. */
   AdminPort port(Shell shell, DrillSpec spec) {
     if (!spec.isOfDemo()) {
       return new AdminPort(secured.chosen(shell));
@@ -78,7 +78,7 @@ final class DrillOptions {
     return demo != null ? demo : DemoVerb.defaultDirectory(shell);
   }
 
-  /** Of a demo that has to be started. */
+  /** Returns the options for a demo that the drill starts. */
   List<String> demoOptions() {
     List<String> options = new ArrayList<>();
     if (basePort != null) {
@@ -90,7 +90,7 @@ final class DrillOptions {
     return options;
   }
 
-  /** As it was said, to say it again. */
+  /** Returns the command line that repeats this run. */
   String command(Path report, boolean force) {
     StringBuilder command = new StringBuilder("./weir drill run " + quoted(drill));
     set.forEach((key, value) -> command.append(" --set ").append(quoted(key + "=" + value)));
@@ -106,7 +106,7 @@ final class DrillOptions {
     return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
-  /** The shipped drills, for completion. */
+  /** The shipped drills' names, for shell completion. */
   static final class Names implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {

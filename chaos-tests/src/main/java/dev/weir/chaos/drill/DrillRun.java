@@ -22,8 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * One drill, from the preconditions to the sweep. Whatever happens, it heals what it harmed, and
- * says what it saw up to then.
+ * Runs one drill, from the preconditions to the final read of all channels. Even an aborted drill
+ * heals its fault and returns its recording.
  */
 final class DrillRun {
 
@@ -31,7 +31,7 @@ final class DrillRun {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double MOST_AWAY = 0.02;
 
-  /** A session does half as much at least as it would without any delay. */
+  /** Sessions must reach this share of their nominal request rate. */
   private static final double LEAST_SHARE = 0.3;
 
   private final Scene scene;
@@ -53,9 +53,9 @@ final class DrillRun {
   private long healed;
 
   /**
-   * A drill that has not begun.
+   * Prepares a drill.
    *
-   * @param phase is told where it is
+   * @param phase receives the name of each phase as it starts
    */
   DrillRun(Scene scene, Ticker ticker, Brake brake, Log log, Consumer<String> phase) {
     this.scene = scene;
@@ -71,7 +71,7 @@ final class DrillRun {
     this.tape = new TapeMaker(scene, crowd, counters, breakers, ticker);
   }
 
-  /** Runs it; blocks until the sweep is done. */
+  /** Blocks until the drill is complete. */
   Tape run() throws InterruptedException {
     try (counters;
         breakers;
@@ -104,7 +104,7 @@ final class DrillRun {
     crowd.start();
   }
 
-  /** Blocks until a stretch was calm; processes that have just started are slow for a while. */
+  /** Waits for a healthy window, because freshly started processes are slow for a while. */
   private void preconditions() throws Aborted {
     enter("preconditions");
     Duration window = spec.timing().preconditions();
@@ -133,7 +133,7 @@ final class DrillRun {
         && stretch.p99Millis() <= spec.objectives().p99().toMillis();
   }
 
-  /** So many requests of a region's callers say something. */
+  /** Returns the requests per region that make a window meaningful. */
   private long least(Duration window) {
     double perSecond = Capacity.callers(spec, scene.sites().size()) - spec.load().hotReads();
     return Math.max(Brake.LEAST, (long) (LEAST_SHARE * perSecond * window.toMillis() / 1_000));
@@ -199,7 +199,7 @@ final class DrillRun {
     }
   }
 
-  /** What the others lack while the region's database is away. */
+  /** Records a surviving region's contents while the affected database is down. */
   private void look() {
     boolean isAway =
         spec.mode() == Mode.DATABASE_ONLY
@@ -256,7 +256,9 @@ final class DrillRun {
     }
   }
 
-  /** Passes a time, unless the brake is pulled; as a stop condition does, if they are looked at. */
+  /**
+   * Sleeps, but aborts on a stop request. With {@code conditions}, also aborts on a stop condition.
+   */
   private void pass(Duration time, boolean conditions) throws Aborted {
     long end = ticker.nanos() + time.toNanos();
     while (ticker.nanos() - end < 0) {

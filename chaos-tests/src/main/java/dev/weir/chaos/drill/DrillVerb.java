@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir drill}: lose a region on purpose, before it is lost. */
+/** {@code weir drill}: rehearses failures under load. */
 @Command(
     name = "drill",
     header = "Harms a cluster on purpose, under load, and judges what callers noticed.",
@@ -52,7 +52,7 @@ public final class DrillVerb implements Verb {
     throw WeirException.invalid("say weir drill ls, plan, run, report or stop");
   }
 
-  /** Lists them. */
+  /** {@code weir drill ls}. */
   @Command(
       name = "ls",
       header = "Lists the drills that come with Weir.",
@@ -92,7 +92,7 @@ public final class DrillVerb implements Verb {
     return facts;
   }
 
-  /** Says what a drill would do. */
+  /** {@code weir drill plan}. */
   @Command(
       name = "plan",
       header = "Says what a drill would do, and whether the other regions could carry it.",
@@ -157,7 +157,7 @@ public final class DrillVerb implements Verb {
     }
   }
 
-  /** Shows a report again. */
+  /** {@code weir drill report}. */
   @Command(
       name = "report",
       header = "Shows the report of a drill again.",
@@ -176,7 +176,7 @@ public final class DrillVerb implements Verb {
     }
   }
 
-  /** Breaks a drill off. */
+  /** {@code weir drill stop}. */
   @Command(
       name = "stop",
       header =

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What a drill did and when, told as it goes. */
+/** Records a drill's steps and prints them as progress. */
 final class Log {
 
-  /** Something that it did, on the ticker. */
+  /** One step, at a ticker time. */
   record Entry(long nanos, String who, String what) {}
 
   private final Ticker ticker;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What a drill will do, before it does. */
+/** Describes a drill for {@code weir drill plan}. */
 final class PlanText {
 
   private static final long MINUTE = 120;
@@ -21,7 +21,7 @@ final class PlanText {
     this.spec = spec;
   }
 
-  /** A line for each phase, by its name. */
+  /** Returns one line per phase, by phase name. */
   Map<String, String> phases() {
     Timing timing = spec.timing();
     Map<String, String> phases = new LinkedHashMap<>();
@@ -61,7 +61,7 @@ final class PlanText {
     return phases;
   }
 
-  /** What is asked, and what breaks it off. */
+  /** Describes the objectives, stop conditions and hooks. */
   List<String> bounds() {
     List<String> bounds = new ArrayList<>();
     bounds.add(
@@ -85,7 +85,7 @@ final class PlanText {
     return bounds;
   }
 
-  /** The least that it takes once the cluster is there. */
+  /** Returns the minimum duration on a running cluster. */
   Duration takes() {
     Timing timing = spec.timing();
     return timing
@@ -95,7 +95,7 @@ final class PlanText {
         .plus(timing.settle());
   }
 
-  /** A time for people. */
+  /** Formats a duration. */
   static String text(Duration time) {
     if (time.toMillis() < 1_000 || time.toMillis() % 1_000 != 0) {
       return time.toMillis() + " ms";

@@ -9,12 +9,12 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What callers noticed lately, of what one region can serve: looked at several times a second, for
- * which the whole history would be too long. Any thread may add.
+ * A sliding window of the operations that need only one region. The drill checks it several times a
+ * second, for which the full history is too long. Thread-safe.
  */
 final class Recent {
 
-  /** Older ones are forgotten first. */
+  /** Above this size the oldest operations are dropped. */
   private static final int MOST = 200_000;
 
   private static final Duration WINDOW = Duration.ofMillis(500);
@@ -25,9 +25,9 @@ final class Recent {
   private final Deque<Operation> operations = new ArrayDeque<>();
 
   /**
-   * Nothing yet.
+   * Creates an empty window.
    *
-   * @param kept how long after its end an operation is remembered at least, up to a limit
+   * @param kept how long an operation is kept after it ends, subject to the size limit
    */
   Recent(Duration kept) {
     this.keptNanos = kept.toNanos();
@@ -46,7 +46,7 @@ final class Recent {
     }
   }
 
-  /** What those of a home noticed that began between two moments. */
+  /** Summarises a home region's operations that started in an interval. */
   Stretch stretch(int home, long fromNanos, long toNanos) {
     List<Operation> begun = new ArrayList<>();
     synchronized (operations) {
@@ -61,8 +61,8 @@ final class Recent {
   }
 
   /**
-   * Whether a home's answers of the last second came from there. With few callers it looks further
-   * back.
+   * Whether the home region served its own callers during the last second. Looks further back when
+   * traffic is low.
    */
   boolean isAtHome(int home, long nowNanos) {
     for (long window = WINDOW.toNanos(); 2 * window <= keptNanos; window += WINDOW.toNanos()) {

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Runs a drill. */
+/** {@code weir drill run}. */
 @Command(
     name = "run",
     header = "Runs a drill, and writes its report.",
@@ -50,10 +50,10 @@ final class RunVerb implements Verb {
 
   private static final String POM = "/META-INF/maven/dev.weir/weir-node/pom.properties";
 
-  /** A drill heals first, and writes its report. */
+  /** Time for an interrupted drill to heal and write its report. */
   private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
 
-  /** Far above the channels of people, and apart from those of every other drill of a cluster. */
+  /** Far above real channels. The start time separates the channels of different drills. */
   private static final long FIRST_CHANNEL = 1L << 40;
 
   private static final long CHANNELS_A_DRILL = 10_000;

@@ -21,11 +21,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The state of a running drill, for {@code weir drill stop}. One drill runs at a time in a work
- * directory. A file lock shows that the drill runs, because process ids are used again.
+ * directory. A file lock shows that it is alive, because process ids are reused.
  *
- * @param pid of its process
- * @param drill its name
- * @param phase where it is
+ * @param drill the drill's name
  */
 record RunningDrill(long pid, String drill, String phase) {
 
@@ -36,17 +34,17 @@ record RunningDrill(long pid, String drill, String phase) {
   private static final String STOP = "stop";
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-  /** Where it is kept, below Weir's home. */
+  /** Returns the state directory below Weir's home. */
   static Path directory(Path home) {
     return WorkDirectories.writable(home.resolve("chaos-tests/target/drill"));
   }
 
-  /** The file that stops it. */
+  /** Returns the file whose existence stops the drill. */
   static Path stopFile(Path directory) {
     return directory.resolve(STOP);
   }
 
-  /** The drill that runs in another process. */
+  /** Returns the drill that another process is running. */
   static Optional<RunningDrill> in(Path directory) {
     try (FileChannel lock = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.READ)) {
       if (lock.tryLock(0, Long.MAX_VALUE, true) != null) {
@@ -60,9 +58,9 @@ record RunningDrill(long pid, String drill, String phase) {
   }
 
   /**
-   * Makes this process the one that runs a drill, until the result is closed or the process ends.
+   * Takes the drill lock until the result is closed or the process exits.
    *
-   * @throws WeirException {@code UNAVAILABLE} if another drill runs
+   * @throws WeirException {@code UNAVAILABLE} if another drill is running
    */
   static Closeable claim(Path directory) {
     try {
@@ -91,7 +89,7 @@ record RunningDrill(long pid, String drill, String phase) {
     }
   }
 
-  /** A process that only looks holds the lock for a moment. */
+  /** Retries, because a process that reads the state holds the lock briefly. */
   private static boolean acquire(FileChannel lock) throws IOException {
     for (int i = 0; i < LOCK_TRIES; i++) {
       if (lock.tryLock() != null) {
@@ -117,7 +115,7 @@ record RunningDrill(long pid, String drill, String phase) {
     }
   }
 
-  /** Forgets it, and any wish to stop it. */
+  /** Deletes the state and any stop request. */
   private static void forget(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(STATE));
@@ -127,7 +125,6 @@ record RunningDrill(long pid, String drill, String phase) {
     }
   }
 
-  /** Asks it to stop. */
   static void askToStop(Path directory) {
     try {
       Files.writeString(stopFile(directory), "");

@@ -8,10 +8,10 @@ import dev.weir.chaos.drill.spec.Target;
 import java.util.List;
 
 /**
- * What a drill has to work with.
+ * The specification, cluster and fault injector of one drill run.
  *
- * @param sites every region, in the order of failover
- * @param firstChannel of the drill's own
+ * @param sites all regions, in failover order
+ * @param firstChannel the first of the channels reserved for the drill
  */
 record Scene(DrillSpec spec, List<Site> sites, AdminPort port, Hands hands, long firstChannel) {
 
@@ -23,7 +23,7 @@ record Scene(DrillSpec spec, List<Site> sites, AdminPort port, Hands hands, long
     return sites.stream().map(Site::target).toList();
   }
 
-  /** The region that it is done to. */
+  /** Returns the region that gets the fault. */
   Site harmed() {
     return sites.stream()
         .filter(site -> site.name().equals(spec.scope().region()))
@@ -31,7 +31,7 @@ record Scene(DrillSpec spec, List<Site> sites, AdminPort port, Hands hands, long
         .orElseThrow();
   }
 
-  /** Those that stand in. */
+  /** Returns the regions that take over. */
   List<Site> others() {
     return sites.stream().filter(site -> !site.name().equals(spec.scope().region())).toList();
   }

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A region of the cluster that a drill is done to, with the names of its nodes.
+ * A region of the drilled cluster, with its nodes' names.
  *
- * @param nodes only those addresses of theirs are right at which operators and clients reach them
+ * @param nodes only their ids and admin addresses are accurate
  */
 record Site(Target target, List<NodePlan> nodes) {
 
@@ -33,9 +33,9 @@ record Site(Target target, List<NodePlan> nodes) {
   }
 
   /**
-   * Asks every node for its name; blocks, for half a minute at most.
+   * Fetches every node's name, waiting up to 30 s for each.
    *
-   * @throws WeirException {@code UNAVAILABLE} if one does not answer
+   * @throws WeirException {@code UNAVAILABLE} if a node does not answer
    */
   static List<Site> of(List<Target> targets, AdminPort port, Ticker ticker) {
     return targets.stream().map(target -> of(target, port, ticker)).toList();
@@ -62,7 +62,10 @@ record Site(Target target, List<NodePlan> nodes) {
     return nodes.stream().map(node -> node.id().toString()).toList();
   }
 
-  /** The node that owns most of some channels; the first one where nobody says who owns what. */
+  /**
+   * Returns the node that owns most of these channels, or the first node if the range table is
+   * unavailable.
+   */
   String ownerOfMost(AdminPort port, long firstChannel, int channels) {
     try {
       RangesView ranges = port.get(target.admin(), "/ranges", RangesView.class);

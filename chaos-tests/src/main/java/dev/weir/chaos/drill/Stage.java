@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster that a drill is done to: the demo's, or the one that its file names. */
+/** The cluster that a drill runs on: the demo, or the one named in the drill file. */
 final class Stage implements AutoCloseable {
 
   private final DrillSpec spec;
@@ -45,7 +45,7 @@ final class Stage implements AutoCloseable {
     this.demo = demo;
   }
 
-  /** The cluster if it is there; a demo is not started for this. */
+  /** Returns empty if the drill needs a demo and none is running. */
   static Optional<Stage> ifThere(DrillSpec spec, AdminPort port, Path demoDirectory) {
     if (!spec.isOfDemo()) {
       return Optional.of(new Stage(spec, spec.targets(), port, null, null));
@@ -54,7 +54,7 @@ final class Stage implements AutoCloseable {
         .map(link -> new Stage(spec, DemoSitesText.targets(link.ask("sites")), port, null, link));
   }
 
-  /** The cluster; a demo that is not there is started, and ends with this process. */
+  /** Starts a demo if one is needed. That demo exits with this process. */
   static Stage set(
       DrillSpec spec,
       AdminPort port,
@@ -87,7 +87,7 @@ final class Stage implements AutoCloseable {
     };
   }
 
-  /** Asks the cluster how its regions are; blocks, for seconds at most. */
+  /** Fetches the state of all regions. Blocks for a few seconds at most. */
   RegionsView regions() {
     return port.get(operators(), "/regions", RegionsView.class);
   }
@@ -96,7 +96,7 @@ final class Stage implements AutoCloseable {
     return targets.stream().flatMap(target -> target.admin().stream()).toList();
   }
 
-  /** Ends with a mistake if the drill's region is not among the cluster's. */
+  /** Fails if the cluster does not have the drill's region. */
   void requireRegion() {
     String region = spec.scope().region();
     List<String> names = targets.stream().map(target -> target.region().name()).toList();
@@ -106,10 +106,10 @@ final class Stage implements AutoCloseable {
   }
 
   /**
-   * What a drill works with; blocks until every node has said its name.
+   * Prepares a run. Blocks until every node has reported its name.
    *
-   * @param firstChannel of the drill's own
-   * @param directory keeps what guardians say
+   * @param firstChannel the first of the channels reserved for the drill
+   * @param directory holds the healing watchdog's log
    */
   Scene scene(long firstChannel, boolean force, Path directory, Ticker ticker) {
     List<Site> sites = Site.of(targets, port, ticker);

@@ -1,9 +1,8 @@
 package dev.weir.chaos.drill;
 
 /**
- * How much more than usual is asked: it rises by a quarter for as long as hardly any of it is
- * refused, so that a cluster of any size has too much to do, and not much more than that. For one
- * thread.
+ * The rate of a surge. It rises by a quarter per step until more than 2 % of the requests fail. A
+ * cluster of any size thus ends up slightly overloaded. Not thread-safe.
  */
 final class Surge {
 
@@ -15,19 +14,19 @@ final class Surge {
   private int perSecond;
 
   /**
-   * One that asks for nothing yet.
+   * Starts at zero.
    *
-   * @param most requests a second that it may come to
+   * @param most maximum requests per second
    */
   Surge(int most) {
     this.most = most;
   }
 
   /**
-   * How many more requests a second are to be asked from now on; 0 if it is enough.
+   * Returns the requests per second to add; 0 if the rate is high enough.
    *
-   * @param answered since the last call, a second ago
-   * @param refused since then
+   * @param answered requests answered since the last call, a second ago
+   * @param refused requests failed in that time
    */
   int rise(long answered, long refused) {
     if (refused > HARDLY_ANY * (answered + refused)) {
@@ -38,7 +37,6 @@ final class Surge {
     return more;
   }
 
-  /** Requests a second that are asked now. */
   int perSecond() {
     return perSecond;
   }

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Gathers what was recorded of a drill, and sweeps the channels. */
+/** Collects a drill's measurements and reads the channels' final contents. */
 final class TapeMaker {
 
   private final Scene scene;
@@ -39,7 +39,7 @@ final class TapeMaker {
   private final long beganMicros;
   private Optional<Map<Integer, Map<Long, Integer>>> away = Optional.empty();
 
-  /** What one moment is on the ticker, and on the wall. */
+  /** The same instant in ticker time and wall time. */
   private long markNanos;
 
   private long markMicros;
@@ -55,13 +55,13 @@ final class TapeMaker {
     this.beganMicros = markMicros;
   }
 
-  /** Notes which moment of the ticker is which of the wall. */
+  /** Aligns ticker time with wall time. */
   void mark() {
     markNanos = ticker.nanos();
     markMicros = ChronoUnit.MICROS.between(Instant.EPOCH, wall.instant());
   }
 
-  /** Reads what a region alone holds; what it lacks is told when the history is whole. */
+  /** Reads a surviving region's contents. Losses are computed when the history is complete. */
   void away(Target survivor) {
     away = convergence.contents(survivor);
   }
@@ -78,7 +78,7 @@ final class TapeMaker {
       List<String> inconclusive,
       Optional<String> aborted) {
     RecordedHistory history = crowd.history();
-    // Before all regions are read together, which repairs what one of them lacks.
+    // Must precede the STRONG reads, which repair what a region lacks.
     Map<String, Long> missing = convergence.missing(scene.targets());
     Map<Integer, Map<Long, Integer>> contents =
         convergence.everywhere(scene.others().getFirst().target());

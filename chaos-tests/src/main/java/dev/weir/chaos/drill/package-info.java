@@ -1,9 +1,10 @@
 /**
- * {@code weir drill}: harms a cluster on purpose, under load, and judges what callers noticed.
+ * {@code weir drill}: injects a fault into a cluster under load and evaluates the effect on
+ * callers.
  *
- * <p>Start at {@link dev.weir.chaos.drill.DrillRun}: lint and capacity, preconditions, baseline,
- * fault, hold, heal, return, sweep, report. One thread runs it; the load, the counters and the
- * watcher of breakers have threads of their own.
+ * <p>Start at {@link dev.weir.chaos.drill.DrillRun}. The phases are pre-flight, preconditions,
+ * baseline, fault, hold, heal, return, sweep and report. One thread runs them; the load and the
+ * samplers have their own threads.
  */
 @NullMarked
 package dev.weir.chaos.drill;

@@ -1,21 +1,21 @@
 package dev.weir.chaos.failover;
 
 /**
- * Something that a drill asks for, and what came of it.
+ * The result of checking one objective.
  *
- * @param what in a few words
- * @param measured for people
- * @param bound what it must be
- * @param met whether it is
- * @param kind whether it depends on how fast the machine is
+ * @param what the objective, in a few words
+ * @param measured the measured value, formatted
+ * @param bound the required value, formatted
+ * @param met whether the objective was met
+ * @param kind whether the result depends on the machine's speed
  */
 public record Bar(String what, String measured, String bound, boolean met, Kind kind) {
 
-  /** Whether a slow machine may miss it. */
+  /** Whether a slow machine may miss the objective. */
   public enum Kind {
-    /** Holds on any machine. */
+    /** Must hold on any machine. */
     BEHAVIOUR,
-    /** Is about time. */
+    /** Depends on timing. */
     SPEED
   }
 

@@ -7,10 +7,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** When those of a home region were answered by it again, and whether all at once. */
+/** Finds when a home region served its callers again, and whether they returned gradually. */
 public final class HomeAgain {
 
-  /** A window in which so few answers come from elsewhere is one of a region that is back. */
+  /** A region is back when at most this share of a window's answers comes from remote regions. */
   private static final double BACK = 0.02;
 
   private static final double BETWEEN_LEAST = 0.1;
@@ -22,15 +22,14 @@ public final class HomeAgain {
   private final RecordedHistory history;
   private final Predicate<Operation> which;
 
-  /** Of a history, for those of one region, by its number. */
   public HomeAgain(RecordedHistory history, int home) {
     this.history = history;
     this.which = operation -> operation.terms().home() == home && Stretch.needsOneRegion(operation);
   }
 
   /**
-   * The first moment from which on a second long all but all answers came from home; empty if there
-   * was none before {@code untilNanos}.
+   * Returns the start of the first second in which the home region gave nearly all answers; empty
+   * if there is none before {@code untilNanos}.
    */
   public OptionalLong at(long fromNanos, long untilNanos) {
     for (long at = fromNanos; at + 2 * WINDOW_NANOS - untilNanos <= 0; at += STEP_NANOS) {
@@ -41,7 +40,10 @@ public final class HomeAgain {
     return OptionalLong.empty();
   }
 
-  /** Half seconds, one after the other, in which some were answered by home and some elsewhere. */
+  /**
+   * Counts the half seconds in which both the home region and a remote region gave over 10 % of the
+   * answers.
+   */
   int steps(long fromNanos, long untilNanos) {
     int steps = 0;
     for (long at = fromNanos; at - untilNanos < 0; at += WINDOW_NANOS) {

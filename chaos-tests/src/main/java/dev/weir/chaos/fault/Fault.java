@@ -6,7 +6,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** The faults that runs may have, under the numbers that the drills know them by. */
+/** The catalogue of faults that a run can inject, each with a stable number. */
 public enum Fault {
   NODE_KILLED("F1", "a node is killed, and starts again"),
   OWNER_KILLED("F2", "the owner of a channel is killed under a flight with many waiters"),
@@ -63,7 +63,7 @@ public enum Fault {
               BAD_CERTIFICATES,
               BAD_TOKENS));
 
-  /** Harm that real processes cannot have yet. */
+  /** Faults that exist only in the simulator. */
   private static final Set<Fault> ONLY_SIMULATED =
       Collections.unmodifiableSet(
           EnumSet.of(CLOGGED, STALE_ROWS, ALL_SLOW, NODE_CUT_OFF, ONE_CLOCK));
@@ -76,17 +76,20 @@ public enum Fault {
     this.meaning = meaning;
   }
 
-  /** Those that the simulator knows; the others need real processes, sockets or disks. */
+  /**
+   * Returns the faults that the simulator supports. The others need real processes, sockets or
+   * disks.
+   */
   public static Set<Fault> simulated() {
     return EnumSet.complementOf(EnumSet.copyOf(NOT_SIMULATED));
   }
 
-  /** Those that are done to real processes. */
+  /** Returns the faults that can be injected into real processes. */
   public static Set<Fault> ofProcesses() {
     return EnumSet.complementOf(EnumSet.copyOf(ONLY_SIMULATED));
   }
 
-  /** Such as {@code F10}. */
+  /** Returns the catalogue number, such as {@code F10}. */
   public String number() {
     return number;
   }
@@ -95,7 +98,7 @@ public enum Fault {
     return meaning;
   }
 
-  /** The fault of a number such as {@code F10}. */
+  /** Looks up a fault by its number, such as {@code F10}. */
   public static Optional<Fault> of(String number) {
     return Arrays.stream(values()).filter(fault -> fault.number.equals(number)).findFirst();
   }

@@ -3,12 +3,11 @@ package dev.weir.chaos.fault;
 import java.time.Duration;
 
 /**
- * A fault that a run is to have.
+ * A fault scheduled for a run.
  *
- * @param begins after the load has begun
- * @param lasts until it heals; what it does in between may begin and end several times
- * @param seed of what is left to chance in it, so that no other fault changes if this one is left
- *     out
+ * @param begins delay from the start of the load
+ * @param lasts time until it is healed; its effect may come and go within that time
+ * @param seed seed of its own random choices, so that removing it does not change other faults
  */
 public record PlannedFault(Fault fault, Duration begins, Duration lasts, long seed) {
 

@@ -1,5 +1,6 @@
 /**
- * What may go wrong, by name: the same words for the simulator and for real processes. Immutable.
+ * The fault catalogue shared by the simulator and runs against real processes. All types are
+ * immutable.
  *
  * <p>Start at {@link dev.weir.chaos.fault.Fault}.
  */

@@ -2,24 +2,23 @@ package dev.weir.chaos.history;
 
 import java.util.List;
 
-/** What an operation did, or tried to. */
+/** What an operation did or attempted. */
 public sealed interface Action {
 
   /**
-   * A message was appended, edited or deleted.
+   * An append, edit or deletion.
    *
-   * @param version {@link Version#APPENDED}, that of an edit, or {@link Version#DELETED}
+   * @param version {@link Version#APPENDED}, the version of an edit, or {@link Version#DELETED}
    */
   record Write(long message, int version) implements Action {}
 
   /**
-   * A page or one message was read.
+   * A read of a page or of one message.
    *
    * @param sightings in the order of the answer
    */
   record Read(Coverage coverage, List<Sighting> sightings) implements Action {
 
-    /** Of which no answer came. */
     public static final Read UNANSWERED = new Read(Coverage.NOTHING, List.of());
 
     public Read {
@@ -27,6 +26,6 @@ public sealed interface Action {
     }
   }
 
-  /** A session was handed all that another one had seen. */
+  /** The session continues from the token of another session. */
   record TakeOver(int from) implements Action {}
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Some operations, a column for each of their parts: an object for each would be twice as much. */
+/** A block of operations stored in columns, which takes half the memory of objects. */
 final class Chunk {
 
   static final int OPERATIONS = 1 << 15;
@@ -12,7 +12,7 @@ final class Chunk {
   /** 4 + 2 + 1 + 1 + 8 + 8 + 8 + 8 + 4 + {@value Manners#BYTES}. */
   static final int OPERATION_BYTES = 44 + Manners.BYTES;
 
-  /** 8 + 4, and as much room at worst for those to come. */
+  /** 8 + 4, without spare capacity. */
   static final int SIGHTING_BYTES = 12;
 
   private static final byte WRITE = 0;
@@ -27,13 +27,13 @@ final class Chunk {
   private final long[] started = new long[OPERATIONS];
   private final long[] ended = new long[OPERATIONS];
 
-  /** The message, the coverage's first, or who was taken over. */
+  /** The message id, the first covered id, or the source session of a hand-over. */
   private final long[] firsts = new long[OPERATIONS];
 
-  /** The version, or the coverage's last. */
+  /** The version, or the last covered id. */
   private final long[] lasts = new long[OPERATIONS];
 
-  /** Up to where an operation's sightings go; they begin where the one's before it end. */
+  /** End offset of each operation's seen messages. They start at the previous operation's end. */
   private final int[] sightingEnds = new int[OPERATIONS];
 
   private final Manners manners = new Manners();

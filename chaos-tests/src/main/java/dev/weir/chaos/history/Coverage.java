@@ -7,23 +7,21 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 
 /**
- * The part of a channel of which an answer says everything: what lies in it and was not shown was
- * not there. Nothing if the first is above the last.
+ * The ids for which an answer is complete: a message in this range is shown or does not exist.
+ * Empty if {@code first > last}.
  *
- * @param first the lowest id, as a number
- * @param last the highest one
+ * @param first the lowest id, inclusive
+ * @param last the highest id, inclusive
  */
 public record Coverage(long first, long last) {
 
-  /** Of an answer that says nothing. */
   public static final Coverage NOTHING = new Coverage(0, -1);
 
-  /** Of one message alone. */
   public static Coverage of(MessageId id) {
     return new Coverage(id.value(), id.value());
   }
 
-  /** Of a page that was asked for so: never more than the page itself claims. */
+  /** Returns the range that the page claims to cover for the request. */
   public static Coverage of(History asked, Page page) {
     return switch (asked.slice()) {
       case Slice.Newest _ -> new Coverage(oldest(asked, page), Long.MAX_VALUE);
@@ -40,7 +38,7 @@ public record Coverage(long first, long last) {
     return id >= first && id <= last;
   }
 
-  /** A page that is neither full nor cut holds all that there is, whatever its cursor says. */
+  /** A page that is neither full nor partial covers all older ids, regardless of its cursor. */
   private static long oldest(History asked, Page page) {
     if (page.older().isEmpty() || isWhole(asked, page)) {
       return Long.MIN_VALUE;

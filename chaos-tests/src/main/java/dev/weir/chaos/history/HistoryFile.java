@@ -10,10 +10,7 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 
-/**
- * Writes a history as text, an operation a line, in the order in which they ended: for those who
- * want to know what happened around a violation.
- */
+/** Writes a history as text for debugging, one operation per line, in order of completion. */
 public final class HistoryFile {
 
   private static final String HEAD = "ended ms\ttook ms\tsession\tchannel\thome\twhat\toutcome\n";
@@ -21,9 +18,9 @@ public final class HistoryFile {
   private HistoryFile() {}
 
   /**
-   * Writes it, compressed; replaces what is there.
+   * Creates or replaces a gzip file.
    *
-   * @param fromNanos what counts as the time 0
+   * @param fromNanos the time printed as 0
    */
   public static void write(Path file, RecordedHistory history, long fromNanos) throws IOException {
     Files.createDirectories(file.toAbsolutePath().getParent());

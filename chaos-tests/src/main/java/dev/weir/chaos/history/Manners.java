@@ -28,10 +28,12 @@ final class Manners {
   private final short[] failures = new short[Chunk.OPERATIONS];
   private final byte[] answerers = new byte[Chunk.OPERATIONS];
 
-  /** The reason why an answer falls short, and the region of which it does. */
+  /** Reason and region of a degraded answer. */
   private final short[] lacking = new short[Chunk.OPERATIONS];
 
-  /** Up to when a read may lack something; of all other answers when they were given. */
+  /**
+   * For a degraded read, the time before which writes may be missing. Otherwise the answer's time.
+   */
   private final long[] micros = new long[Chunk.OPERATIONS];
 
   void put(int slot, Terms terms, Told told) {

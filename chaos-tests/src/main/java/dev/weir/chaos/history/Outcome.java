@@ -1,13 +1,13 @@
 package dev.weir.chaos.history;
 
-/** What the one who asked was told. */
+/** The result of an operation as its caller saw it. */
 public enum Outcome {
-  /** It was done, or answered. */
+  /** Applied or answered. */
   OK,
-  /** It was not done, and never will be. */
+  /** Not applied, now or later. */
   FAILED,
-  /** It may have been done, or be done yet. */
+  /** Possibly applied, now or later. */
   UNKNOWN,
-  /** Nothing, up to when the history was closed: what counts as its end is when that was. */
+  /** Still open when the history was closed. That moment counts as its end. */
   NONE
 }

@@ -4,13 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Everything that some sessions did, kept in memory: {@value Chunk#OPERATION_BYTES} bytes for each
- * operation and {@value Chunk#SIGHTING_BYTES} for each message on a page, so a million operations
- * with pages of ten take about 170 MB. Any thread may add; read it when all have ended.
+ * All operations of a load, in memory. An operation takes {@value Chunk#OPERATION_BYTES} bytes and
+ * a message on a page {@value Chunk#SIGHTING_BYTES}: about 170 MB for a million operations with
+ * pages of ten. Thread-safe.
  */
 public final class RecordedHistory {
 
-  /** As many channels as a history may speak of. */
   public static final int MAX_CHANNELS = Short.MAX_VALUE;
 
   private final List<Chunk> chunks = new ArrayList<>();
@@ -29,22 +28,21 @@ public final class RecordedHistory {
     size++;
   }
 
-  /** How many operations there are. */
   public synchronized int size() {
     return size;
   }
 
-  /** One of them, by the order in which they ended. */
+  /** Operations are indexed in order of completion. */
   public synchronized Operation operation(int index) {
     return chunks.get(index / Chunk.OPERATIONS).get(index % Chunk.OPERATIONS);
   }
 
-  /** The channel that an operation is about, without the rest of it. */
+  /** Returns an operation's channel without decoding the operation. */
   public synchronized int channel(int index) {
     return chunks.get(index / Chunk.OPERATIONS).channel(index % Chunk.OPERATIONS);
   }
 
-  /** What the operations take, without what is reserved for more. */
+  /** Memory used, without spare capacity. */
   public synchronized long bytes() {
     long sightings = chunks.stream().mapToLong(Chunk::sightings).sum();
     return (long) size * Chunk.OPERATION_BYTES + sightings * Chunk.SIGHTING_BYTES;

@@ -1,8 +1,9 @@
 package dev.weir.chaos.history;
 
 /**
- * A message on a page.
+ * A message that a read returned.
  *
- * @param version as its content says, {@link Version#FOREIGN} if nobody ever wrote such content
+ * @param version decoded from its content; {@link Version#FOREIGN} if that content was never
+ *     written
  */
 public record Sighting(long message, int version) {}

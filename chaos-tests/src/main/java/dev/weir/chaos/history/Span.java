@@ -1,10 +1,10 @@
 package dev.weir.chaos.history;
 
 /**
- * When an operation was under way, on the ticker of the process that asked.
+ * Start and end of an operation on the caller's ticker.
  *
- * @param startedNanos before its request was sent
- * @param endedNanos after its answer had come, and whatever the session keeps of it was kept
+ * @param startedNanos taken before the request was sent
+ * @param endedNanos taken after the session stored the answer's token
  */
 public record Span(long startedNanos, long endedNanos) {
 

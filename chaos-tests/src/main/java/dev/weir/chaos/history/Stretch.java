@@ -10,15 +10,14 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * What those of one home region noticed of a stretch of time: the operations that they began in it,
- * whenever these ended.
+ * Counts and latencies of a set of operations.
  *
- * @param answered operations that were
- * @param failed those that were not, or whose outcome is unknown
- * @param degraded answers that said that they may fall short
- * @param away answers of another region's database
- * @param p50Millis of the time that all of them took, answered or not; 0 if there are none
- * @param failures by code
+ * @param answered successful operations
+ * @param failed operations that failed or have an unknown outcome
+ * @param degraded degraded answers
+ * @param away answers from outside the session's home region
+ * @param p50Millis median latency, including failures; 0 without operations
+ * @param failures counts by error code
  */
 public record Stretch(
     long answered,
@@ -34,20 +33,17 @@ public record Stretch(
     failures = Map.copyOf(failures);
   }
 
-  /**
-   * What can be served while only one region can be asked: neither STRONG reads nor writes that
-   * every region is to keep.
-   */
+  /** Whether one region can serve the operation: it is neither STRONG nor EVERY_REGION. */
   public static boolean needsOneRegion(Operation operation) {
     return operation.terms().level() != ReadLevel.STRONG
         && operation.terms().durability() == Durability.REGION;
   }
 
   /**
-   * Of a history.
+   * Summarises the matching operations that start in a period.
    *
-   * @param fromNanos the first moment
-   * @param toNanos the first one after it
+   * @param fromNanos inclusive
+   * @param toNanos exclusive
    */
   public static Stretch of(
       RecordedHistory history, long fromNanos, long toNanos, Predicate<Operation> which) {
@@ -66,7 +62,6 @@ public record Stretch(
     return operation.channel() != Operation.EVERY_CHANNEL && which.test(operation);
   }
 
-  /** Of operations. */
   public static Stretch of(List<Operation> operations) {
     Map<ErrorCode, Long> failures = new TreeMap<>();
     long degraded = 0;
@@ -95,22 +90,20 @@ public record Stretch(
         failures);
   }
 
-  /** All operations of the stretch. */
   public long operations() {
     return answered + failed;
   }
 
-  /** The share of the answers that came from another region's database, 0 to 1. */
+  /** The fraction of answers from outside the home region. */
   public double awayShare() {
     return answered == 0 ? 0 : away / (double) answered;
   }
 
-  /** The least value that so many of the others do not exceed. */
+  /** Nearest-rank percentile. */
   private static double percentile(double[] sorted, double share) {
     return sorted.length == 0 ? 0 : sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
   }
 
-  /** For people. */
   @Override
   public String toString() {
     return "%d ops p50 %.1f ms p99 %.1f ms max %.0f ms, failed %d%s, degraded %d, away %.0f %%"

@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * A history second by second, for those of each home region.
+ * Statistics of a history per second and home region.
  *
- * @param seconds in the order of time, then of regions; seconds in which nobody asked are left out
+ * @param seconds sorted by time, then region; seconds without operations are omitted
  */
 public record Timeline(List<Second> seconds) {
 
   /**
    * One second of one home region.
    *
-   * @param second since the timeline began, 0 for the first one; negative before that
+   * @param second counted from 0; negative before the start
    * @param home the region's number
    */
   public record Second(long second, int home, Stretch stretch) {}
@@ -35,9 +35,9 @@ public record Timeline(List<Second> seconds) {
   }
 
   /**
-   * The timeline of a history.
+   * Groups operations by their start.
    *
-   * @param beginNanos where its second 0 begins
+   * @param beginNanos the start of second 0
    */
   public static Timeline of(RecordedHistory history, long beginNanos) {
     Map<Key, List<Operation>> operations = new TreeMap<>();
@@ -61,9 +61,9 @@ public record Timeline(List<Second> seconds) {
   }
 
   /**
-   * For people, a line each.
+   * Formats one line per entry.
    *
-   * @param names of the regions, by their numbers
+   * @param names region names by number
    */
   public List<String> lines(List<String> names) {
     return seconds.stream()

@@ -7,34 +7,28 @@ import dev.weir.messages.Token;
 import java.util.Optional;
 
 /**
- * What came back beside the answer.
+ * The recorded metadata of a response.
  *
- * @param region the number of the region whose database answered, {@value #NOBODY} if none did or
- *     it is not known
- * @param degraded in what the answer may fall short, by its own word
- * @param failure why there is no answer
- * @param atMicros when that region's node kept the write or began the read, by its own clock, in
- *     microseconds since 1970; {@value #NEVER} if nobody answered, if it is not known, and for
- *     degraded reads
+ * @param region the region whose database answered, or {@value #NOBODY}
+ * @param degraded what the answer declares that it may lack
+ * @param failure the error code of a failed operation
+ * @param atMicros when the node stored the write or started the read, in Unix microseconds by its
+ *     clock; {@value #NEVER} if unknown, and for degraded reads
  */
 public record Told(
     int region, Optional<Degraded> degraded, Optional<ErrorCode> failure, long atMicros) {
 
-  /** In place of a region's number. */
   public static final int NOBODY = -1;
 
-  /** In place of a time. */
   public static final long NEVER = 0;
 
-  /** Nothing. */
   public static final Told NOTHING = new Told(NOBODY, Optional.empty(), Optional.empty());
 
-  /** Of an answer of which it is not known when it was given. */
+  /** Creates metadata with an unknown time. */
   public Told(int region, Optional<Degraded> degraded, Optional<ErrorCode> failure) {
     this(region, degraded, failure, NEVER);
   }
 
-  /** What an answer's receipt says. */
   public static Told of(Receipt receipt) {
     boolean isDegradedRead =
         receipt.degraded().filter(how -> how.reason() == Degraded.Reason.OTHER_REGION).isPresent();
@@ -45,7 +39,6 @@ public record Told(
         isDegradedRead ? NEVER : receipt.token().map(Token::sequence).orElse(NEVER));
   }
 
-  /** Of an operation that failed. */
   public static Told failed(ErrorCode code) {
     return new Told(NOBODY, Optional.empty(), Optional.of(code));
   }

@@ -12,34 +12,33 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The versions of a message, which has one writer, and what the message holds at each of them. Its
- * author follows from its id; text and payload follow from id, version and time. So a message that
- * was never written is recognised, and so are two writes that were mixed.
+ * Generates and verifies the content of test messages. The author derives from the id; text and
+ * payload derive from id, version and time. This exposes content that was never written and
+ * mixtures of two writes. Each message has one writer.
  */
 public final class Version {
 
-  /** As it was appended; each edit is one more. */
+  /** The first version. Each edit adds one. */
   public static final int APPENDED = 0;
 
-  /** After every other. */
+  /** Higher than every other version. */
   public static final int DELETED = Integer.MAX_VALUE;
 
-  /** No version of this message. */
+  /** Content that matches no version of the message. */
   public static final int FOREIGN = -1;
 
   private static final Pattern CONTENT = Pattern.compile("(-?\\d{1,19}):(\\d{1,9}):([0-9a-f]+)");
 
   private Version() {}
 
-  /** The author of a message. */
   public static long author(MessageId id) {
     return mixed(id.value());
   }
 
   /**
-   * Text and payload of a message at a version.
+   * Generates the body of a version.
    *
-   * @param atMicros the time of the edit; of the id for a message that was never edited
+   * @param atMicros the time of the edit, or of the id for an append
    */
   public static Body body(MessageId id, int version, long atMicros) {
     ByteBuffer time = ByteBuffer.allocate(Long.BYTES).putLong(atMicros).flip();
@@ -52,8 +51,8 @@ public final class Version {
   }
 
   /**
-   * The version of what was read. {@link #FOREIGN} if author, text, payload or the time of the edit
-   * are not what the writer gave.
+   * Returns the message's version, or {@link #FOREIGN} if author, text, payload or edit time is
+   * wrong.
    */
   public static int of(Message message) {
     int version = of(message.id(), message.body());
@@ -67,7 +66,7 @@ public final class Version {
     return message.editedAt().equals(edited) ? version : FOREIGN;
   }
 
-  /** The version of text and payload alone. */
+  /** Returns the version, verifying only text and payload. */
   public static int of(MessageId id, Body body) {
     Matcher parts = CONTENT.matcher(body.content());
     if (!parts.matches() || body.payload().size() != Long.BYTES) {
@@ -81,7 +80,7 @@ public final class Version {
     return body.payload().view().getLong();
   }
 
-  /** Mixed well, so that a changed digit shows (the finaliser of SplitMix64). */
+  /** The finaliser of SplitMix64. */
   private static long mixed(long value) {
     long mixed = value;
     mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;

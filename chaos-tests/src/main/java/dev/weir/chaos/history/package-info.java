@@ -1,8 +1,8 @@
 /**
- * What sessions did and saw, operation by operation, to be judged afterwards.
+ * The recorded operations of a load, as input for the checks.
  *
- * <p>Start at {@link dev.weir.chaos.history.RecordedHistory}, which any thread may add to; all else
- * is immutable.
+ * <p>Start at {@link dev.weir.chaos.history.RecordedHistory}, which is thread-safe. The other
+ * public types are immutable.
  */
 @NullMarked
 package dev.weir.chaos.history;

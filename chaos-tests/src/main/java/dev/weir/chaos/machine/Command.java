@@ -7,17 +7,17 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Runs programs of this machine to their end. For any thread. */
+/** Runs an external program and waits for it to exit. Thread-safe. */
 public final class Command {
 
   private Command() {}
 
   /**
-   * Runs one that has to succeed.
+   * Runs a program that must succeed.
    *
-   * @param need what it does not work without, for the message
-   * @param input lines that it reads
-   * @throws WeirException {@code UNAVAILABLE} if it is missing or fails
+   * @param need its prerequisites, for the error message
+   * @param input lines for its standard input
+   * @throws WeirException {@code UNAVAILABLE} if the program is missing or fails
    */
   public static void run(String need, List<String> words, List<String> input) {
     try {
@@ -39,7 +39,7 @@ public final class Command {
     }
   }
 
-  /** The same for one that reads nothing. */
+  /** Runs a program that must succeed, without input. */
   public static void run(String need, String... words) {
     run(need, List.of(words), List.of());
   }
@@ -53,7 +53,7 @@ public final class Command {
                 String.join(" ", words), input.isEmpty() ? "" : " on " + input, reason, need));
   }
 
-  /** What a command prints, whether it succeeds or not. */
+  /** Returns a program's output, regardless of its exit code. */
   public static String output(String... words) {
     try {
       Process process = new ProcessBuilder(words).redirectErrorStream(true).start();

@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Makes what a running process asks of its disk fail, with strace; its sockets are left alone. All
- * its system calls are slower meanwhile. Closing it, or the end of this process, undoes it.
+ * Uses strace to fail a running process's disk I/O. Sockets keep working, but all system calls get
+ * slower. The fault ends on {@link #close} or when this process exits.
  */
 public final class FailingDisk implements AutoCloseable {
 
-  /** What fails. */
+  /** The system calls to fail. */
   public enum Calls {
-    /** To read at a place in a file. */
+    /** Positional file reads. */
     READS("pread64,preadv"),
-    /** To write at a place in a file. */
+    /** Positional file writes. */
     WRITES("pwrite64,pwritev"),
-    /** To be sure that what was written is kept. */
+    /** Flushes to stable storage. */
     SYNCS("fsync,fdatasync,msync");
 
     private final String names;
@@ -33,8 +33,8 @@ public final class FailingDisk implements AutoCloseable {
   }
 
   /**
-   * Lets strace end when this process does, which no signal would tell it; all of its group, as it
-   * begins with a child that waits to be killed.
+   * Stops strace when this process exits and its pipe closes. Kills the whole process group,
+   * because strace starts with a child that waits to be killed.
    */
   private static final String SCRIPT =
       "setsid strace \"$@\" & read -r _; kill -- -$! 2>/dev/null || kill $!; wait";
@@ -52,10 +52,10 @@ public final class FailingDisk implements AutoCloseable {
   }
 
   /**
-   * Begins; blocks until it is in force.
+   * Starts the fault and blocks until strace has attached.
    *
-   * @param every of how many such calls of a thread one fails; 1 for all
-   * @throws WeirException {@code UNAVAILABLE} without strace, or the right to do so
+   * @param every fails every nth call of each thread; 1 fails all
+   * @throws WeirException {@code UNAVAILABLE} without strace or the permission to trace
    */
   public static FailingDisk of(long pid, Calls calls, int every) {
     List<String> command =
@@ -104,23 +104,23 @@ public final class FailingDisk implements AutoCloseable {
         }
       }
     } catch (IOException _) {
-      // It is closed.
+      // The stream was closed.
     }
     firstWords.complete("strace ended");
   }
 
-  /** How many calls have failed so far: the evidence that it was felt. */
+  /** Returns the number of calls failed so far. */
   public long failures() {
     return failures.get();
   }
 
-  /** Lets the disk work again; blocks until it does. */
+  /** Ends the fault and blocks until strace has exited. */
   @Override
   public void close() {
     try {
       process.getOutputStream().close();
     } catch (IOException _) {
-      // It has ended.
+      // The process has already exited.
     }
     process.onExit().join();
   }

@@ -8,9 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A directory with little room, for what a process keeps: it can be full at any time. It lives in
- * memory, and is empty when it is mounted and gone when it is closed; one whose maker was killed is
- * taken away when the next one is mounted.
+ * A small tmpfs mount that can be filled on demand. Closing it discards its contents. The next
+ * mount removes mounts left by killed processes.
  */
 public final class SmallDisk implements AutoCloseable {
 
@@ -28,10 +27,10 @@ public final class SmallDisk implements AutoCloseable {
   }
 
   /**
-   * Mounts one.
+   * Mounts an empty disk.
    *
-   * @param directory made if it is missing; what is in it is hidden meanwhile
-   * @throws WeirException {@code UNAVAILABLE} without the right to do so
+   * @param directory the mount point, created if missing; its contents are hidden while mounted
+   * @throws WeirException {@code UNAVAILABLE} without the permission to mount
    */
   public static SmallDisk mount(Path directory, long bytes) {
     unmountThoseOfTheDead();
@@ -60,7 +59,7 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** Leaves no room: whoever writes next is told that the disk is full. */
+  /** Uses up all free space, so that the next write fails. */
   public void fill() {
     byte[] block = new byte[BLOCK_BYTES];
     try (OutputStream file = Files.newOutputStream(filling)) {
@@ -68,11 +67,11 @@ public final class SmallDisk implements AutoCloseable {
         file.write(block);
       }
     } catch (IOException _) {
-      // It is full, which was wanted.
+      // The disk is full, as intended.
     }
   }
 
-  /** Gives back the room that {@link #fill} took. */
+  /** Frees the space used by {@link #fill}. */
   public void relieve() {
     try {
       Files.deleteIfExists(filling);
@@ -82,12 +81,12 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** How many bytes more it would take. */
+  /** Returns the free space in bytes. */
   public long free() {
     return directory.toFile().getUsableSpace();
   }
 
-  /** Takes it away, with what is on it, though somebody may still use it. */
+  /** Unmounts the disk, even if it is in use. */
   @Override
   public void close() {
     unmount(directory.toString());

@@ -12,9 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The wall clock of a process, which can be put wrong while it runs: libfaketime stands between it
- * and the C library. How long things take, the process still knows: its monotonic clock, and with
- * it timers and waits, are left alone.
+ * Shifts the wall clock of a running process through libfaketime. The monotonic clock, timers and
+ * waits are unaffected.
  */
 public final class WallClock {
 
@@ -30,9 +29,9 @@ public final class WallClock {
   }
 
   /**
-   * A clock that is right.
+   * Creates a clock with no offset.
    *
-   * @param offset the file that the process is told by; written here
+   * @param offset the file through which the process receives the offset
    * @throws WeirException {@code UNAVAILABLE} without Debian's package libfaketime
    */
   public static WallClock controlledBy(Path offset) {
@@ -42,7 +41,7 @@ public final class WallClock {
   }
 
   private static Path library() {
-    // Debian has a folder for each kind of processor, others have one.
+    // Debian has one library folder per architecture; other systems have a single folder.
     try (Stream<Path> folders = Files.list(LIBRARIES)) {
       return Stream.concat(Stream.of(LIBRARIES), folders)
           .map(folder -> folder.resolve(LIBRARY))
@@ -58,26 +57,26 @@ public final class WallClock {
     }
   }
 
-  /** What the process needs in its environment, from its start. */
+  /** Returns the environment variables that the process must be started with. */
   public Map<String, String> environment() {
     return Map.of(
         "LD_PRELOAD",
         library.toString(),
         "FAKETIME_TIMESTAMP_FILE",
         offset.toString(),
-        // Looking at the file for each time would take 40 µs.
+        // Reading the file on every clock call would cost 40 µs.
         "FAKETIME_CACHE_DURATION",
         "1",
         "FAKETIME_DONT_FAKE_MONOTONIC",
         "1",
-        // Otherwise waits with a limit end at once, and whoever waits in a loop burns a processor.
+        // Otherwise timed waits return immediately and wait loops spin.
         "FAKETIME_FORCE_MONOTONIC_FIX",
         "0",
         "NO_FAKE_STAT",
         "1");
   }
 
-  /** Puts the clock before (or, negative, behind) the right time; felt within a second. */
+  /** Sets the offset from real time, which may be negative. Takes effect within a second. */
   public void shift(Duration ahead) {
     try {
       Path next = offset.resolveSibling(offset.getFileName() + ".next");

@@ -1,9 +1,9 @@
 /**
- * What a process takes for granted of its machine, made to fail: the time of day ({@link
- * dev.weir.chaos.machine.WallClock}), room on its disk ({@link dev.weir.chaos.machine.SmallDisk}),
- * and that the disk works ({@link dev.weir.chaos.machine.FailingDisk}).
+ * Host faults: a skewed clock ({@link dev.weir.chaos.machine.WallClock}), a full disk ({@link
+ * dev.weir.chaos.machine.SmallDisk}) and I/O errors ({@link dev.weir.chaos.machine.FailingDisk}).
  *
- * <p>Each says {@code UNAVAILABLE} where it lacks root or a package. Blocks; for one thread.
+ * <p>Each throws {@code UNAVAILABLE} if root or a package is missing. Methods block and are not
+ * thread-safe.
  */
 @NullMarked
 package dev.weir.chaos.machine;

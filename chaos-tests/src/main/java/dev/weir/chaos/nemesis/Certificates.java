@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An authority of this run alone, and what it signs for nodes, in PKCS#12 files that {@code
- * keytool} makes. Blocks, for about a second for each.
+ * A throwaway certificate authority that issues PKCS#12 key stores for nodes with {@code keytool}.
+ * Each certificate blocks for about a second.
  */
 public final class Certificates {
 
-  /** Nine of them are run before the first node starts. */
+  /** {@code keytool} runs many times before the first node starts, so its start-up time matters. */
   private static final List<String> QUICKLY =
       List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC");
 
@@ -30,7 +30,7 @@ public final class Certificates {
     this.directory = directory;
   }
 
-  /** An authority whose files are in a directory. */
+  /** Creates an authority with its files in the directory. */
   public static Certificates in(Path directory) {
     try {
       Files.createDirectories(directory);
@@ -66,10 +66,10 @@ public final class Certificates {
   }
 
   /**
-   * Signs a new key, in place of the one that this file held.
+   * Signs a new key and replaces the named key store.
    *
-   * @param start from when on it is good, such as {@code -3d}
-   * @param days for how many it is
+   * @param start start of validity, such as {@code -3d}
+   * @param days length of validity
    */
   public Path sign(String name, String start, int days) {
     Path store = directory.resolve(name);
@@ -98,7 +98,7 @@ public final class Certificates {
     return store;
   }
 
-  /** Settings of nodes that have a key, and trust those whom this authority has signed. */
+  /** Returns node settings that use the key store and trust this authority. */
   public Map<String, String> settings(Path store) {
     return Map.of(
         "cluster.tls.keystore", store.toString(),

@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.random.RandomGenerator;
 
-/** What a database may say instead of an answer, under the codes of CQL's protocol. */
+/** The CQL errors that the proxy can inject, with their protocol codes. */
 public enum CqlError {
-  /** No replica was asked. */
+  /** Too few replicas are alive; the statement was not executed. */
   UNAVAILABLE(0x1000),
-  /** Nobody was asked. */
+  /** The coordinator rejected the statement without executing it. */
   OVERLOADED(0x1001),
-  /** It was written, or will be, or not. */
+  /** The write may or may not take effect. */
   WRITE_TIMEOUT(0x1100),
   READ_TIMEOUT(0x1200);
 
@@ -24,12 +24,12 @@ public enum CqlError {
     this.code = code;
   }
 
-  /** One of those that are told before anything is done. */
+  /** Picks an error that is reported before execution. */
   static CqlError ofUndone(RandomGenerator random) {
     return random.nextBoolean() ? UNAVAILABLE : OVERLOADED;
   }
 
-  /** The body of the frame that tells it. */
+  /** Encodes the body of the ERROR frame. */
   byte[] body() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream body = new DataOutputStream(bytes)) {

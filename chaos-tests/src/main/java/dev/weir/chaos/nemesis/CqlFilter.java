@@ -3,14 +3,12 @@ package dev.weir.chaos.nemesis;
 import java.io.IOException;
 
 /**
- * What stands in the way of one connection between a node and its database. Questions and answers
- * come on a thread each.
+ * Intercepts the frames of one connection between a node and its database. Requests and responses
+ * arrive on separate threads.
  */
 interface CqlFilter {
 
-  /** The node asks. */
   void asked(CqlFrame question, CqlLine line) throws IOException;
 
-  /** The database answers. */
   void answered(CqlFrame answer, CqlLine line) throws IOException;
 }

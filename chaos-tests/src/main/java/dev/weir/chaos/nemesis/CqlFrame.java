@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
-/** A frame of version 4 of CQL's protocol, as it came. */
+/** A raw frame of CQL protocol version 4. */
 record CqlFrame(byte[] header, byte[] body) {
 
   private static final int HEADER_BYTES = 9;
@@ -23,7 +23,7 @@ record CqlFrame(byte[] header, byte[] body) {
   private static final byte BATCH = 0x0D;
   private static final int ROWS = 2;
 
-  /** The next one; blocks. */
+  /** Blocks until the next frame is read. */
   static CqlFrame read(DataInputStream from) throws IOException {
     byte[] header = new byte[HEADER_BYTES];
     from.readFully(header);
@@ -36,7 +36,7 @@ record CqlFrame(byte[] header, byte[] body) {
     return new CqlFrame(header, body);
   }
 
-  /** Sends it, as one piece. */
+  /** Writes the frame in a single call. */
   void write(OutputStream to) throws IOException {
     byte[] all = new byte[header.length + body.length];
     System.arraycopy(header, 0, all, 0, header.length);
@@ -46,51 +46,50 @@ record CqlFrame(byte[] header, byte[] body) {
     }
   }
 
-  /** By which an answer finds its question. */
+  /** Returns the id that matches a response to its request. */
   short stream() {
     return ByteBuffer.wrap(header).getShort(STREAM_AT);
   }
 
-  /** Whether it asks for prepared statements: the driver's own questions are not prepared. */
+  /** Whether this executes prepared statements. The driver's own queries are not prepared. */
   boolean isStatement() {
     return header[OPCODE_AT] == EXECUTE || header[OPCODE_AT] == BATCH;
   }
 
-  /** Whether it says that something was done, or found. */
   boolean isResult() {
     return header[OPCODE_AT] == RESULT;
   }
 
-  /** Whether it says that something was written. */
+  /** Whether this is a result without rows, such as a write's. */
   boolean isDone() {
     return isResult() && !isRows();
   }
 
-  /** Of a result: whether it was found, not done. */
+  /** Whether this result carries rows. */
   boolean isRows() {
     return ByteBuffer.wrap(body).getInt(0) == ROWS;
   }
 
-  /** An error in place of what answers this, or of this. */
+  /** Builds an error response on this frame's stream. */
   CqlFrame answeredBy(CqlError error) {
     return answeredBy(ERROR, error.body());
   }
 
-  /** An answer to this, or in place of this. */
+  /** Builds a response on this frame's stream. */
   CqlFrame answeredBy(byte opcode, byte[] text) {
     ByteBuffer answer = ByteBuffer.allocate(HEADER_BYTES);
     answer.put(ANSWER).put((byte) 0).putShort(stream()).put(opcode).putInt(text.length);
     return new CqlFrame(answer.array(), text);
   }
 
-  /** The same frame with something else in it. */
+  /** Returns a copy with another body. */
   CqlFrame with(byte[] other) {
     byte[] changed = header.clone();
     ByteBuffer.wrap(changed).putInt(LENGTH_AT, other.length);
     return new CqlFrame(changed, other);
   }
 
-  /** The version of the protocol that a node speaks. */
+  /** Returns the protocol version in the header. */
   int version() {
     return header[0] & 0x7F;
   }

@@ -3,7 +3,7 @@ package dev.weir.chaos.nemesis;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Both ends of a connection through a proxy. */
+/** The output streams to both ends of a proxied connection. */
 record CqlLine(OutputStream database, OutputStream node) {
 
   void ask(CqlFrame question) throws IOException {

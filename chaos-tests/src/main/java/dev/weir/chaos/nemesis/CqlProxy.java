@@ -14,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Stands between nodes and their database, with a {@link CqlFilter} in each connection. Reads
- * frames of versions up to 4 of CQL's protocol, which are not wrapped.
+ * A proxy between nodes and their database, with a {@link CqlFilter} per connection. Supports CQL
+ * protocol versions up to 4; later versions wrap their frames.
  */
 final class CqlProxy implements AutoCloseable {
 
@@ -33,9 +33,9 @@ final class CqlProxy implements AutoCloseable {
   }
 
   /**
-   * Begins to listen, at the address from which this process reaches the database.
+   * Listens on the local address that routes to the database.
    *
-   * @param filters a new one for each connection
+   * @param filters creates a filter for each connection
    */
   static CqlProxy start(InetSocketAddress database, Supplier<CqlFilter> filters) {
     try (DatagramSocket way = new DatagramSocket()) {
@@ -49,12 +49,11 @@ final class CqlProxy implements AutoCloseable {
     }
   }
 
-  /** Where nodes find it. */
   NodeAddress address() {
     return new NodeAddress(door.getInetAddress().getHostAddress(), door.getLocalPort());
   }
 
-  /** How many nodes' connections stand. */
+  /** Returns the number of open connections from nodes. */
   int connections() {
     return sockets.size() / 2;
   }
@@ -66,7 +65,7 @@ final class CqlProxy implements AutoCloseable {
         sockets.add(node);
         Thread.ofVirtual().name("cql-proxy-in").start(() -> join(node));
       } catch (IOException _) {
-        // Closed, or the one who came has left.
+        // The listener was closed, or the client disconnected.
       }
     }
   }
@@ -88,7 +87,7 @@ final class CqlProxy implements AutoCloseable {
           });
       passOn(node, question -> filter.asked(question, line));
     } catch (IOException _) {
-      // The database cannot be reached: the node is to notice.
+      // The database is unreachable, so the node's connection is closed.
     } finally {
       end(node, behind);
     }
@@ -106,7 +105,7 @@ final class CqlProxy implements AutoCloseable {
         way.take(CqlFrame.read(frames));
       }
     } catch (IOException _) {
-      // One of them has gone, and the other is to notice.
+      // One side disconnected; the caller closes the other.
     }
   }
 
@@ -116,7 +115,7 @@ final class CqlProxy implements AutoCloseable {
       try {
         socket.close();
       } catch (IOException _) {
-        // It is gone anyway.
+        // Already closed.
       }
     }
   }

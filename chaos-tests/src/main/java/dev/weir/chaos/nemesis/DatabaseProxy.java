@@ -13,13 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stands between nodes and their database, and answers some of their statements with errors. Speaks
- * version 4 of CQL's protocol, whose frames are not wrapped: nodes must be told to speak it, too.
- * Whatever it does not spoil it passes on as it is.
+ * A CQL proxy that fails a configurable share of statements and forwards the rest unchanged. Nodes
+ * must be started with {@link #NODE_FLAG}.
  */
 public final class DatabaseProxy implements AutoCloseable {
 
-  /** The flag of nodes' JVMs by which they speak a version that this understands. */
+  /** JVM flag that pins a node's driver to protocol version 4, which the proxy can parse. */
   public static final String NODE_FLAG = "-Ddatastax-java-driver.advanced.protocol.version=V4";
 
   private final CqlProxy proxy;
@@ -39,64 +38,63 @@ public final class DatabaseProxy implements AutoCloseable {
   }
 
   /**
-   * Begins to listen, at the address from which this process reaches the database.
+   * Listens on the local address that routes to the database.
    *
-   * @param seed of which statements it spoils, once it does
+   * @param seed decides which statements fail
    */
   public static DatabaseProxy start(InetSocketAddress database, long seed) {
     return new DatabaseProxy(database, seed);
   }
 
   /**
-   * One before a region's database.
+   * Starts a proxy in front of a region's database.
    *
-   * @param seed as above
+   * @param seed decides which statements fail
    */
   public static DatabaseProxy before(RegionPlan region, long seed) {
     return start(new InetSocketAddress(region.databaseAddress(), Member.CQL_PORT), seed);
   }
 
-  /** What nodes must be told to find their database through it, beside {@link #NODE_FLAG}. */
+  /** Returns the settings that point nodes at this proxy. */
   public Map<String, String> settings() {
     return Map.of("database.contact-points", address().toString());
   }
 
-  /** Where nodes find it. */
   public NodeAddress address() {
     return proxy.address();
   }
 
-  /** Answers this share of all prepared statements, from 0 to 1, with errors of all kinds. */
+  /** Fails this share (0 to 1) of prepared statements with errors of all kinds. */
   public void spoil(double part) {
     share = part;
   }
 
-  /** Says of this share of all prepared statements, from 0 to 1, that too few replicas live. */
+  /** Fails this share (0 to 1) of prepared statements with UNAVAILABLE. */
   public void refuse(double part) {
     refusedShare = part;
   }
 
-  /** Keeps this share of all answers to writes to itself, from 0 to 1. */
+  /** Drops this share (0 to 1) of the responses to writes. */
   public void lose(double part) {
     lostShare = part;
   }
 
-  /** Writes that were done and of which nobody was told. */
+  /** Returns the number of applied writes whose response was dropped. */
   public long lost() {
     return lost.get();
   }
 
-  /** How often it told an error. */
+  /** Returns how often this error was injected. */
   public long told(CqlError error) {
     return told.getOrDefault(error, new AtomicLong()).get();
   }
 
-  /** How many errors it told, of all kinds. */
+  /** Returns the total number of injected errors. */
   public long told() {
     return told.values().stream().mapToLong(AtomicLong::get).sum();
   }
 
-  /** In one connection's way. */
+  /** Injects errors into one connection. */
   private final class Spoiler implements CqlFilter {
 
     private final Set<Short> statements = ConcurrentHashMap.newKeySet();
@@ -128,7 +126,7 @@ public final class DatabaseProxy implements AutoCloseable {
     }
   }
 
-  /** Half of those that are to be spoiled are so before they are done. */
+  /** Half of the errors are injected before the statement reaches the database. */
   private boolean isSpoiledBefore() {
     return random.nextDouble() < share / 2;
   }

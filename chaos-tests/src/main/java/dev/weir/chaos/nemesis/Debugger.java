@@ -20,9 +20,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Reaches into another JVM: lets some of its threads stand still while the others run, and takes
- * its memory. All of that ends with the connection, so also with this process. Blocks; for one
- * thread.
+ * Attaches to another JVM to suspend selected threads or fill its heap. The effects end with the
+ * connection, and so with this process. Blocking; not thread-safe.
  */
 public final class Debugger implements AutoCloseable {
 
@@ -39,9 +38,9 @@ public final class Debugger implements AutoCloseable {
   }
 
   /**
-   * Connects to a JVM that listens for it.
+   * Attaches to a JVM's debug port.
    *
-   * @throws WeirException {@code UNAVAILABLE} if it does not
+   * @throws WeirException {@code UNAVAILABLE} if the connection fails
    */
   public static Debugger attach(String host, int port) {
     AttachingConnector connector =
@@ -68,7 +67,7 @@ public final class Debugger implements AutoCloseable {
     return argument;
   }
 
-  /** Lets all threads stand still whose names are so; returns these. */
+  /** Suspends the threads with matching names and returns those names. */
   public List<String> stop(Predicate<String> names) {
     List<String> found = new ArrayList<>();
     for (ThreadReference thread : machine.allThreads()) {
@@ -81,7 +80,7 @@ public final class Debugger implements AutoCloseable {
     return found;
   }
 
-  /** Takes so much of its heap, or less if there is not so much; returns how much that was. */
+  /** Allocates about this many bytes, or as many as fit, and returns the amount allocated. */
   public long take(long bytes) {
     ArrayType type = (ArrayType) machine.classesByName("byte[]").getFirst();
     try {
@@ -90,7 +89,7 @@ public final class Debugger implements AutoCloseable {
         takeOne(type);
       }
     } catch (VMOutOfMemoryException _) {
-      // That was all.
+      // The heap is full.
     }
     return (long) taken.size() * CHUNK_BYTES;
   }
@@ -101,11 +100,11 @@ public final class Debugger implements AutoCloseable {
       chunk.disableCollection();
       taken.add(chunk);
     } catch (ObjectCollectedException _) {
-      // Its garbage was collected before it was told that this is none.
+      // The chunk was collected before it could be pinned.
     }
   }
 
-  /** Lets it be as it was. */
+  /** Resumes the threads, releases the memory and detaches. */
   @Override
   public void close() {
     try {
@@ -113,7 +112,7 @@ public final class Debugger implements AutoCloseable {
       taken.forEach(ArrayReference::enableCollection);
       machine.dispose();
     } catch (VMDisconnectedException _) {
-      // It has died, or it has let go of us.
+      // The JVM has exited or disconnected.
     }
   }
 }

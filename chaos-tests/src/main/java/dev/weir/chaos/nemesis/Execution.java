@@ -5,12 +5,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A node's call of a prepared statement, in version 4 of CQL's protocol.
+ * A parsed EXECUTE request of CQL protocol version 4.
  *
- * @param id of the prepared statement
- * @param flagsAt where the flags are
- * @param stateAt where the state of an earlier page is, with its length before it; 0 if there is
- *     none
+ * @param id the prepared statement's id
+ * @param flagsAt offset of the flags
+ * @param stateAt offset of the length-prefixed paging state, or 0 if absent
  */
 record Execution(ByteBuffer id, byte[] body, int flagsAt, int stateAt) {
 
@@ -47,7 +46,6 @@ record Execution(ByteBuffer id, byte[] body, int flagsAt, int stateAt) {
     return bytes;
   }
 
-  /** Where an earlier page ended. */
   Optional<byte[]> pagingState() {
     return stateAt == 0
         ? Optional.empty()
@@ -58,7 +56,7 @@ record Execution(ByteBuffer id, byte[] body, int flagsAt, int stateAt) {
     return stateAt + Integer.BYTES + ByteBuffer.wrap(body).getInt(stateAt);
   }
 
-  /** The same call for the first page. */
+  /** Returns the body without its paging state. */
   byte[] fromTheStart() {
     ByteBuffer other = ByteBuffer.allocate(body.length - (stateEnd() - stateAt));
     other.put(body, 0, stateAt).put(body, stateEnd(), body.length - stateEnd());

@@ -10,15 +10,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A process that undoes harm when whoever did it is gone, or a time has passed, whichever is first.
- * It is started before the harm is done, holds the end of a pipe, and is deaf to what ends its
- * starter: nothing that it guards is left as it is by {@code kill -9}.
+ * A separate process that heals a fault when its parent dies or a timeout expires. Start it before
+ * injecting the fault. It watches a pipe and ignores signals, so it heals even after a {@code kill
+ * -9} of the parent.
  */
 public final class Guardian implements AutoCloseable {
 
   private static final String HEALED = "healed\n";
 
-  /** Its arguments: how long it waits, how long the command may take, the command. */
+  /** Arguments: the expiry, the command's timeout, the command. */
   private static final String SCRIPT =
       """
       trap '' INT HUP TERM
@@ -33,12 +33,12 @@ public final class Guardian implements AutoCloseable {
   }
 
   /**
-   * Begins to watch.
+   * Starts the watchdog.
    *
-   * @param expiry after which it heals whatever became of this process; whole seconds, rounded up
-   * @param heal for {@code /bin/sh -c}; may be run though all is healed already
-   * @param limit how long the command may take
-   * @param log what the command says is added to it
+   * @param expiry time after which it heals regardless, rounded up to seconds
+   * @param heal an idempotent command for {@code /bin/sh -c}
+   * @param limit the command's timeout
+   * @param log file to which the command's output is appended
    * @throws WeirException {@code UNAVAILABLE} if the process cannot be started
    */
   public static Guardian watch(Duration expiry, String heal, Duration limit, File log) {
@@ -70,23 +70,22 @@ public final class Guardian implements AutoCloseable {
     return Long.toString(Math.max(1, Math.ceilDiv(time.toMillis(), 1_000)));
   }
 
-  /** Whether it still waits, or heals. */
   public boolean isThere() {
     return process.isAlive();
   }
 
-  /** Blocks until it has ended by itself, having healed; false if that takes longer. */
+  /** Waits for the watchdog to heal and exit. Returns false on timeout. */
   public boolean awaitEnd(Duration limit) throws InterruptedException {
     return process.waitFor(limit);
   }
 
-  /** All is healed: it ends without doing anything. Blocks until it has. */
+  /** Stops the watchdog without running its command, and waits for it to exit. */
   @Override
   public void close() {
     try (OutputStream word = process.getOutputStream()) {
       word.write(HEALED.getBytes(StandardCharsets.US_ASCII));
     } catch (IOException _) {
-      // It has expired, and healed.
+      // The watchdog has already expired and healed.
     }
     process.onExit().join();
   }

@@ -5,15 +5,15 @@ import dev.weir.topology.NodeId;
 import java.util.Optional;
 
 /**
- * What faults are done with that nodes have to be started with.
+ * Fault injection tools that must exist before the nodes start.
  *
- * @param database between the nodes of eu and their database
- * @param certificates by which nodes prove who they are
- * @param clock that of {@link #MISTIMED}; empty where none can be wrong
+ * @param database the proxy between eu's nodes and their database
+ * @param certificates the authority that signs the nodes' certificates
+ * @param clock the clock of {@link #MISTIMED}; empty without libfaketime
  */
 public record Instruments(
     DatabaseProxy database, Certificates certificates, Optional<WallClock> clock) {
 
-  /** The node whose clock can be wrong. */
+  /** The node whose clock can be shifted. */
   public static final NodeId MISTIMED = new NodeId("eu-2");
 }

@@ -14,8 +14,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Regions every database and node of which is on a host of its own, so that what passes between
- * them can be cut. Blocks; for one thread.
+ * Gives every database and node its own virtual host, so that links between them can be cut.
+ * Blocking; not thread-safe.
  */
 public final class RegionHosts implements AutoCloseable {
 
@@ -30,11 +30,11 @@ public final class RegionHosts implements AutoCloseable {
   }
 
   /**
-   * Makes the hosts.
+   * Creates the hosts.
    *
-   * @param nodes of each region
-   * @param seed of which packets are harmed
-   * @throws WeirException {@code UNAVAILABLE} without the right to do so
+   * @param nodes nodes per region
+   * @param seed decides which packets are affected
+   * @throws WeirException {@code UNAVAILABLE} without the permission to create networks
    */
   public static RegionHosts create(List<String> names, int nodes, long seed, Ticker ticker) {
     return new RegionHosts(Network.create(names.size() * (nodes + 1), seed, ticker), names, nodes);
@@ -52,12 +52,14 @@ public final class RegionHosts implements AutoCloseable {
         .withDatabaseIn(network.namespace(database));
   }
 
-  /** The host of a region's database; those of its nodes follow. */
+  /**
+   * Returns the host number of a region's database. The region's nodes have the following numbers.
+   */
   private int database(int number) {
     return 1 + number * (nodes + 1);
   }
 
-  /** What to run on them. */
+  /** Returns the regions to run on these hosts. */
   public List<RegionPlan> plans() {
     return plans;
   }
@@ -79,17 +81,17 @@ public final class RegionHosts implements AutoCloseable {
     throw WeirException.invalid("no host of %s".formatted(node.id()));
   }
 
-  /** Lets nothing pass from some hosts to others. */
+  /** Drops all packets from one group of hosts to another. */
   public void cut(List<Integer> from, List<Integer> to) {
     network.change(from, to, link -> link.withCut(true));
   }
 
-  /** Changes how some hosts reach others. */
+  /** Changes the links from one group of hosts to another. */
   public void change(List<Integer> from, List<Integer> to, UnaryOperator<Link> change) {
     network.change(from, to, change);
   }
 
-  /** To how many packets that some hosts have sent others this was done so far. */
+  /** Counts the packets from one group of hosts to another that this fault has affected. */
   public long harmed(List<Integer> from, List<Integer> to, Mishap mishap) {
     return from.stream()
         .flatMapToLong(one ->
@@ -99,17 +101,17 @@ public final class RegionHosts implements AutoCloseable {
         .sum();
   }
 
-  /** Whether what a host sends to a port of another, or the answer to it, gets lost. */
+  /** Whether a TCP connection from one host to a port of another fails. */
   public boolean isCut(int from, int to, int port) {
     return !network.connects(from, to, port);
   }
 
-  /** The same of a region's database, asked by another region's. */
+  /** Whether one region's database host fails to connect to the other's. */
   public boolean isCut(RegionPlan from, RegionPlan to) {
     return isCut(database(from.number()), database(to.number()), Member.CQL_PORT);
   }
 
-  /** Undoes every cut. */
+  /** Restores all links. */
   public void heal() {
     network.heal();
   }

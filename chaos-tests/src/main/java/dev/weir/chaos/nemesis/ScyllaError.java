@@ -5,7 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Errors as ScyllaDB words them, under the codes of CQL's protocol. */
+/** Encodes CQL errors with ScyllaDB's codes and messages. */
 final class ScyllaError {
 
   private static final int PROTOCOL = 0x000A;

@@ -8,16 +8,16 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What ScyllaDB adds to the options that it supports: which of its shards a connection has. */
+/** The options with which ScyllaDB announces a connection's shard in the SUPPORTED frame. */
 final class ScyllaShards {
 
   private ScyllaShards() {}
 
   /**
-   * The options with those of a shard.
+   * Appends the shard options.
    *
-   * @param options the body of a SUPPORTED frame: how many there are, then each with its values
-   * @param shard from 0
+   * @param options the body of a SUPPORTED frame: a count, then each option with its values
+   * @param shard zero-based shard number
    */
   static byte[] added(byte[] options, long shard, int shards) {
     Map<String, String> more = new LinkedHashMap<>();

@@ -17,9 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stands before Apache Cassandra, and answers where ScyllaDB would answer otherwise, by its sources
- * and manual. Speaks version 4 of CQL's protocol, as ScyllaDB does, and says so to newer drivers.
- * Nothing else of ScyllaDB is here: neither its shards nor its speed.
+ * A proxy in front of Apache Cassandra that imitates ScyllaDB's differing responses, based on its
+ * source and manual. Like ScyllaDB, it rejects protocol versions above 4. It has neither real
+ * shards nor ScyllaDB's performance.
  */
 public final class ScyllaStandIn implements AutoCloseable {
 
@@ -31,7 +31,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   private static final Pattern CONDITIONAL =
       Pattern.compile("(?is)\\s*(?:INSERT|UPDATE|DELETE)\\b.*\\sIF\\s.*");
 
-  /** Drivers say it to databases that have shards. */
+  /** The driver adds this clause for sharded databases. */
   private static final Pattern TIMEOUT = Pattern.compile("(?i)\\s+USING\\s+TIMEOUT\\s+\\d+ms");
 
   private static final Pattern READ = Pattern.compile("(?is)\\s*SELECT\\b.*");
@@ -53,50 +53,47 @@ public final class ScyllaStandIn implements AutoCloseable {
     this.proxy = CqlProxy.start(database, Conversation::new);
   }
 
-  /** One that lets everything pass until it is told otherwise. */
+  /** Starts a stand-in with no faults enabled. */
   public static ScyllaStandIn before(InetSocketAddress database) {
     return new ScyllaStandIn(database);
   }
 
-  /** Where nodes find it. */
   public NodeAddress address() {
     return proxy.address();
   }
 
-  /** Connections that nodes have made so far. */
+  /** Returns the number of connections accepted so far. */
   public long connections() {
     return connections.get();
   }
 
-  /** Connections that nodes have now. */
   public int openConnections() {
     return proxy.connections();
   }
 
-  /** Says to new connections that it has so many shards, and that each has one of them. */
+  /** Announces this many shards to new connections and assigns one to each. */
   public void divideInto(int number) {
     shards = number;
   }
 
   /**
-   * Keyspaces have tablets unless they were made without them here, and lightweight transactions in
-   * them are refused: ScyllaDB 6.0 to 2025.3.
+   * Rejects lightweight transactions on tablets, like ScyllaDB 6.0 to 2025.3. A keyspace has
+   * tablets unless it was created through this proxy with tablets disabled.
    */
   public void refuseConditionsOnTablets() {
     conditionsOnTablets = false;
   }
 
-  /** Knows no prepared statement any more, as after an hour without use, or a restart. */
+  /** Evicts all prepared statements, as ScyllaDB does after an idle hour or a restart. */
   public void forgetStatements() {
     prepared.clear();
   }
 
-  /** Keeps all answers back until {@link #goOn}. */
+  /** Holds back all responses until {@link #goOn}. */
   public void pause() {
     set(true);
   }
 
-  /** Sends what was kept back. */
   public void goOn() {
     set(false);
   }
@@ -122,27 +119,26 @@ public final class ScyllaStandIn implements AutoCloseable {
     }
   }
 
-  /** So many reads fail from now on, without a reason: the replicas have too much to do. */
+  /** Fails the next reads without a reason code, as overloaded replicas do. */
   public void failReads(int reads) {
     readsToFail.set(reads);
   }
 
-  /** How many of them are still to fail. */
   public int readsToFail() {
     return Math.max(0, readsToFail.get());
   }
 
-  /** Whether each statement meets the limit of its partition. */
+  /** Sets whether every statement hits the per-partition rate limit. */
   public void limitPartitions(boolean limit) {
     limited = limit;
   }
 
-  /** Each read gets so many pages first that are empty and not the last: tombstones end them. */
+  /** Starts each read with this many empty, non-final pages, as tombstones cause on ScyllaDB. */
   public void beginWithEmptyPages(int pages) {
     emptyPages = pages;
   }
 
-  /** One connection. */
+  /** Imitates ScyllaDB on one connection. */
   private final class Conversation implements CqlFilter {
 
     private static final String EMPTY = "empty page ";
@@ -205,7 +201,7 @@ public final class ScyllaStandIn implements AutoCloseable {
       }
     }
 
-    /** The same question in other words; what follows the words stays. */
+    /** Replaces the query text and keeps the parameters that follow it. */
     private static byte[] withText(CqlFrame question, String cql) {
       byte[] text = cql.getBytes(StandardCharsets.UTF_8);
       int end = Integer.BYTES + ByteBuffer.wrap(question.body()).getInt();

@@ -4,10 +4,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Something that is frozen nine tenths of the time, ten times a second: it answers, late. Closing
- * it lets it go on.
- */
+/** Slows a process by freezing it for 90 ms of every 100 ms, until closed. */
 public final class SlowMotion implements AutoCloseable {
 
   private static final long PERIOD_MILLIS = 100;
@@ -20,10 +17,10 @@ public final class SlowMotion implements AutoCloseable {
           Thread.ofPlatform().daemon().name("slow-motion").factory());
 
   /**
-   * Begins.
+   * Starts throttling.
    *
-   * @param pause freezes it; if it throws, as for one that has died, nothing more is done
-   * @param resume lets it go on
+   * @param pause freezes the process; throttling stops if it throws
+   * @param resume resumes the process
    */
   public SlowMotion(Runnable pause, Runnable resume) {
     this.pause = pause;
@@ -41,7 +38,7 @@ public final class SlowMotion implements AutoCloseable {
     }
   }
 
-  /** Blocks until it goes on. */
+  /** Stops throttling and resumes the process. */
   @Override
   public void close() {
     scheduler.shutdownNow();
@@ -52,7 +49,7 @@ public final class SlowMotion implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException _) {
-      // It is gone, and needs nobody to let it go on.
+      // The process has exited.
     }
   }
 }

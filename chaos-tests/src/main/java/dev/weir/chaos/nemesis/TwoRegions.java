@@ -21,22 +21,22 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Regions eu and us: a database and some nodes each, every one of them on a host of its own if this
- * process may make networks.
+ * Regions eu and us, each with a database and several nodes. Every process gets its own virtual
+ * host if network namespaces are available.
  */
 public final class TwoRegions implements AutoCloseable {
 
-  /** No request of their clients takes longer. */
+  /** The clients' request timeout. */
   public static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final int BASE_PORT = 7_460;
 
   /**
-   * What to run.
+   * Size and settings of the cluster.
    *
    * @param euNodes 1 to 9
    * @param usNodes 1 to 9
-   * @param settings of a region's nodes, beside those that follow from the plan
+   * @param settings additional settings for a region's nodes
    */
   public record Shape(
       int euNodes,
@@ -44,11 +44,11 @@ public final class TwoRegions implements AutoCloseable {
       ClusterTuning tuning,
       Function<RegionPlan, Map<String, String>> settings) {
 
-    /** Two nodes in each region, and nothing special. */
+    /** Two nodes per region with default settings. */
     public static final Shape SMALL = new Shape(2, 2, ClusterTuning.SMALL, _ -> Map.of());
   }
 
-  /** Of which packets get lost where some do. */
+  /** Decides which packets a lossy link drops. */
   private static final long SEED = 0;
 
   private final Optional<RegionHosts> hosts;
@@ -109,7 +109,7 @@ public final class TwoRegions implements AutoCloseable {
             .toList());
   }
 
-  /** So many nodes of a region, with their settings; there may be more hosts. */
+  /** Limits a region's plan to the requested nodes and adds their settings. */
   private static RegionPlan planned(RegionPlan region, int nodes, Shape shape) {
     return new RegionPlan(
         region.region(),
@@ -120,12 +120,12 @@ public final class TwoRegions implements AutoCloseable {
         shape.settings().apply(region));
   }
 
-  /** The region that things are done to. */
+  /** The region into which faults are injected. */
   public RegionPlan eu() {
     return plans.getFirst();
   }
 
-  /** The region that stands in. */
+  /** The region that takes over. */
   public RegionPlan us() {
     return plans.getLast();
   }
@@ -134,22 +134,21 @@ public final class TwoRegions implements AutoCloseable {
     return cluster;
   }
 
-  /** The nodes of both. */
   public List<NodePlan> nodes() {
     return Stream.concat(eu().nodes().stream(), us().nodes().stream()).toList();
   }
 
-  /** The names of the regions, by their numbers. */
+  /** Returns the region names, indexed by region number. */
   public List<String> names() {
     return plans.stream().map(plan -> plan.region().name()).toList();
   }
 
-  /** A client that is at home in a region and knows the other one. */
+  /** Connects a client with this home region that can fail over to the other. */
   public WeirClient client(RegionPlan home) {
     return connect(Clients.of(home, plans));
   }
 
-  /** A client that knows one region alone. */
+  /** Connects a client to one region only. */
   public WeirClient direct(RegionPlan only) {
     return connect(Clients.of(only));
   }
@@ -168,18 +167,18 @@ public final class TwoRegions implements AutoCloseable {
     return hosts.isPresent();
   }
 
-  /** Lets nothing pass from one region to the other. */
+  /** Drops all packets from one region to the other. */
   public void cut(RegionPlan from, RegionPlan to) {
     RegionHosts all = hosts.orElseThrow();
     all.cut(all.of(from), all.of(to));
   }
 
-  /** Whether what one region sends another, or the answer to it, gets lost. */
+  /** Whether the link between the regions is cut in either direction. */
   public boolean isCut() {
     return hosts.orElseThrow().isCut(eu(), us());
   }
 
-  /** Makes everything well, whatever was done. */
+  /** Restores all links, resumes the databases and restarts stopped processes. */
   public void healAll() {
     healLinks();
     for (RegionPlan region : plans) {
@@ -190,7 +189,6 @@ public final class TwoRegions implements AutoCloseable {
     }
   }
 
-  /** Lets everything pass again. */
   public void healLinks() {
     hosts.ifPresent(RegionHosts::heal);
   }
@@ -201,7 +199,7 @@ public final class TwoRegions implements AutoCloseable {
     cluster.killNodes(region);
   }
 
-  /** Starts whatever of a region does not run; blocks until it serves. */
+  /** Starts a region's stopped processes and blocks until they serve. */
   public void restore(RegionPlan region) {
     cluster.startDatabase(region);
     cluster.startNodes(region);

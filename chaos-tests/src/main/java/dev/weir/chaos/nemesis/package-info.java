@@ -1,8 +1,8 @@
 /**
- * What is done to clusters to see whether they bear it.
+ * Tools for injecting faults into a cluster: CQL proxies, a debugger, a throttle and a watchdog.
  *
- * <p>{@link dev.weir.chaos.nemesis.RegionHosts} gives each node a network of its own, whose links
- * can be harmed. Needs what networks need; blocks; for one thread.
+ * <p>{@link dev.weir.chaos.nemesis.RegionHosts} gives each node its own network namespace, which
+ * requires root. Methods block and are not thread-safe.
  */
 @NullMarked
 package dev.weir.chaos.nemesis;

@@ -1,4 +1,4 @@
 package dev.weir.chaos.network;
 
-/** One host of a network: where it lives, and how the others reach it. */
+/** A virtual host: its network namespace and IP address. */
 record Host(Namespace place, String address) {}

@@ -10,13 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Takes the place of a server for the clients on one host, who connect to the address that they
- * know: a rule of their host's routing leads what is for that port, and that alone, to the host
- * itself. Connections that exist are reset with their next packet, now and when it is closed.
+ * Transparently redirects one host's connections to a server port to a local listener, using a
+ * routing rule. Opening or closing it resets existing connections on their next packet.
  */
 public final class Interception implements AutoCloseable {
 
-  /** A routing table of the host's that nobody else uses. */
+  /** An otherwise unused routing table. */
   private static final int TABLE = 77;
 
   private final Namespace host;
@@ -57,8 +56,8 @@ public final class Interception implements AutoCloseable {
   }
 
   /**
-   * Lets the host speak in the server's name, but reach the real one as before: it has the address,
-   * though not in the table that says so to every packet.
+   * Gives the host the server's address, but outside the local routing table. Other traffic
+   * therefore still reaches the real server.
    */
   private static List<String> impersonation(String address, String own) {
     return List.of(
@@ -67,7 +66,7 @@ public final class Interception implements AutoCloseable {
         "route add local %s dev lo src %s table %d".formatted(address, own, TABLE));
   }
 
-  /** Gets the connections; closed with this. */
+  /** Returns the listener for redirected connections, which {@link #close} closes. */
   public ServerSocketChannel listener() {
     return listener;
   }
@@ -78,7 +77,7 @@ public final class Interception implements AutoCloseable {
     try {
       listener.close();
     } catch (IOException _) {
-      // It listens no more, which is all that was wanted.
+      // Already closed.
     }
   }
 }

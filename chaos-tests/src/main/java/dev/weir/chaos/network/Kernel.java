@@ -14,7 +14,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The few system calls that Java has no words for: to enter a namespace and to use a device. */
+/** The system calls for network namespaces and TUN devices, which the JDK does not expose. */
 final class Kernel {
 
   private static final int READ_ONLY = 0;
@@ -28,7 +28,7 @@ final class Kernel {
   private static final int REQUEST_BYTES = 40;
   private static final int NAME_BYTES = 16;
 
-  /** IFF_TUN | IFF_NO_PI: IP packets with nothing before them. */
+  /** IFF_TUN | IFF_NO_PI: raw IP packets without a prefix. */
   private static final short PACKETS = 0x1001;
 
   private static final AddressLayout POINTER = ValueLayout.ADDRESS;
@@ -70,7 +70,7 @@ final class Kernel {
 
   private Kernel() {}
 
-  /** As {@code open(2)}; the first argument of those that have it takes the error. */
+  /** {@code open(2)}. Here and below, {@code state} receives errno. */
   public interface Open {
     int call(MemorySegment state, MemorySegment path, int flags);
   }
@@ -100,7 +100,7 @@ final class Kernel {
     int call(int file);
   }
 
-  // The JVM is started with leave for it.
+  // The JVM is started with native access enabled.
   @SuppressWarnings("restricted")
   private static <T> T call(
       Class<T> shape, String name, FunctionDescriptor types, Linker.Option... options) {
@@ -109,7 +109,7 @@ final class Kernel {
         shape, linker.downcallHandle(linker.defaultLookup().findOrThrow(name), types, options));
   }
 
-  /** Moves this thread, and it alone, into a network namespace; there is no way back. */
+  /** Moves the current thread permanently into a network namespace. */
   static void enter(String namespace) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);
@@ -120,7 +120,7 @@ final class Kernel {
     }
   }
 
-  /** Makes a TUN device in this thread's network; it is gone when its file is closed. */
+  /** Creates a TUN device in this thread's namespace. Closing the descriptor removes it. */
   static int openDevice(String name) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = arena.allocate(STATE);
@@ -154,7 +154,7 @@ final class Kernel {
     return (int) ERROR.get(state, 0L);
   }
 
-  /** Room for the error of a call, for one thread. */
+  /** Allocates an errno buffer for one thread. */
   static MemorySegment state(Arena arena) {
     return arena.allocate(STATE);
   }
@@ -168,7 +168,7 @@ final class Kernel {
     return (int) length;
   }
 
-  /** Hands a packet to a device; one that is down or gone does not take it, as a cable would. */
+  /** Writes a packet to a device. A device that is down or removed drops it. */
   static void write(int file, ByteBuffer packet) {
     long _ = WRITE.call(file, MemorySegment.ofBuffer(packet), packet.remaining());
   }

@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
 /**
- * The way from one host to another: decides what becomes of each packet, and counts it. Packets are
- * those of one thread; the link may be changed, and the counts be read, by any.
+ * Applies link conditions to the packets from one host to another, and counts the faults. One
+ * thread transmits; any thread may change the conditions or read the counts.
  */
 final class Lane {
 
-  /** How long a packet waits at most before a narrow link, as in a router's buffer. */
+  /** Maximum queueing delay on a bandwidth-limited link, like a router's buffer. */
   private static final long BUFFER_NANOS = Duration.ofMillis(200).toNanos();
 
   private static final long HELD_BACK_NANOS = Duration.ofMillis(10).toNanos();
@@ -29,10 +29,10 @@ final class Lane {
   private final Map<Mishap, LongAdder> mishaps = new ConcurrentHashMap<>();
   private volatile Link link = Link.PERFECT;
 
-  /** When the last byte so far has left, if the link is narrow. */
+  /** When a bandwidth-limited link finishes sending its queued bytes. */
   private long free;
 
-  /** When the last packet so far arrives that keeps the order. */
+  /** Arrival time of the latest in-order packet. */
   private long last;
 
   Lane(Port receiver, RandomGenerator random, Ticker ticker) {
@@ -57,7 +57,7 @@ final class Lane {
     return new Traffic(packets.sum(), bytes.sum(), counts);
   }
 
-  /** A packet sets out; it may be changed, and is not kept. */
+  /** Transmits a packet. The buffer may be modified but is not retained. */
   void carry(ByteBuffer packet) {
     Link now = link;
     packets.increment();
@@ -110,7 +110,7 @@ final class Lane {
     }
   }
 
-  /** A packet that is due arrives, unless the link has been cut meanwhile. */
+  /** Delivers a delayed packet, unless the link has been cut meanwhile. */
   void arrive(ByteBuffer packet) {
     if (link.cut()) {
       count(Mishap.CUT);

@@ -7,7 +7,7 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A packet under way. Two that are due at once keep the order in which they set out. */
+/** A packet waiting for delivery. Packets due at the same time keep their send order. */
 final class Late implements Delayed {
 
   private static final AtomicLong NUMBERS = new AtomicLong();
@@ -26,7 +26,7 @@ final class Late implements Delayed {
     packet.get(packet.position(), this.packet);
   }
 
-  /** It arrives, by way of a buffer of native memory. */
+  /** Delivers the packet through the given direct buffer. */
   void arrive(ByteBuffer buffer) {
     lane.arrive(buffer.clear().put(packet).flip());
   }

@@ -4,16 +4,17 @@ import dev.weir.messages.WeirException;
 import java.time.Duration;
 
 /**
- * How the way from one host to another is; the way back is another link.
+ * The conditions of one direction of a link. Shares range from 0 to 1.
  *
- * @param latency every packet takes that long
- * @param jitter up to so much longer, evenly spread; packets keep their order
- * @param loss the share of packets that vanish, 0 to 1
- * @param duplicates the share that arrives twice
- * @param reordered the share that is held back for up to 10 ms while those behind it pass
- * @param corrupt the share with a flipped bit in what TCP or UDP carries, which no checksum shows
- * @param bytesPerSecond what it carries; what would wait for more than 200 ms is lost; 0 for all
- * @param cut nothing arrives, not even what is under way
+ * @param latency delay of every packet
+ * @param jitter maximum extra delay, uniformly distributed; preserves order
+ * @param loss share of packets dropped
+ * @param duplicates share delivered twice
+ * @param reordered share held back for up to 10 ms while later packets pass
+ * @param corrupt share with a flipped payload bit and a valid checksum
+ * @param bytesPerSecond bandwidth, or 0 for unlimited; packets that would queue over 200 ms are
+ *     dropped
+ * @param cut drops all packets, including those in transit
  */
 public record Link(
     Duration latency,
@@ -27,7 +28,7 @@ public record Link(
 
   private static final Duration LONGEST = Duration.ofMinutes(1);
 
-  /** The kernel's own: immediate and whole. */
+  /** A link without faults, handled entirely by the kernel. */
   public static final Link PERFECT = new Link(Duration.ZERO, Duration.ZERO, 0, 0, 0, 0, 0, false);
 
   public Link {
@@ -56,37 +57,30 @@ public record Link(
     }
   }
 
-  /** The same with this latency. */
   public Link withLatency(Duration time, Duration more) {
     return new Link(time, more, loss, duplicates, reordered, corrupt, bytesPerSecond, cut);
   }
 
-  /** The same with this share of packets lost. */
   public Link withLoss(double share) {
     return new Link(latency, jitter, share, duplicates, reordered, corrupt, bytesPerSecond, cut);
   }
 
-  /** The same with this share of packets duplicated. */
   public Link withDuplicates(double share) {
     return new Link(latency, jitter, loss, share, reordered, corrupt, bytesPerSecond, cut);
   }
 
-  /** The same with this share of packets held back. */
   public Link withReordered(double share) {
     return new Link(latency, jitter, loss, duplicates, share, corrupt, bytesPerSecond, cut);
   }
 
-  /** The same with this share of packets changed. */
   public Link withCorrupt(double share) {
     return new Link(latency, jitter, loss, duplicates, reordered, share, bytesPerSecond, cut);
   }
 
-  /** The same with this bandwidth. */
   public Link withBandwidth(long most) {
     return new Link(latency, jitter, loss, duplicates, reordered, corrupt, most, cut);
   }
 
-  /** The same, cut or whole. */
   public Link withCut(boolean now) {
     return new Link(latency, jitter, loss, duplicates, reordered, corrupt, bytesPerSecond, now);
   }

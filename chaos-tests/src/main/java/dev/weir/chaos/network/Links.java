@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * All links between the hosts of a network. Leads what goes over those that are not perfect through
- * this process, by routes of the senders; the others it knows nothing of. For any thread.
+ * Routes the traffic of faulty links through this process by changing the senders' routes. Other
+ * traffic stays in the kernel. Thread-safe.
  */
 final class Links implements AutoCloseable {
 
-  /** So many packets of a host wait at most for this process to read them. */
+  /** Maximum packets per host waiting for this process to read them. */
   private static final int DEVICE_QUEUE = 10_000;
 
   private final List<Host> hosts;
@@ -32,13 +32,13 @@ final class Links implements AutoCloseable {
   private final Map<Integer, Port> ports = new ConcurrentHashMap<>();
   private final Map<Way, Lane> lanes = new ConcurrentHashMap<>();
 
-  /** From one host, by its place among them, to another. */
+  /** The host numbers of a sender and a receiver. */
   record Way(int from, int to) {}
 
   /**
-   * Links that are perfect.
+   * Starts with no faults on any link.
    *
-   * @param device the name of the devices that it gives to hosts
+   * @param device name of the TUN device on each host
    */
   Links(List<Host> hosts, String device, long seed, Ticker ticker) {
     this.hosts = hosts;
@@ -57,10 +57,7 @@ final class Links implements AutoCloseable {
     return lane == null ? new Traffic(0, 0, Map.of()) : lane.traffic();
   }
 
-  /**
-   * Changes some links at one moment. One change after the other: that routes and links fit
-   * together is what the lock is for.
-   */
+  /** Changes several links together. The lock keeps routes and conditions consistent. */
   synchronized void change(Stream<Way> ways, UnaryOperator<Link> change) {
     Map<Way, Link> next = new HashMap<>();
     List<Way> harmed = new ArrayList<>();
@@ -84,7 +81,7 @@ final class Links implements AutoCloseable {
     route("del", healed);
   }
 
-  /** Lets the senders know that some ways begin, or no longer begin, with their device. */
+  /** Adds or deletes the senders' routes through their TUN devices. */
   private void route(String verb, List<Way> ways) {
     Map<Integer, List<Way>> bySender = ways.stream().collect(Collectors.groupingBy(Way::from));
     bySender.forEach((from, all) -> {
@@ -126,7 +123,8 @@ final class Links implements AutoCloseable {
     try {
       Port port = Port.open(host.place(), device);
       ports.put(number, port);
-      // Through a device without an address nobody is believed whose answers take another one.
+      // Without an address on the device, reverse path filtering drops asymmetrically routed
+      // packets.
       host.place()
           .configure(
               List.of(

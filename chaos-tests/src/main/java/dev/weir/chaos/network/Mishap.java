@@ -1,16 +1,16 @@
 package dev.weir.chaos.network;
 
-/** What can happen to a packet on its way. */
+/** The faults that a link can apply to a packet. */
 public enum Mishap {
-  /** It came later, by latency or for want of bandwidth. */
+  /** Delayed by latency or limited bandwidth. */
   DELAYED,
   LOST,
-  /** It was sent into a cut, or under way when it was made. */
+  /** Dropped because the link was cut before delivery. */
   CUT,
   DUPLICATED,
-  /** Those behind it could pass. */
+  /** Held back so that later packets could overtake it. */
   REORDERED,
   CORRUPTED,
-  /** It was lost because too much waited before it. */
+  /** Dropped because a queue was full. */
   OVERFLOWED
 }

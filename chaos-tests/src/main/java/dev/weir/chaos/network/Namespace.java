@@ -11,18 +11,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * A host's network, as the kernel knows it.
+ * A Linux network namespace.
  *
- * @param name empty for that of this process
+ * @param name empty for this process's own namespace
  */
 record Namespace(Optional<String> name) {
 
-  /** What making and changing networks takes. */
+  /** The prerequisites for creating and changing networks. */
   static final String NEED = "root and iproute2";
 
   /**
-   * Does something on a thread that is there. A socket or device stays where it was made, whoever
-   * uses it later.
+   * Runs the task on a thread inside the namespace. Sockets and devices that it creates stay there.
    */
   <T> T inside(Callable<T> task) throws IOException {
     FutureTask<T> there =
@@ -43,7 +42,7 @@ record Namespace(Optional<String> name) {
     }
   }
 
-  /** Lets {@code ip} change it: all lines or, after one that fails, none of the rest. */
+  /** Runs the lines as an {@code ip} batch, which stops at the first failure. */
   void configure(List<String> lines) {
     if (lines.isEmpty()) {
       return;
@@ -54,7 +53,7 @@ record Namespace(Optional<String> name) {
     Command.run(NEED, command, lines);
   }
 
-  /** Whether it has an address. */
+  /** Whether the address is assigned in this namespace. */
   boolean has(String address) {
     return !Command.output("ip", "-n", toString(), "addr", "show", "to", address).isEmpty();
   }

@@ -16,13 +16,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A network of hosts on this machine: a network namespace each, joined by a bridge that this
- * process is on, too. How one host reaches another can be changed at any time, for each direction
- * by itself; nothing that a cut swallows is refused. For any thread.
+ * Virtual hosts on this machine: one network namespace each, joined with this process by a bridge.
+ * Each direction of a link can be changed at any time. A cut drops packets silently. Thread-safe.
  */
 public final class Network implements AutoCloseable {
 
-  /** This process's end, as a host: what it sends and gets can be harmed, too. */
+  /** The host number of this process. Its links can have faults too. */
   public static final int HUB = 0;
 
   private static final String PREFIX = "weir";
@@ -54,16 +53,16 @@ public final class Network implements AutoCloseable {
     return PREFIX + pid;
   }
 
-  /** The bridge's end of a host's cable. */
+  /** Returns the name of the bridge's end of a host's veth pair. */
   private static String port(long pid, String number) {
     return "%sp%s".formatted(bridge(pid), number);
   }
 
   /**
-   * Makes a network of so many hosts, 1 to {@value #LIMIT}; one for each process.
+   * Creates a network of 1 to {@value #LIMIT} hosts. A process can have only one.
    *
-   * @param seed of which packets are harmed, as far as they are the same ones
-   * @throws WeirException {@code UNAVAILABLE} without the right to do so
+   * @param seed decides which packets are affected, given the same traffic
+   * @throws WeirException {@code UNAVAILABLE} without the permission to create networks
    */
   public static Network create(int hosts, long seed, Ticker ticker) {
     if (hosts < 1 || hosts > LIMIT) {
@@ -115,7 +114,7 @@ public final class Network implements AutoCloseable {
     return host(host).place();
   }
 
-  /** The address of this process's end: what all hosts reach. */
+  /** Returns this process's address, which all hosts can reach. */
   public String hub() {
     return address(HUB);
   }
@@ -133,31 +132,30 @@ public final class Network implements AutoCloseable {
   }
 
   /**
-   * Does something on a thread of its own that is in a host's network: a socket that is made there
-   * stays there. Blocks until it is done.
+   * Runs the task in a host's namespace and waits for it. Sockets that it creates stay there.
    *
-   * @throws IOException whatever the task fails with
+   * @throws IOException if the task fails
    */
   public <T> T inside(int host, Callable<T> task) throws IOException {
     return place(host).inside(task);
   }
 
-  /** How what one host sends another gets there. */
+  /** Returns the current conditions from one host to another. */
   public Link link(int from, int to) {
     return links.link(new Links.Way(from, to));
   }
 
-  /** What has gone from one host to another by links that were not perfect. */
+  /** Returns the packet counts from one host to another while the link was faulty. */
   public Traffic traffic(int from, int to) {
     return links.traffic(new Links.Way(from, to));
   }
 
-  /** From now on, what one host sends another gets there like this. */
+  /** Sets the conditions from one host to another. */
   public void set(int from, int to, Link link) {
     change(List.of(from), List.of(to), _ -> link);
   }
 
-  /** Changes how each host of some reaches each of others, all at one moment. */
+  /** Changes all links from one group of hosts to another together. */
   public void change(Collection<Integer> from, Collection<Integer> to, UnaryOperator<Link> change) {
     links.change(ways(from, to), change);
   }
@@ -169,28 +167,27 @@ public final class Network implements AutoCloseable {
         .filter(way -> way.from() != way.to());
   }
 
-  /** Lets nothing that one host sends arrive at another; what that one sends still does. */
+  /** Drops all packets in one direction. */
   public void cut(int from, int to) {
     change(List.of(from), List.of(to), link -> link.withCut(true));
   }
 
-  /** Cuts both directions between each host of one side and each of the other, at one moment. */
+  /** Cuts both directions between two groups of hosts. */
   public void split(Collection<Integer> side, Collection<Integer> other) {
     links.change(Stream.concat(ways(side, other), ways(other, side)), link -> link.withCut(true));
   }
 
-  /** Makes every link perfect. */
+  /** Removes the faults from all links. */
   public void heal() {
     List<Integer> all = IntStream.range(HUB, hosts.size()).boxed().toList();
     change(all, all, _ -> Link.PERFECT);
   }
 
   /**
-   * Turns up at a port of one host whenever another connects to it. What else goes between them
-   * does so as before.
+   * Intercepts one host's connections to a port of another. Other traffic is unaffected.
    *
-   * @param from whose connections it gets; any but {@link #HUB}
-   * @throws WeirException {@code UNAVAILABLE} without the right to do so
+   * @param from the connecting host; any but {@link #HUB}
+   * @throws WeirException {@code UNAVAILABLE} without the permission to change routes
    */
   public Interception intercept(int from, int to, int port) {
     return Interception.of(host(from), new InetSocketAddress(address(to), port));
@@ -239,7 +236,8 @@ public final class Network implements AutoCloseable {
         .map(line -> line.split(" ")[0])
         .filter(name -> name.startsWith(mine))
         .forEach(name -> {
-          // The kernel takes its time over a namespace's own devices, and their names are needed.
+          // The kernel removes a namespace's devices lazily, but their names must be free for
+          // reuse.
           Command.output("ip", "link", "del", port(owner, name.substring(mine.length())));
           Command.output("ip", "netns", "del", name);
         });

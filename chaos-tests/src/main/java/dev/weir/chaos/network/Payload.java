@@ -3,7 +3,7 @@ package dev.weir.chaos.network;
 import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 
-/** What an IPv4 packet carries for those who sent it, beneath the headers of TCP and UDP. */
+/** Corrupts the TCP or UDP payload of an IPv4 packet. */
 final class Payload {
 
   private static final int FRAGMENT = 6;
@@ -20,10 +20,10 @@ final class Payload {
   private Payload() {}
 
   /**
-   * Flips one bit, and changes the checksum accordingly: as memory does that fails in a switch.
+   * Flips one bit and fixes the checksum, like faulty memory in a switch.
    *
-   * @param packet a whole one, from 0 to its limit
-   * @return false if there is no payload, or its checksum is in another packet: nothing is done
+   * @param packet a whole packet, from 0 to its limit
+   * @return false if the packet is unchanged, because it has no payload or is a later fragment
    */
   static boolean flipBit(ByteBuffer packet, RandomGenerator random) {
     int transport = (packet.get(0) & 0xf) * 4;
@@ -51,7 +51,7 @@ final class Payload {
     int bit = 1 << random.nextInt(Byte.SIZE);
     int before = packet.get(place) & 0xff;
     packet.put(place, (byte) (before ^ bit));
-    // Headers are of even length: an even place is the upper half of a word of the sum.
+    // Header lengths are even, so an even offset is the high byte of a checksum word.
     int shift = place % 2 == 0 ? Byte.SIZE : 0;
     int sum = packet.getShort(checksum) & 0xffff;
     if (sum != 0) {
@@ -60,7 +60,7 @@ final class Payload {
     return true;
   }
 
-  /** RFC 1624: the checksum when one word of what it is of has changed. */
+  /** Updates a checksum incrementally for one changed word (RFC 1624). */
   private static short changed(int sum, int before, int after) {
     int negated = (~sum & 0xffff) + (~before & 0xffff) + after;
     negated = (negated & 0xffff) + (negated >>> 16);

@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.DelayQueue;
 
 /**
- * Where a host is plugged into this process: a TUN device, a thread that reads what the host sends,
- * and one that hands it what was late. Any thread may hand it packets.
+ * A host's TUN device. One thread reads the host's packets and another delivers delayed ones. Any
+ * thread may deliver packets.
  */
 final class Port {
 
-  /** An IP packet is never longer. */
+  /** Maximum length of an IP packet. */
   private static final int LONGEST = 65_535;
 
   private static final int MOST_WAITING = 20_000;
@@ -38,12 +38,12 @@ final class Port {
             Thread.ofPlatform().daemon().name("to " + name).unstarted(this::deliverWhatIsDue));
   }
 
-  /** Makes the device; {@code ip} is still to bring it up. */
+  /** Creates the device. The caller must bring it up with {@code ip}. */
   static Port open(Namespace host, String device) throws IOException {
     int file =
         host.inside(() -> {
           int made = Kernel.openDevice(device);
-          // Packets come from hosts that answers would reach by another device.
+          // Use loose reverse path filtering, because replies may leave through another device.
           Files.writeString(Path.of("/proc/sys/net/ipv4/conf", device, "rp_filter"), "2");
           return made;
         });
@@ -52,7 +52,7 @@ final class Port {
     return port;
   }
 
-  /** From now on, what is sent to this address goes that way. */
+  /** Routes packets for this address over the given link. */
   void connect(int address, Lane lane) {
     lanes.put(address, lane);
   }
@@ -87,17 +87,17 @@ final class Port {
     }
   }
 
-  /** Hands a packet of native memory to the host. */
+  /** Delivers a packet from a direct buffer to the host. */
   void deliver(ByteBuffer packet) {
     Kernel.write(file, packet);
   }
 
-  /** Hands the host a packet when it is due; false if too many wait already. */
+  /** Queues a packet until it is due. Returns false if the queue is full. */
   boolean deliverLater(Late packet) {
     return waiting.size() < MOST_WAITING && waiting.add(packet);
   }
 
-  /** Blocks until its threads have ended; the device is deleted already, which ends the reader. */
+  /** Waits for both threads to end. Delete the device first, because that stops the reader. */
   void awaitEnd() throws InterruptedException {
     threads.getLast().interrupt();
     for (Thread thread : threads) {
@@ -106,8 +106,8 @@ final class Port {
   }
 
   /**
-   * Lets go of the device's file. Only when the threads of all ports have ended: another file may
-   * get its number.
+   * Closes the descriptor. The threads of all devices must have ended, because its number can be
+   * reused.
    */
   void release() {
     Kernel.close(file);

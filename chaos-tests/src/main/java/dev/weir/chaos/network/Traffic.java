@@ -3,10 +3,10 @@ package dev.weir.chaos.network;
 import java.util.Map;
 
 /**
- * What has gone from one host to another since the network was made: the evidence that a fault was
- * felt. Packets of times when the link was perfect are the kernel's, and not among them.
+ * Packet counts from one host to another, as evidence of a fault. Only packets sent while the link
+ * was faulty are counted.
  *
- * @param mishaps how many packets each was done to; 0 for those that are missing
+ * @param mishaps affected packets per fault; a missing entry means 0
  */
 public record Traffic(long packets, long bytes, Map<Mishap, Long> mishaps) {
 
@@ -14,7 +14,7 @@ public record Traffic(long packets, long bytes, Map<Mishap, Long> mishaps) {
     mishaps = Map.copyOf(mishaps);
   }
 
-  /** How many packets this was done to. */
+  /** Returns the number of packets affected by the fault. */
   public long of(Mishap mishap) {
     return mishaps.getOrDefault(mishap, 0L);
   }

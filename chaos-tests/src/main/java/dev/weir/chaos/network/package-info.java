@@ -1,20 +1,19 @@
 /**
- * Hosts on this machine, and links between them that can be slow, lossy, narrow, deceitful or cut,
- * each direction by itself and while it is in use.
+ * Virtual hosts whose links can delay, drop, throttle or corrupt packets, per direction and at run
+ * time.
  *
- * <p>Start at {@link dev.weir.chaos.network.Network}. A perfect link is the kernel's own and costs
- * nothing. What goes over any other is routed into a TUN device, read by this process, and written
- * to the receiver's device when, if and as often as {@link dev.weir.chaos.network.Link} says:
+ * <p>Start at {@link dev.weir.chaos.network.Network}. A healthy link stays in the kernel. A faulty
+ * link is routed through TUN devices and this process, which applies {@link
+ * dev.weir.chaos.network.Link}:
  *
  * <pre>
- *   host 1 ── eth0 ────────── bridge ────────── eth0 ── host 2      perfect
- *   host 1 ── TUN ── Port ── Lane ── Port ── TUN ── host 2      not so
+ *   healthy:  host 1 ── eth0 ──────── bridge ─────────── eth0 ── host 2
+ *   faulty:   host 1 ── TunDevice ── DirectedLink ── TunDevice ── host 2
  * </pre>
  *
- * <p>All of it is gone with this process, also by {@code kill -9}: the devices at once, and with
- * them the routes into them; empty namespaces when the next network is made. Needs Linux, root,
- * iproute2 and {@code /dev/net/tun}. Blocks; for any thread. Each host that has had a link that was
- * not perfect keeps two threads, which sleep while nothing passes.
+ * <p>Devices and their routes disappear with this process, even after {@code kill -9}. The next
+ * network removes leftover namespaces. Requires Linux, root, iproute2 and {@code /dev/net/tun}.
+ * Methods block and are thread-safe. Each host that has had a faulty link keeps two threads.
  */
 @NullMarked
 package dev.weir.chaos.network;

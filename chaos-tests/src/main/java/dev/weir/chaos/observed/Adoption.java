@@ -3,9 +3,8 @@ package dev.weir.chaos.observed;
 import dev.weir.topology.Epoch;
 
 /**
- * A node took up a range table (I10).
+ * A node adopted a range table (I10). Report each incarnation's adoptions in time order.
  *
- * @param incarnation of the node: another one each time it starts
- * @param nanos when; adoptions of one incarnation are told in their order
+ * @param incarnation identifies one start of one node
  */
 public record Adoption(long incarnation, Epoch epoch, long nanos) {}

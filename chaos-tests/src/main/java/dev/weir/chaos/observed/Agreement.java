@@ -3,11 +3,11 @@ package dev.weir.chaos.observed;
 import java.util.OptionalLong;
 
 /**
- * Whether all members of a region, or of a part of it, came to serve by the same range table (I18).
+ * When the members of a cluster view converged on one range table (I18).
  *
- * @param region its name, or who its members are
- * @param viewNanos when the view or merge was told to the last member, and they heard each other
- * @param agreedNanos from when on all members had the same table; empty if they never had
- * @param untilNanos up to when somebody looked
+ * @param region the name of the region, or the members' names
+ * @param viewNanos when all members had the view and could reach each other
+ * @param agreedNanos when all members had the same table; empty if never
+ * @param untilNanos the end of the observation
  */
 public record Agreement(String region, long viewNanos, OptionalLong agreedNanos, long untilNanos) {}

@@ -1,9 +1,9 @@
 package dev.weir.chaos.observed;
 
 /**
- * Something that must not be.
+ * A violation as text, from a checker or from the harness itself.
  *
  * @param invariant such as {@code I2}
- * @param told what was seen, for people; may have several lines
+ * @param told the description; may have several lines
  */
 public record Breach(String invariant, String told) {}

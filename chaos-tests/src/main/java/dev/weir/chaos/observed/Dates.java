@@ -1,11 +1,11 @@
 package dev.weir.chaos.observed;
 
 /**
- * How messages were named by a client that had no reason to date them ahead (I21): its clock and
- * the nodes' were exact, and it had read nothing.
+ * How far a client's message ids ran ahead of true time (I21). The client has an exact clock and
+ * reads nothing.
  *
- * @param where such as the client's name
- * @param names that it gave
- * @param mostAheadMillis how far a name's time was ahead of the true time, at most
+ * @param where the client
+ * @param names the number of ids generated
+ * @param mostAheadMillis the largest lead of an id's timestamp
  */
 public record Dates(String where, long names, long mostAheadMillis) {}

@@ -1,10 +1,10 @@
 package dev.weir.chaos.observed;
 
 /**
- * What was seen of something that was done.
+ * Evidence that an injected fault took effect.
  *
- * @param what was done
- * @param seen whether it was seen to be so
- * @param told by whom it was done to, in its own words
+ * @param what the action
+ * @param seen whether its effect was observed
+ * @param told what the target reported
  */
 public record Evidence(String what, boolean seen, String told) {}

@@ -3,13 +3,12 @@ package dev.weir.chaos.observed;
 import java.util.Set;
 
 /**
- * What a page showed to the one writer of its channel (I1, I2), who has neither read nor written
- * anything else meanwhile.
+ * Expected and actual messages of a page, known to the channel's only writer (I1, I2).
  *
- * @param where which page
- * @param kept messages of the page's part of the channel that were acknowledged, and not deleted
- * @param deleted those whose deletion was acknowledged
- * @param found those that the page shows
+ * @param where the page
+ * @param kept covered messages that were acknowledged and not deleted
+ * @param deleted covered messages whose deletion was acknowledged
+ * @param found the messages on the page
  */
 public record Inventory(String where, Set<Long> kept, Set<Long> deleted, Set<Long> found) {
 

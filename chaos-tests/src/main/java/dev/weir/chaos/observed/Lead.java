@@ -3,10 +3,9 @@ package dev.weir.chaos.observed;
 import dev.weir.topology.Epoch;
 
 /**
- * A node began a flight as the owner of its channel (I10).
+ * A node started a flight as the channel's owner (I10).
  *
- * @param incarnation of the node
- * @param epoch of the table by which it was the owner
- * @param nanos when the flight began
+ * @param incarnation identifies one start of one node
+ * @param epoch the epoch of the table that made it the owner
  */
 public record Lead(long incarnation, Epoch epoch, long nanos) {}

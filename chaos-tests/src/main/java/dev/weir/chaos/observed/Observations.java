@@ -4,9 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that somebody who ran something saw beside the operations of the history. Nothing has to be
- * told; what was not told is not judged, and the verdict says so. Any thread may add; read it when
- * the run is over.
+ * Measurements of a run beyond its history. All are optional; the verdict lists the invariants left
+ * unchecked. Thread-safe.
  */
 public final class Observations {
 

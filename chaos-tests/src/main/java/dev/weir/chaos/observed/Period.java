@@ -3,10 +3,10 @@ package dev.weir.chaos.observed;
 import java.time.Duration;
 
 /**
- * A stretch of a run.
+ * An interval of a run.
  *
- * @param fromNanos its first moment
- * @param toNanos the first moment after it
+ * @param fromNanos inclusive
+ * @param toNanos exclusive
  */
 public record Period(long fromNanos, long toNanos) {
 

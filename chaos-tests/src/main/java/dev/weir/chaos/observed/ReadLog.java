@@ -4,22 +4,21 @@ import java.util.NavigableMap;
 import java.util.SequencedCollection;
 import java.util.TreeMap;
 
-/** The counts of a run's reads at some moments, each since the run began. Not for many threads. */
+/** Samples of cumulative read counters over a run. Not thread-safe. */
 public final class ReadLog {
 
   private final TreeMap<Long, ReadCounts> counts = new TreeMap<>();
 
-  /** Adds the counts of a moment, which is later than all others. */
   public void add(long nanos, ReadCounts sinceTheBeginning) {
     counts.put(nanos, sinceTheBeginning);
   }
 
-  /** The counts between the first and the last moment in a period. */
+  /** The increase between the first and the last sample in the period. */
   public ReadCounts in(Period period) {
     return grown(counts.subMap(period.fromNanos(), true, period.toNanos(), false));
   }
 
-  /** The counts of the whole run. */
+  /** The increase over the whole run. */
   public ReadCounts all() {
     return grown(counts);
   }

@@ -4,17 +4,15 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * What came after the last fault had been healed (I12).
+ * The input for checking recovery after the last fault (I12).
  *
- * @param before the time before the first fault, without the while that the run needed to warm up
+ * @param before the baseline, from the end of the warm-up to the first fault
  * @param healedNanos when the last fault was healed
- * @param within after that the run had so long to be well again
- * @param untilNanos the end of the time after which nobody looks any more, such as when the load
- *     was stopped
- * @param together as many operations come together, where they come in bursts: so much less even is
- *     their number in a given time; 1 where each comes by itself
- * @param queues what still waited or was under way in the end, when nobody asked any more, by the
- *     name of each queue
+ * @param within the time allowed for recovery
+ * @param untilNanos the end of the observation
+ * @param together the factor by which bursts raise the variance of operation counts; 1 without
+ *     bursts
+ * @param queues the length of each queue after the load stopped
  */
 public record Recovery(
     Period before,
@@ -31,7 +29,7 @@ public record Recovery(
     }
   }
 
-  /** Of operations each of which comes by itself. */
+  /** For a load without bursts. */
   public Recovery(
       Period before, long healedNanos, Duration within, long untilNanos, Map<String, Long> queues) {
     this(before, healedNanos, within, untilNanos, 1, queues);

@@ -1,10 +1,9 @@
 package dev.weir.chaos.observed;
 
 /**
- * Which regions answered while all were as slow (I17): another one is no refuge then.
+ * Answers while all regions were equally slow, so that failover could not help (I17).
  *
- * @param where who asked
- * @param answers of all regions
- * @param away those of another region than the caller's home
+ * @param where the callers
+ * @param away answers from outside the caller's home region
  */
 public record Refuge(String where, long answers, long away) {}

@@ -1,15 +1,14 @@
 package dev.weir.chaos.observed;
 
 /**
- * What connections saw become of requests (I13).
+ * Requests and replies observed on a node's connections (I13).
  *
- * @param where such as a node's name
- * @param requests that arrived there whole
- * @param repeated those that were answered more than once
- * @param unanswered those that were never answered, though their connection was open until after
- *     their deadline
- * @param latestNanos how long after its deadline one was answered, at the latest, though the node
- *     ran and the far end took what came; 0 if none was late
+ * @param where the node
+ * @param requests requests received completely
+ * @param repeated requests answered more than once
+ * @param unanswered requests never answered, although the connection outlived their deadline
+ * @param latestNanos the longest delay past a deadline while the node ran and the client read; 0 if
+ *     none
  */
 public record Replies(
     String where, long requests, long repeated, long unanswered, long latestNanos) {}

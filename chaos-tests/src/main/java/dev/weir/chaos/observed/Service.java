@@ -1,11 +1,10 @@
 package dev.weir.chaos.observed;
 
 /**
- * Outcomes of requests that were sent while no fault was active (I23).
+ * Outcomes of requests that should have been served (I23).
  *
- * @param where who asked
- * @param asked requests whose outcome is known
- * @param failed those without an answer
- * @param example why one of them failed; empty if none did
+ * @param where the callers
+ * @param asked completed requests
+ * @param example the reason of one failure; empty if none failed
  */
 public record Service(String where, long asked, long failed, String example) {}

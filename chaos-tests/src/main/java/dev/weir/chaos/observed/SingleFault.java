@@ -5,12 +5,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A time in which there was one fault and no other (I19).
+ * A period with exactly one active fault (I19).
  *
- * @param name of the fault, such as {@code F1 eu-2}
- * @param untouched by the number of a home region, the channels that the fault does not touch for
- *     those who are at home there: neither their owner nor the database, the region or the way to
- *     it. A home that is not named is touched with all its channels
+ * @param name such as {@code F1 eu-2}
+ * @param untouched by home region, the channels whose owner, database and network path are
+ *     unaffected; a missing region is wholly affected
  */
 public record SingleFault(String name, Period period, Map<Integer, Set<Integer>> untouched) {
 
@@ -22,7 +21,7 @@ public record SingleFault(String name, Period period, Map<Integer, Set<Integer>>
                     Map.Entry::getKey, entry -> Set.copyOf(entry.getValue())));
   }
 
-  /** Whether it has nothing to do with a channel, for those who are at home in a region. */
+  /** Whether the channel is unaffected for sessions of this home region. */
   public boolean spares(int home, int channel) {
     return untouched.getOrDefault(home, Set.of()).contains(channel);
   }

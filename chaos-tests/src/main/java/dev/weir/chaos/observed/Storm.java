@@ -1,9 +1,9 @@
 package dev.weir.chaos.observed;
 
 /**
- * A time in which nearly everybody asked for one channel (I15).
+ * A period in which most requests went to one channel (I15).
  *
- * @param channel the number of that channel in the history
- * @param baseline a time before it, to compare with
+ * @param channel the hot channel's number in the history
+ * @param baseline a calm period for comparison
  */
 public record Storm(int channel, Period baseline, Period storm) {}

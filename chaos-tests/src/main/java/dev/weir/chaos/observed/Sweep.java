@@ -3,16 +3,16 @@ package dev.weir.chaos.observed;
 import java.util.Map;
 
 /**
- * All that a channel held at the end, when everything was healed, replicated, and nobody wrote any
- * more (I1, I2, I8, I14). A channel may be swept several times, as in each region.
+ * A channel's contents after faults, writes and replication have ended (I1, I2, I8, I14). A channel
+ * may be reported once per region.
  *
  * @param channel its number in the history
- * @param region the number of the region that was asked, {@value #EVERY_REGION} for all together
- * @param contents the version of each message that is there, by its id
+ * @param region the region that was read, or {@value #EVERY_REGION}
+ * @param contents the version of each stored message, by id
  */
 public record Sweep(int channel, int region, Map<Long, Integer> contents) {
 
-  /** In place of a region's number: what all of them hold together. */
+  /** Stands for a read of all regions together. */
   public static final int EVERY_REGION = -1;
 
   public Sweep {

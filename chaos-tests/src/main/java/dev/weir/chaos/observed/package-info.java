@@ -1,8 +1,8 @@
 /**
- * What a run tells beside the history of its operations, to be judged with it.
+ * Measurements of a run that the checks need in addition to its history.
  *
- * <p>Start at {@link dev.weir.chaos.observed.Observations}, which any thread may add to; all else
- * is immutable. Times are in nanoseconds on the ticker that stamps the history.
+ * <p>Start at {@link dev.weir.chaos.observed.Observations}, which is thread-safe. Times are
+ * nanoseconds on the history's ticker.
  */
 @NullMarked
 package dev.weir.chaos.observed;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.proxy;
 
-/** Something of each direction. */
+/** One value for each direction. */
 record Both<T>(T upstream, T downstream) {
 
   T of(Direction direction) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** One client's connection, and the proxy's own to the server in its name. For any thread. */
+/** A client's connection and the matching connection to the server. Thread-safe. */
 final class Connection {
 
   private final SocketChannel client;
@@ -24,7 +24,7 @@ final class Connection {
   private final Consumer<Connection> whenClosed;
   private volatile boolean closed;
 
-  /** Something that blocks, until it is done or the connection is closed. */
+  /** A task that blocks until it finishes or the connection closes. */
   private interface Work {
     void run() throws IOException, InterruptedException;
   }
@@ -46,7 +46,7 @@ final class Connection {
             new Pump(server, client, flows.downstream(), this, random.split(), ticker));
   }
 
-  /** Begins to carry bytes. */
+  /** Starts forwarding in both directions. */
   void start() {
     flowing.set(Direction.values().length);
     for (Direction direction : Direction.values()) {
@@ -69,7 +69,7 @@ final class Connection {
               try {
                 work.run();
               } catch (IOException _) {
-                // One side has reset it, and the other is to see that; or it is being closed.
+                // Propagate a reset to the other side, unless the connection is already closing.
                 if (!closed) {
                   reset();
                 }
@@ -86,7 +86,7 @@ final class Connection {
     }
   }
 
-  /** What is done to a direction has changed: does what is due to a connection as a whole. */
+  /** Applies the connection-level toxics after a direction's toxics have changed. */
   void settle(Direction direction) {
     if (pumps.of(direction).isBroken()) {
       reset();
@@ -103,7 +103,10 @@ final class Connection {
     }
   }
 
-  /** Does it unless the direction has got other toxics meanwhile, be they equal ones. */
+  /**
+   * Ends the connection after the delay, unless the toxics were replaced meanwhile, even by equal
+   * ones.
+   */
   @SuppressWarnings("ReferenceEquality")
   private static void end(Flow flow, List<Toxic> then, Toxic toxic, Duration after, Runnable how)
       throws InterruptedException {
@@ -120,20 +123,20 @@ final class Connection {
       try {
         end.setOption(StandardSocketOptions.SO_LINGER, 0);
       } catch (IOException _) {
-        // It is closed.
+        // Already closed.
       }
     }
     close();
   }
 
-  /** Closes both ends; what has not been let out is lost. */
+  /** Closes both ends and discards buffered bytes. */
   void close() {
     closed = true;
     for (SocketChannel end : List.of(client, server)) {
       try {
         end.close();
       } catch (IOException _) {
-        // It is gone, which is all that was wanted.
+        // Already closed.
       }
     }
     threads.forEach(Thread::interrupt);

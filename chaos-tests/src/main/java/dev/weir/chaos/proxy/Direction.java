@@ -1,6 +1,6 @@
 package dev.weir.chaos.proxy;
 
-/** Which way bytes go through a proxy. */
+/** The direction of traffic through a proxy. */
 public enum Direction {
   /** From the client to the server: requests. */
   UPSTREAM,

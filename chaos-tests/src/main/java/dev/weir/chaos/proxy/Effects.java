@@ -3,11 +3,10 @@ package dev.weir.chaos.proxy;
 import java.util.Map;
 
 /**
- * What one direction of a proxy has carried and suffered since it began: the evidence that a fault
- * was felt.
+ * Statistics of one direction of a proxy, as evidence of a fault.
  *
- * @param bytes that were let out
- * @param felt how often each kind of toxic did something
+ * @param bytes bytes forwarded
+ * @param felt how often each kind of toxic was applied
  */
 public record Effects(long bytes, Map<Class<? extends Toxic>, Long> felt) {
 
@@ -15,7 +14,7 @@ public record Effects(long bytes, Map<Class<? extends Toxic>, Long> felt) {
     felt = Map.copyOf(felt);
   }
 
-  /** How often toxics of this kind did something. */
+  /** Returns how often toxics of this kind were applied. */
   public long of(Class<? extends Toxic> kind) {
     return felt.getOrDefault(kind, 0L);
   }

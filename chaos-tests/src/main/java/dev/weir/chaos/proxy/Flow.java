@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** One direction of all of a proxy's connections: what is done to it, and what that did. */
+/** The toxics and counters of one direction, shared by all connections of a proxy. */
 final class Flow {
 
   private final LongAdder bytes = new LongAdder();

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * In which pieces bytes are written, and how long each takes.
+ * The size and timing of writes.
  *
- * @param pauseNanos after each piece
- * @param nanosPerByte what bandwidth adds
+ * @param pauseNanos pause after each piece
+ * @param nanosPerByte delay added by a bandwidth limit
  */
 record Pace(int pieceBytes, long pauseNanos, double nanosPerByte) {
 
   private static final double SECOND_NANOS = 1e9;
 
-  /** With little bandwidth, bytes trickle rather than come all at once after a long time. */
+  /** Small pieces make low bandwidth a steady trickle instead of rare bursts. */
   private static final int PIECES_PER_SECOND = 50;
 
   static Pace of(List<Toxic> toxics) {

@@ -11,16 +11,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/**
- * One direction of one connection: takes in what one side sends, and lets it out to the other as
- * the toxics say that are in force by then.
- */
+/** Forwards one direction of one connection and applies the current toxics. */
 final class Pump {
 
   private static final int CHUNK_BYTES = 16_384;
   private static final int MOST_CHUNKS = 256;
 
-  /** What is due sooner is sent now: sleeping takes longer than it is asked to. */
+  /** Shorter delays are skipped, because a sleep would overshoot them. */
   private static final long PATIENCE_NANOS = Duration.ofMillis(1).toNanos();
 
   private final SocketChannel source;
@@ -32,13 +29,13 @@ final class Pump {
   private final BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(MOST_CHUNKS);
   private volatile boolean holed;
 
-  /** How much it has let out. */
+  /** Bytes forwarded so far. */
   private long passed;
 
-  /** When the last byte so far has left, if bandwidth is scarce. */
+  /** When the bandwidth limit allows the next write. */
   private long free;
 
-  /** What was read at once, and when; the end of the stream if it is empty. */
+  /** The bytes and time of one read. An empty chunk marks the end of the stream. */
   private record Chunk(ByteBuffer bytes, long nanos) {
     boolean isEnd() {
       return bytes.capacity() == 0;
@@ -61,12 +58,12 @@ final class Pump {
     this.free = ticker.nanos();
   }
 
-  /** Whether something is missing in what the receiver got, and more could follow. */
+  /** Whether bytes were dropped and forwarding more would leave a gap in the stream. */
   boolean isBroken() {
     return holed && !flow.swallows();
   }
 
-  /** Reads until the sender closes; blocks while too much waits to be let out. */
+  /** Reads until the sender closes. Blocks while the queue is full. */
   void takeIn() throws IOException, InterruptedException {
     ByteBuffer buffer = ByteBuffer.allocate(CHUNK_BYTES);
     while (source.read(buffer.clear()) >= 0) {
@@ -77,7 +74,7 @@ final class Pump {
     chunks.put(new Chunk(ByteBuffer.allocate(0), ticker.nanos()));
   }
 
-  /** Writes until all is written that was taken in, or the connection is ended by a toxic. */
+  /** Writes queued chunks until the stream ends or a toxic closes the connection. */
   void letOut() throws IOException, InterruptedException {
     Chunk chunk = chunks.take();
     while (!chunk.isEnd()) {
@@ -119,7 +116,7 @@ final class Pump {
     }
   }
 
-  /** Does what is to be done before it is written; false if it is not to be. */
+  /** Applies a toxic before the chunk is written. Returns false to drop the chunk. */
   private boolean prepare(Chunk chunk, Toxic toxic) throws InterruptedException {
     switch (toxic) {
       case Toxic.HalfOpen _, Toxic.Timeout _ -> {
@@ -144,7 +141,7 @@ final class Pump {
           chunk.bytes().limit((int) Math.min(chunk.bytes().limit(), Math.max(0, bytes - passed)));
       case Toxic.Slicer _, Toxic.Bandwidth _ -> flow.felt(toxic);
       case Toxic.SlowClose _, Toxic.ResetPeer _ -> {
-        // Of connections, not of bytes.
+        // These apply to the connection as a whole.
       }
     }
     return true;
@@ -163,7 +160,7 @@ final class Pump {
     int end = bytes.limit();
     int length = Math.min(bytes.remaining(), pace.pieceBytes());
     bytes.limit(bytes.position() + length);
-    // Counted before: whoever has got them finds them counted.
+    // Count before writing, so that the count includes everything the receiver has seen.
     passed += length;
     flow.passed(length);
     while (bytes.hasRemaining()) {

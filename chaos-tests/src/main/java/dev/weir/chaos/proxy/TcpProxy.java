@@ -18,12 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Stands between clients and one server, and harms what they say to each other. What it does can be
- * changed at any time, for connections that exist, too. For any thread.
+ * A TCP proxy that injects faults between clients and one server. Changes also apply to open
+ * connections. Thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
 
-  /** More are reset at once. */
+  /** Further connections are reset immediately. */
   private static final int MOST_CONNECTIONS = 10_000;
 
   private static final Duration BREATH = Duration.ofMillis(10);
@@ -52,10 +52,10 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /**
-   * Begins to listen; clients are to be told {@link #address}.
+   * Starts a proxy that clients reach at {@link #address}.
    *
-   * @param listen port 0 is any that is free
-   * @throws WeirException {@code PORT_TAKEN} if it cannot listen there
+   * @param listen port 0 picks a free port
+   * @throws WeirException {@code PORT_TAKEN} if binding fails
    */
   public static TcpProxy start(
       InetSocketAddress listen, InetSocketAddress target, long seed, Ticker ticker) {
@@ -69,11 +69,11 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /**
-   * Stands, from now on, in the way from one host to a port of another; nobody is to be told.
-   * Connections that exist are reset with their next packet, now and when the proxy is closed. The
-   * server sees connections of {@link Network#HUB}.
+   * Starts a transparent proxy from one host to a port of another. Starting or closing it resets
+   * existing connections on their next packet. The server sees connections from {@link
+   * Network#HUB}.
    *
-   * @param from any but {@link Network#HUB}
+   * @param from any host but {@link Network#HUB}
    */
   public static TcpProxy between(
       Network network, int from, int to, int port, long seed, Ticker ticker) {
@@ -95,7 +95,7 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** Waits until there may be file descriptors again, if it was for want of them. */
+  /** Pauses after a failed accept, in case file descriptors ran out. */
   private static void rest() {
     try {
       Thread.sleep(BREATH);
@@ -128,11 +128,10 @@ public final class TcpProxy implements AutoCloseable {
     try (client) {
       client.setOption(StandardSocketOptions.SO_LINGER, 0);
     } catch (IOException _) {
-      // It has gone by itself.
+      // The client has already disconnected.
     }
   }
 
-  /** Where clients connect. */
   public InetSocketAddress address() {
     try {
       return (InetSocketAddress) listener.getLocalAddress();
@@ -141,29 +140,29 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** Does this to a direction, in that order, instead of what it did so far. */
+  /** Replaces a direction's toxics, which apply in the given order. */
   public void set(Direction direction, Toxic... toxics) {
     flows.of(direction).become(List.of(toxics));
     connections.forEach(connection -> connection.settle(direction));
   }
 
-  /** Lets everything through, as it is. */
+  /** Removes all toxics. */
   public void heal() {
     set(Direction.UPSTREAM);
     set(Direction.DOWNSTREAM);
   }
 
-  /** Resets all connections that there are. */
+  /** Resets all open connections. */
   public void resetAll() {
     connections.forEach(Connection::reset);
   }
 
-  /** How many connections it has been asked for. */
+  /** Returns the number of connections accepted so far. */
   public long accepted() {
     return accepted.sum();
   }
 
-  /** What a direction has carried and suffered so far. */
+  /** Returns a direction's statistics. */
   public Effects effects(Direction direction) {
     return flows.of(direction).effects();
   }
@@ -173,7 +172,7 @@ public final class TcpProxy implements AutoCloseable {
     try {
       listener.close();
     } catch (IOException _) {
-      // It listens no more, which is all that was wanted.
+      // Already closed.
     }
     release.run();
     resetAll();

@@ -4,13 +4,12 @@ import dev.weir.messages.WeirException;
 import java.time.Duration;
 
 /**
- * Something done to one direction of every connection. Those that swallow leave a hole in the
- * stream, which TCP would never do: when they are taken away, the connections that they touched are
- * reset.
+ * A fault applied to one direction of every connection. Removing a toxic that drops data resets the
+ * affected connections, because TCP never leaves a gap in a stream.
  */
 public sealed interface Toxic {
 
-  /** Bytes arrive later, by up to {@code jitter} more; their order stays. */
+  /** Delays bytes by {@code latency} plus up to {@code jitter}, preserving order. */
   record Latency(Duration latency, Duration jitter) implements Toxic {
     public Latency {
       requireTime(latency);
@@ -18,28 +17,28 @@ public sealed interface Toxic {
     }
   }
 
-  /** Each connection carries no more than that. */
+  /** Limits the bandwidth of each connection. */
   record Bandwidth(long bytesPerSecond) implements Toxic {
     public Bandwidth {
       requirePositive(bytesPerSecond);
     }
   }
 
-  /** When the sender closes, the receiver learns of it later. */
+  /** Delays the end of the stream. */
   record SlowClose(Duration delay) implements Toxic {
     public SlowClose {
       requireTime(delay);
     }
   }
 
-  /** Nothing arrives, and the connection is closed after a time. */
+  /** Drops all data and closes the connection after a delay. */
   record Timeout(Duration after) implements Toxic {
     public Timeout {
       requireTime(after);
     }
   }
 
-  /** The connection is reset after a time, counted from its begin or the toxic's. */
+  /** Resets the connection after a delay, counted from the start of the connection or the toxic. */
   record ResetPeer(Duration after) implements Toxic {
     public ResetPeer {
       requireTime(after);
@@ -54,7 +53,7 @@ public sealed interface Toxic {
     }
   }
 
-  /** The connection is closed once it has carried so many bytes since it began. */
+  /** Closes the connection once it has forwarded this many bytes in total. */
   record LimitData(long bytes) implements Toxic {
     public LimitData {
       requirePositive(bytes);
@@ -68,12 +67,12 @@ public sealed interface Toxic {
     }
   }
 
-  /** Nothing arrives, not even that the sender has closed; the other direction works. */
+  /** Drops all data and the end of the stream. The other direction keeps working. */
   record HalfOpen() implements Toxic {}
 
   /**
-   * This share of what is read at once, 0 to 1, is dropped, and the connection reset: downstream,
-   * an answer gets lost after its request was served.
+   * Drops this share (0 to 1) of chunks and resets the connection. Downstream, this loses the
+   * response to an executed request.
    */
   record LostAnswer(double share) implements Toxic {
     public LostAnswer {
@@ -81,7 +80,6 @@ public sealed interface Toxic {
     }
   }
 
-  /** Whether it lets nothing through. */
   default boolean swallows() {
     return this instanceof HalfOpen || this instanceof Timeout;
   }

@@ -1,14 +1,12 @@
 /**
- * A proxy that harms what TCP connections carry: the faults of Toxiproxy by their names there, and
- * some that only show beneath a protocol.
+ * A TCP proxy with Toxiproxy's faults, under the same names, and a few more.
  *
- * <p>Start at {@link dev.weir.chaos.proxy.TcpProxy}; {@link dev.weir.chaos.proxy.Toxic} lists what
- * it does. Each connection has four virtual threads: for each direction one that takes in and one
- * that lets out, with a bounded queue between them.
+ * <p>Start at {@link dev.weir.chaos.proxy.TcpProxy}; {@link dev.weir.chaos.proxy.Toxic} lists the
+ * faults. Each direction of a connection has two virtual threads with a bounded queue between them.
  *
  * <pre>
- *   client ── takeIn ── chunks ── letOut ── server      UPSTREAM
- *   client ── letOut ── chunks ── takeIn ── server      DOWNSTREAM
+ *   client ── receive ── chunks ── forward ── server      UPSTREAM
+ *   client ── forward ── chunks ── receive ── server      DOWNSTREAM
  * </pre>
  */
 @NullMarked

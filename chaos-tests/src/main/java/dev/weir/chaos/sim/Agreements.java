@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Watches whether those who are in one view serve by one table (I18): in every view that lasts,
- * also in each part of a region that is split, and as long as nothing holds them up.
+ * Measures how long the members of each stable view disagree on the range table (I18). Each side of
+ * a partition counts as a view.
  */
 final class Agreements {
 
-  /** How long the members of a view disagreed, at the longest. */
+  /** The longest disagreement within one view. */
   private static final class Discord {
 
     private final String who;
@@ -57,7 +57,7 @@ final class Agreements {
     this.observations = observations;
   }
 
-  /** Has a look; several times a second. */
+  /** Call several times a second. */
   void look() {
     long now = stage.agenda().nanos();
     Map<List<UUID>, Discord> lasting = new HashMap<>();
@@ -85,7 +85,7 @@ final class Agreements {
     return tables.size() == 1 && !tables.contains(Optional.<RangeTable>empty());
   }
 
-  /** Tells of the views that are over. */
+  /** Reports the views that have ended. */
   void finish() {
     long now = stage.agenda().nanos();
     discords.values().forEach(discord -> observations.agreed(discord.until(now)));

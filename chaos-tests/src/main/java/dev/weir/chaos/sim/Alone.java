@@ -21,23 +21,23 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The stretches of a run in which there was one fault and no other: only there can be said whom it
- * has no business with (I15, I19).
+ * Finds the periods of a run with no fault or exactly one. Only then is it known which callers
+ * should be unaffected (I15, I19).
  */
 final class Alone {
 
-  /** What others did may be felt for as long after they were healed. */
+  /** How long a healed fault may still have effects. */
   private static final Duration AFTER = Duration.ofSeconds(10);
 
-  /** Faults of single nodes, which no caller is to notice. */
+  /** Single-node faults that must fail no request. */
   private static final Set<Fault> KILLS = EnumSet.of(Fault.NODE_KILLED, Fault.OWNER_KILLED);
 
-  /** Faults of single nodes that callers may notice until the others have taken over. */
+  /** Single-node faults that may fail requests until peers take over. */
   private static final Set<Fault> BORNE = EnumSet.of(Fault.NODE_CUT_OFF, Fault.ONE_CLOCK);
 
   private static final Duration TAKEN_OVER = Duration.ofSeconds(10);
 
-  /** In a region of fewer all may be gone at the same time. */
+  /** In a smaller region, repeated kills can take all nodes down at once. */
   private static final int ENOUGH_NODES = 3;
 
   private static final Duration WARM = Duration.ofSeconds(5);
@@ -50,12 +50,12 @@ final class Alone {
   private final long untilNanos;
 
   /**
-   * Of a run.
+   * Creates the periods of a finished run.
    *
-   * @param unsettled times in which replicas had yet to be told what they had missed
-   * @param begunNanos when the load began, and the time of the plan
-   * @param healedNanos when all faults were over
-   * @param untilNanos when the load ended
+   * @param unsettled periods in which replicas lacked writes
+   * @param begunNanos the start of the load, and time 0 of the plan
+   * @param healedNanos when all faults had ended
+   * @param untilNanos the end of the load
    */
   Alone(
       Map<PlannedFault, Trouble> troubles,
@@ -71,9 +71,9 @@ final class Alone {
   }
 
   /**
-   * Tells of all of them.
+   * Reports each single-fault period.
    *
-   * @param nodes of each region
+   * @param nodes the number of nodes per region
    */
   void tell(Observations observations, List<Integer> nodes, ChannelId first, int channels) {
     Optional<Period> baseline =
@@ -139,7 +139,7 @@ final class Alone {
     return storms;
   }
 
-  /** Where there was no fault, nor one shortly before, once everything had warmed up. */
+  /** Periods after the warm-up without a current or recent fault. */
   List<Period> calm() {
     List<Period> left = List.of(new Period(begunNanos + WARM.toNanos(), untilNanos));
     for (PlannedFault each : troubles.keySet()) {
@@ -153,7 +153,7 @@ final class Alone {
     return left;
   }
 
-  /** Where a fault was alone, for long enough. */
+  /** Periods of at least 5 s in which only this fault had effects. */
   List<Period> periods(PlannedFault planned) {
     List<Period> left = List.of(whole(planned, Duration.ZERO));
     for (PlannedFault other : troubles.keySet()) {

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Looks at the breakers of nodes: a database of which nobody is left is left, though nobody asks
- * for anything, and one that is well is taken back (I12).
+ * Checks that a node's circuit breaker opens when its database is down, even without traffic, and
+ * closes after recovery (I12).
  */
 final class Breakers {
 
@@ -23,7 +23,7 @@ final class Breakers {
   private final Stage stage;
   private final List<Breach> breaches;
 
-  /** Since when a node runs, undisturbed, without its database. */
+  /** Since when each node has run undisturbed with its database down. */
   private final Map<SimNode, Long> aloneSince = new IdentityHashMap<>();
 
   private final Set<String> told = new HashSet<>();
@@ -33,7 +33,7 @@ final class Breakers {
     this.breaches = breaches;
   }
 
-  /** Has a look; several times a second. */
+  /** Call several times a second. */
   void look() {
     long now = stage.agenda().nanos();
     for (SimNode node : stage.nodes()) {
@@ -55,7 +55,7 @@ final class Breakers {
         && stage.database().replicas(node.region()).stream().noneMatch(each -> each.host().isUp());
   }
 
-  /** Whether every node that runs gives its own database everything. */
+  /** Whether every running node's breaker for the local region is closed. */
   boolean areClosed() {
     return stage.nodes().stream()
         .allMatch(node -> node.core().isEmpty() || state(node) == BreakerState.CLOSED);

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Has sessions ask in bursts: those that come at one time ask some things right after each other,
- * and then wait for the next time. So a few thousand operations meet as those of a crowd would.
+ * Paces sessions in synchronised bursts, so that a few thousand operations overlap as they would
+ * under heavy load.
  */
 final class Bursts implements Pacing {
 

@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the house logs as an error on the thread of a run; all else is not even put into words as
- * long as a run is under way.
+ * Captures the errors that Weir logs on a run's thread. Lower log levels are off while any run is
+ * active.
  */
 final class ErrorLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
   private static final String HOUSE = "dev.weir";
 
-  /** Tells operators of a wrong clock, which is what a fault is for. */
+  /** Ignored, because clock faults are meant to trigger its errors. */
   private static final String CLOCKS = HOUSE + ".node.ClockWatch";
 
   private static final Object LOCK = new Object();
 
-  /** How many listen; guarded by the lock. */
+  /** Open captures; guarded by {@code LOCK}. */
   private static int listeners;
 
-  /** What the house logged before anybody listened; guarded by the lock. */
+  /** The level to restore; guarded by {@code LOCK}. */
   private static @Nullable Level before;
 
   private final Logger logger;
@@ -38,7 +38,7 @@ final class ErrorLog extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     this.errors = errors;
   }
 
-  /** Begins to listen on this thread. */
+  /** Starts capturing for the calling thread. */
   static ErrorLog listen(Consumer<String> errors) {
     LoggerContext context = context();
     ErrorLog log = new ErrorLog(context.getLogger(HOUSE), errors);
@@ -55,7 +55,7 @@ final class ErrorLog extends AppenderBase<ILoggingEvent> implements AutoCloseabl
     return log;
   }
 
-  /** While another thread sets logging up there is only a stand-in for it. */
+  /** Spins because SLF4J returns a substitute factory while another thread initialises it. */
   private static LoggerContext context() {
     while (true) {
       if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {

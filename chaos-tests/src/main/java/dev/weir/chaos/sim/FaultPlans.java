@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Draws what goes wrong in a run, and when: some of what may, each from a source of its own. */
+/** Draws the faults of a run and their times. Each kind of fault has its own random stream. */
 final class FaultPlans {
 
   private static final Duration FIRST = Duration.ofSeconds(6);
   private static final int FEW = 3;
   private static final int MANY = 9;
 
-  /** Promised to be borne if they come alone. In half as many runs as each of the others. */
+  /** Faults that must be tolerated when they occur alone. Drawn half as often as the others. */
   private static final Set<Fault> RARE =
       EnumSet.of(Fault.ALL_SLOW, Fault.NODE_CUT_OFF, Fault.ONE_CLOCK);
 
   private FaultPlans() {}
 
   /**
-   * The faults of a seed, in the order in which they begin.
+   * Returns the seed's faults, sorted by start.
    *
-   * @param length in which they all begin and end
+   * @param length the time within which all start and end
    */
   static List<PlannedFault> draw(long seed, StagePlan stage, Duration length, Set<Fault> allowed) {
     List<Fault> possible = new ArrayList<>();
@@ -37,7 +37,7 @@ final class FaultPlans {
         possible.add(fault);
       }
     }
-    // Rare ones do not count, so that they change nothing of what else a seed has.
+    // Rare faults do not count, so they leave the seed's other faults unchanged.
     long usual = possible.stream().filter(fault -> !RARE.contains(fault)).count();
     double wanted = Chance.within(Chance.of(seed, "faults"), FEW, MANY);
     List<PlannedFault> plans = new ArrayList<>();
@@ -61,7 +61,7 @@ final class FaultPlans {
         fault, Duration.ofMillis(begins), Duration.ofMillis(lasts), random.nextLong());
   }
 
-  /** So long that it can be noticed. */
+  /** The minimum duration for the fault to have an effect. */
   private static long leastMillis(Fault fault, StagePlan stage) {
     return switch (fault) {
       case MERGE -> 2 * stage.times().silence().toMillis() + 30_000;

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Reads a channel whole, page by page, and says what it holds. */
+/** Reads a whole channel asynchronously, page by page. */
 final class FinalSweep {
 
   private static final int LIMIT = 200;
@@ -30,10 +30,10 @@ final class FinalSweep {
   private int tries;
 
   /**
-   * A sweep that has not begun.
+   * Creates a scan.
    *
-   * @param region as of {@link Sweep}
-   * @param failed told if a page cannot be had
+   * @param region see {@link Sweep}
+   * @param failed called if a page cannot be read
    */
   FinalSweep(
       WeirClient client,
@@ -48,7 +48,6 @@ final class FinalSweep {
     this.failed = failed;
   }
 
-  /** Begins. */
   void begin(ChannelId channel, int number) {
     read(channel, number, Slice.newest());
   }
@@ -71,7 +70,7 @@ final class FinalSweep {
             });
   }
 
-  /** Another region's answer says nothing of what this one holds. */
+  /** An answer from another region says nothing about this region's contents. */
   private boolean isOfRegion(Receipt receipt) {
     return region == Sweep.EVERY_REGION
         || receipt.token().filter(token -> token.region() == region).isPresent();

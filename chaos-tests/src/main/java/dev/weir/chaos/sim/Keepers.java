@@ -12,8 +12,8 @@ import dev.weir.node.store.Cells;
 import java.util.List;
 
 /**
- * Looks at the replicas when a session is told that its write is kept: as many must have it as its
- * durability says (I1), whether or not anything ever happens to them.
+ * Checks at each acknowledgement that as many replicas hold the write as its durability requires
+ * (I1). This needs no replica to fail.
  */
 final class Keepers {
 
@@ -27,9 +27,9 @@ final class Keepers {
   private int told;
 
   /**
-   * Nothing was seen yet.
+   * Creates the check.
    *
-   * @param usual the durability of writes that name none
+   * @param usual the nodes' default durability
    */
   Keepers(
       SimDatabase database,
@@ -44,7 +44,7 @@ final class Keepers {
     this.breaches = breaches;
   }
 
-  /** An operation has ended just now. */
+  /** Call at the moment the operation ends. */
   void recorded(Operation operation) {
     if (operation.isOk() && operation.action() instanceof Action.Write write) {
       boolean every =

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Reads all channels of the load after the load has ended: each region by itself, as replication,
- * hints and repairs left it, and then all together, which repairs what one of them lacks.
+ * Reads all channels after the load has ended. Each region is read alone first, because the final
+ * read of all regions repairs differences.
  */
 final class LastReads {
 
@@ -30,9 +30,9 @@ final class LastReads {
   }
 
   /**
-   * Reads them, and waits for that.
+   * Runs the simulation until all channels are read.
    *
-   * @param longest for each region, and for all together
+   * @param longest the time limit for each region, and for the read of all regions
    */
   void begin(ChannelId first, Duration longest) {
     for (int region = 0; region < stage.plan().regions(); region++) {

@@ -4,26 +4,23 @@ import dev.weir.chaos.workload.Habits;
 import java.time.Duration;
 
 /**
- * What is asked in a run.
+ * The load of a run.
  *
- * @param sessions at once
- * @param channels that they share
- * @param gangs that sessions belong to: those of one come together, and ask in bursts
- * @param every so often a gang comes
- * @param goesOn the chance that a session asks once more before it waits for the next time, 0 to 1
- * @param habits what sessions do
+ * @param sessions concurrent sessions
+ * @param channels channels that the sessions share
+ * @param gangs groups of sessions; the sessions of a group start their bursts together
+ * @param every the interval between a group's bursts
+ * @param goesOn the probability that a session continues its burst
  */
 public record LoadPlan(
     int sessions, int channels, int gangs, Duration every, double goesOn, Habits habits) {
 
-  /** The same with other habits. */
   LoadPlan with(Habits others) {
     return new LoadPlan(sessions, channels, gangs, every, goesOn, others);
   }
 
   /**
-   * As many operations come together, as far as chance is concerned: a session's number of them at
-   * a time is geometrically distributed.
+   * The factor by which bursts raise the variance of operation counts. Burst lengths are geometric.
    */
   double together() {
     return (1 + goesOn) / (1 - goesOn);

@@ -23,18 +23,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at nodes again and again, and notes what no history tells. */
+/**
+ * Samples the nodes periodically for facts outside the history: epochs, limit usage and retries.
+ */
 final class Lookout {
 
-  /** Nodes that are busy are looked at more often. */
+  /** The sampling interval of a busy node. */
   private static final long CLOSE_NANOS = Duration.ofMillis(1).toNanos();
 
-  /** A limit may grow and shrink again by a few between two looks. */
+  /** Tolerance for the adaptive limit, which may grow and shrink between two samples. */
   private static final int STEPS = 4;
 
   private static final long EVERY_NANOS = Duration.ofMillis(100).toNanos();
 
-  /** The most that there was of what a node has a maximum for. */
+  /** The peak usage of one node's limits. */
   private static final class Highest {
     private int starts;
     private Optional<Epoch> epoch = Optional.empty();
@@ -138,8 +140,8 @@ final class Lookout {
   }
 
   /**
-   * A limit that shrinks ends nothing that is under way: but nothing more begins before there is
-   * less than it, so there is never more than the greatest limit since that was so.
+   * A shrinking limit cancels no running query. So the bound is the highest limit since usage was
+   * last below the limit.
    */
   private static void measureDatabase(UnderWay now, Highest known) {
     boolean within = now.database() < now.databaseLimit();
@@ -149,7 +151,7 @@ final class Lookout {
         Math.max(known.beyondDatabaseLimit, now.database() - known.databaseLimit);
   }
 
-  /** Tells what is told once, at the end; looks no more. */
+  /** Stops sampling and reports the totals. */
   void finish() {
     over = true;
     int place = 0;
@@ -180,12 +182,12 @@ final class Lookout {
     agreements.finish();
   }
 
-  /** Times in which replicas had yet to be told what they had missed, or that others live. */
+  /** Periods in which replicas lacked writes or considered others down. */
   List<Period> unsettled() {
     return List.copyOf(unsettled);
   }
 
-  /** What is under way at all nodes, by its kind. */
+  /** The current length of each queue, summed over all nodes. */
   Map<String, Long> queues() {
     Map<String, Long> queues = new TreeMap<>();
     for (SimNode node : stage.nodes()) {

@@ -19,30 +19,30 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Draws what there is in a run, and what is asked: each concern from a source of its own. Whatever
- * is drawn is within what an operator may sensibly configure.
+ * Draws the cluster and the load of a run. Each concern has its own random stream. All settings
+ * stay in ranges that an operator might configure.
  */
 final class Plans {
 
   private static final int[] REGIONS = {1, 1, 2, 2, 2, 3};
   private static final int[] NODES = {1, 2, 2, 3, 3, 4};
 
-  /** So many at least are asked by a crowd: answers of different nodes overtake each other. */
+  /** Minimum nodes per region in a crowded run, so that their answers overtake each other. */
   private static final int CROWD_NODES = 3;
 
-  /** So long each of a crowd waits after an answer: others that were overtaken come meanwhile. */
+  /** Minimum think time in a crowded run, which lets overtaken answers arrive. */
   private static final long LEAST_PAUSE_NANOS = 1_000_000;
 
   private static final long MOST_PAUSE_NANOS = 20_000_000;
 
   private Plans() {}
 
-  /** One run in four is of people who all want one channel, at once, on slow lines. */
+  /** One run in four is crowded: concurrent sessions on one hot channel, with many late packets. */
   private static boolean isCrowded(long seed) {
     return Chance.of(seed, "crowd").nextInt(4) == 0;
   }
 
-  /** What share of packets and reads takes longer than it should. */
+  /** The fraction of packets and reads that are delayed. */
   private static double stragglers(long seed) {
     SplittableRandom random = Chance.of(seed, "stragglers");
     if (isCrowded(seed)) {
@@ -51,7 +51,6 @@ final class Plans {
     return random.nextBoolean() ? 0.2 * random.nextDouble() : 0;
   }
 
-  /** A crowd is special enough. */
   private static Set<Trait> traits(long seed) {
     return isCrowded(seed) ? Set.of() : Traits.draw(seed);
   }
@@ -110,16 +109,16 @@ final class Plans {
   private static Map<String, String> settings(long seed) {
     Map<String, String> settings = settings(Chance.of(seed, "settings"));
     if (isCrowded(seed)) {
-      // A node lets few statements that wait for all regions at once, and a crowd asks for more.
+      // A crowded run would exceed the limit on statements that wait for all regions.
       settings.put("database.durability", "region");
       settings.put("hot.reads-per-second", number(Chance.of(seed, "hot"), 1, 20));
     }
     if (traits(seed).contains(Trait.FAST_DATABASE)) {
-      // The other regions are far away.
+      // Waiting for remote regions would hide the fast database.
       settings.put("database.durability", "region");
     }
     if (traits(seed).contains(Trait.PAGERS)) {
-      // Slow as the database is, its reads are no exception.
+      // The cut-off must exceed the normal latency of this slow database.
       settings.put("flights.join-cut-off", millis(Chance.of(seed, "cut-off"), 200, 1_000));
     }
     return settings;
@@ -171,7 +170,7 @@ final class Plans {
         random.nextInt(4) > 0);
   }
 
-  /** What is asked, so that a run of this length holds some thousand operations. */
+  /** Draws a load of 2,500 to 5,000 operations per five minutes. */
   static LoadPlan load(long seed, Duration length, int regions) {
     SplittableRandom random = Chance.of(seed, "load");
     long operations = Chance.within(random, 2_500, 5_000) * length.toSeconds() / 300;
@@ -182,8 +181,8 @@ final class Plans {
     SplittableRandom returns = Chance.of(seed, "returns");
     Habits habits =
         plan.habits().returning(returns.nextInt(4) == 0 ? 0.5 * returns.nextDouble() : 0);
-    // An append that is repeated after its deletion was purged brings the message back. A client
-    // repeats it within its deadline, which is shorter.
+    // Repeating an append after its tombstone was purged resurrects the message. Real clients retry
+    // only within their deadline, which is shorter.
     return plan.with(traits(seed).contains(Trait.PURGES) ? habits.repeating(0) : habits);
   }
 
@@ -209,7 +208,7 @@ final class Plans {
         habits);
   }
 
-  /** How often gangs come, so that all together ask for so much. */
+  /** The burst interval that yields the given number of operations. */
   private static Duration every(Duration length, int sessions, double goesOn, long operations) {
     double perTime = 1 / (1 - goesOn);
     return Duration.ofNanos(

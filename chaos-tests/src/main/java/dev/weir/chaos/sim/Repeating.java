@@ -3,15 +3,15 @@ package dev.weir.chaos.sim;
 import dev.weir.chaos.observed.Amplification;
 
 /**
- * How much a node tried again, in that stretch of its run in which that was most of what it might:
- * a long time without failures is no licence for a storm afterwards (I17).
+ * Finds the period in which a node overspent its retry budget most (I17). Totals would let a long
+ * healthy period hide a retry storm.
  */
 final class Repeating {
 
-  /** So many first tries pay for a repetition. */
+  /** First tries that earn one retry. */
   private static final int COST = 10;
 
-  /** First tries and repetitions, of a process or of a stretch of it. */
+  /** Counts of first tries and retries. */
   private record Tries(long first, long repeated) {
 
     static final Tries NONE = new Tries(0, 0);
@@ -28,12 +28,12 @@ final class Repeating {
   private Tries begin = Tries.NONE;
   private Tries worst = Tries.NONE;
 
-  /** Another process counts from the beginning. */
+  /** Call when the node restarts, because its counters return to zero. */
   void restarted() {
     begin = Tries.NONE;
   }
 
-  /** The process has tried so much since it began. */
+  /** Takes the counters since the node's start. */
   void look(long first, long repeated) {
     Tries now = new Tries(first, repeated);
     Tries stretch = now.since(begin);
@@ -45,9 +45,9 @@ final class Repeating {
   }
 
   /**
-   * What came of it.
+   * Returns the counts of the worst period.
    *
-   * @param credit what may be repeated before there were first tries
+   * @param credit retries allowed before any first try
    */
   Amplification told(String node, int credit) {
     return new Amplification(node, worst.repeated, worst.first, credit);

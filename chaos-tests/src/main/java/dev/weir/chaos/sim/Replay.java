@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * How a seed is run again, by itself: the command, and what it leaves out of the seed's plan.
+ * The command that replays one seed, possibly with a reduced plan.
  *
- * @param without positions among the faults of the plan as it is drawn, from 1 on, in order
- * @param operations as many at most; empty if all
+ * @param without positions of the omitted faults in the drawn plan, counted from 1
+ * @param operations the maximum number of operations; empty for no limit
  */
 record Replay(Duration length, Set<Fault> faults, List<Integer> without, OptionalLong operations) {
 
@@ -23,12 +23,12 @@ record Replay(Duration length, Set<Fault> faults, List<Integer> without, Optiona
     without = without.stream().sorted().distinct().toList();
   }
 
-  /** Of all that a seed has. */
+  /** Replays the full plan. */
   static Replay whole(Duration length, Set<Fault> faults) {
     return new Replay(length, faults, List.of(), OptionalLong.empty());
   }
 
-  /** The smaller plan. Positions that the plan does not have are passed over. */
+  /** Returns the reduced plan. Positions beyond its faults are ignored. */
   SimPlan cut(SimPlan plan) {
     SimPlan cut = plan;
     for (int position : without.reversed()) {
@@ -39,7 +39,7 @@ record Replay(Duration length, Set<Fault> faults, List<Integer> without, Optiona
     return operations.isPresent() ? cut.withOperations(operations.getAsLong()) : cut;
   }
 
-  /** The command. */
+  /** Returns the command line. */
   String of(long seed) {
     StringBuilder command =
         new StringBuilder("./weir sim --seeds 1 --seed %d".formatted(seed))
@@ -62,7 +62,7 @@ record Replay(Duration length, Set<Fault> faults, List<Integer> without, Optiona
         : faults.stream().sorted().map(Fault::number).collect(Collectors.joining(","));
   }
 
-  /** Minutes as the command takes them: 5, or 0.5. */
+  /** Formats the value of {@code --minutes}, such as 5 or 0.5. */
   static String minutes(Duration length) {
     return BigDecimal.valueOf(length.toMillis())
         .divide(BigDecimal.valueOf(SECONDS_PER_MINUTE * 1_000L), MathContext.DECIMAL32)

@@ -13,15 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * What one seed came to, without its history.
- *
- * @param traceHash of everything that happened
- * @param invalid why it proves nothing, if it does not
- * @param shares how many failed of operations that some invariants are about
- * @param judged how much could have broken each invariant
- * @param breaches of invariants; a run that ended with an exception has one of {@link #CRASH}
- */
+/** The result of one seed, without its history. */
 record Run(
     long seed,
     long traceHash,
@@ -33,17 +25,17 @@ record Run(
     Map<Invariant, Long> judged,
     List<Breach> breaches) {
 
-  /** In place of an invariant: the simulation itself failed. */
+  /** Reported in place of an invariant if the simulation throws. */
   static final String CRASH = "crash";
 
-  /** In place of an invariant: the same plan went another way the second time. */
+  /** Reported in place of an invariant if two runs of a plan differ. */
   static final String NOT_THE_SAME = "not-the-same";
 
   Run {
     breaches = List.copyOf(breaches);
   }
 
-  /** Runs a plan. What it throws is a failure of this seed, and others may run all the same. */
+  /** Runs a plan. An exception fails only this seed. */
   static Run of(SimPlan plan, Function<SimPlan, SimResult> simulation) {
     try {
       return of(simulation.apply(plan));
@@ -76,7 +68,7 @@ record Run(
         result.breaches());
   }
 
-  /** This one, failed if another run of the same plan had another trace. */
+  /** Adds a breach if the second run of the plan has a different trace. */
   Run comparedWith(Run again) {
     if (traceHash == again.traceHash) {
       return this;
@@ -93,7 +85,7 @@ record Run(
     return !breaches.isEmpty();
   }
 
-  /** The invariants that were broken, each once, the first one first. */
+  /** The distinct violated invariants, in reported order. */
   List<String> broken() {
     return breaches.stream().map(Breach::invariant).distinct().toList();
   }

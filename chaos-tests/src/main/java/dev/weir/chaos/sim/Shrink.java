@@ -8,16 +8,16 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Makes a failing plan smaller while it still breaks the same invariant: leaves out faults one by
- * one, then halves the operations, then tries the faults that are left once more. Greedy, as
- * property testers are: what comes out is small, not the smallest.
+ * Reduces a failing plan while it still violates the same invariant. Removes faults one by one,
+ * bisects the operations, then removes faults again. The search is greedy, so the result may not be
+ * minimal.
  */
 final class Shrink {
 
-  /** Runs at most: a plan has a few dozen faults, and each run takes about a second. */
+  /** Each run takes about a second. */
   private static final int MAX_RUNS = 200;
 
-  /** A smaller number of operations is tried down to here. */
+  /** The bisection stops at this precision, in operations. */
   private static final long FEW = 8;
 
   private final Function<SimPlan, SimResult> simulation;
@@ -31,9 +31,9 @@ final class Shrink {
   private int runs;
 
   /**
-   * Begins with a plan and how it failed.
+   * Creates a shrinker for a failed plan.
    *
-   * @param steps told what was left out
+   * @param steps receives a line for each successful reduction
    */
   Shrink(
       Function<SimPlan, SimResult> simulation,
@@ -49,12 +49,7 @@ final class Shrink {
     this.left = new ArrayList<>(IntStream.rangeClosed(1, failing.faults().size()).boxed().toList());
   }
 
-  /**
-   * What is left.
-   *
-   * @param replay how to run it again
-   * @param failure what it comes to
-   */
+  /** The reduced plan, its replay command and its result. */
   record Shrunk(Replay replay, SimPlan plan, Run failure, int runs) {}
 
   /** Blocks for many runs. */
@@ -107,7 +102,7 @@ final class Shrink {
     }
   }
 
-  /** Whether a smaller plan fails like the one before, which it then replaces. */
+  /** Runs the smaller plan and keeps it if it violates the same invariant. */
   private boolean isAsBad(SimPlan smaller) {
     if (runs >= MAX_RUNS) {
       return false;

@@ -9,15 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Everything that is decided before a run begins. Follows from a seed, a length and the faults that
- * are allowed; then faults and operations can be left out one by one, and all else stays as it was.
+ * All decisions made before a run, derived from seed, length and allowed faults. Removing a fault
+ * or operations leaves the rest of the plan unchanged.
  *
- * @param seed of everything that is left to chance
- * @param length of the time in which there is load; the last part of it is without faults
- * @param operations of all sessions together, at most
- * @param stage what there is
- * @param load what is asked
- * @param faults in the order in which they begin
+ * @param length the duration of the load; its last 30 s have no faults
+ * @param operations the maximum for all sessions together
+ * @param faults sorted by start
  */
 public record SimPlan(
     long seed,
@@ -30,10 +27,10 @@ public record SimPlan(
   /** Another one whenever a seed draws another plan, or runs in another way, than before. */
   public static final int VERSION = 10;
 
-  /** The end of a run, in which nothing goes wrong. */
+  /** The fault-free end of a run. */
   static final Duration CALM = Duration.ofSeconds(30);
 
-  /** Nobody counts so many. */
+  /** Effectively unlimited. */
   private static final long ALL = 100_000_000;
 
   private static final Duration SHORTEST = Duration.ofSeconds(60);
@@ -45,7 +42,6 @@ public record SimPlan(
     }
   }
 
-  /** The plan of a seed. */
   public static SimPlan draw(long seed, Duration length, Set<Fault> allowed) {
     StagePlan stage = Plans.stage(seed);
     return new SimPlan(
@@ -57,18 +53,12 @@ public record SimPlan(
         FaultPlans.draw(seed, stage, length.minus(CALM), allowed));
   }
 
-  /**
-   * The same without one of its faults.
-   *
-   * @param index of {@link #faults}
-   */
   public SimPlan withoutFault(int index) {
     List<PlannedFault> left = new ArrayList<>(faults);
     left.remove(index);
     return new SimPlan(seed, length, operations, stage, load, left);
   }
 
-  /** The same with so many operations at most. */
   public SimPlan withOperations(long most) {
     return new SimPlan(seed, length, most, stage, load, faults);
   }

@@ -13,17 +13,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What became of a run.
+ * The result of a run.
  *
- * @param traceHash of everything that happened, in order: the same for the same plan
- * @param operations that ended, answered or not
- * @param simulated how much time went by in the run
- * @param fired how often each fault did something that somebody could notice
- * @param invalid why the run proves nothing: too little traffic, or a fault that never fired
- * @param shares how many failed of operations that some invariants are about
- * @param judged how much could have broken each invariant
- * @param breaches of invariants; a run that has some failed, valid or not
- * @param history what sessions did and saw
+ * @param traceHash equal for all runs of one plan
+ * @param operations completed operations, including failures
+ * @param simulated the virtual time that passed
+ * @param fired how often each fault had an observable effect
+ * @param invalid why the run proves nothing: too little traffic, or a fault without effect
+ * @param shares failure rates by invariant
+ * @param judged checked cases by invariant
+ * @param breaches violations; any of them fails the run, even an invalid run
  */
 public record SimResult(
     long seed,
@@ -46,7 +45,6 @@ public record SimResult(
     breaches = List.copyOf(breaches);
   }
 
-  /** Whether an invariant was broken. */
   public boolean isFailure() {
     return !breaches.isEmpty();
   }

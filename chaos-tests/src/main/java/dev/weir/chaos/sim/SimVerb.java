@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code weir sim}: whole regions on time that is made up, and every fault that a seed draws. */
+/** {@code weir sim}: simulates regions under seeded faults in virtual time. */
 @Command(
     name = "sim",
     header = "Runs simulated regions under faults, and checks what came of it.",
@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
     })
 public final class SimVerb implements Verb {
 
-  /** In place of faults: none of them. */
+  /** The value of {@code --faults} that disables all faults. */
   static final String NO_FAULTS = "none";
 
   private static final int DEFAULT_SEEDS = 100;

@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
  * One run of a plan, from the first node's start to the verdict.
  *
  * <pre>
- *   form ─► load and faults ─► heal ─► load alone ─► nobody asks ─► all is read ─► checked
+ *   form cluster ─► load and faults ─► heal ─► load only ─► drain ─► read everything ─► check
  * </pre>
  */
 public final class Simulation {
@@ -53,39 +53,39 @@ public final class Simulation {
   private static final Duration CONNECTING = Duration.ofSeconds(2);
   private static final Duration WARM = Duration.ofSeconds(5);
 
-  /** What it may take until everything is well again. */
+  /** The time allowed for recovery after the last fault. */
   private static final Duration RECOVERY = Duration.ofSeconds(10);
 
-  /** What it may take until all requests have ended, and all hints were delivered. */
+  /** The time allowed for all requests to end and all hints to arrive. */
   private static final Duration ENDING = Duration.ofSeconds(120);
 
-  /** In one region a read joins a flight of its node, and that one a flight of the owner. */
+  /** In one region a read passes two flights: at its node and at the owner. */
   private static final int FLIGHTS = 2;
 
-  /** In several regions a third one, before the database. */
+  /** With several regions a third flight precedes the database. */
   private static final int FLIGHTS_OF_REGIONS = 3;
 
-  /** Where a flight takes fewer along, those who share it are not half as many as ask. */
+  /** Smaller flights cannot be expected to halve the number of queries. */
   private static final int COMPANY = 4;
 
-  /** How long a write may be under way to the other regions while all is well. */
+  /** Maximum replication lag without faults. */
   private static final Duration REPLICATED = Duration.ofSeconds(1);
 
-  /** Times that each gang has come in a stretch that tells how much is asked. */
+  /** Bursts per group that a baseline for goodput needs. */
   private static final int GANGS = 3;
 
-  /** To the other regions and back, once to read and once to repair. */
+  /** Two round trips between regions: one to read and one to repair. */
   private static final int FAR_TRIPS = 4;
 
   private static final Duration FAR_LIMIT = Duration.ofMillis(300);
 
-  /** Of two clocks that are as wrong as is promised to be survived, one ahead and one behind. */
+  /** The difference between two clocks at opposite ends of the tolerated error. */
   private static final Duration PROMISED_SKEW = Duration.ofMinutes(1);
 
   private static final Duration MOST_SKEW = Duration.ofHours(2);
   private static final int MOST_TOLD = 5;
 
-  /** Of a run of five minutes, and of a shorter one in proportion. */
+  /** Minimum for a valid run of five minutes; proportionally fewer for a shorter run. */
   private static final int LEAST_OPERATIONS = 1_000;
 
   private static final long USUAL_SECONDS = 300;
@@ -133,7 +133,7 @@ public final class Simulation {
     load.onRecorded(keepers::recorded);
   }
 
-  /** Runs a plan on the calling thread, and checks what came of it. */
+  /** Runs and checks a plan on the calling thread. */
   public static SimResult run(SimPlan plan) {
     List<Breach> logged = new ArrayList<>();
     try (ErrorLog log = ErrorLog.listen(error -> logged.add(new Breach("crash", error)))) {
@@ -141,7 +141,7 @@ public final class Simulation {
     }
   }
 
-  /** What all nodes are told alike. */
+  /** For the settings that all nodes share. */
   private NodeConfig config() {
     return stage.nodes().getFirst().config();
   }
@@ -152,7 +152,10 @@ public final class Simulation {
     breaches.add(new Breach("crash", text.toString()));
   }
 
-  /** Starts everything, and waits until nodes agree and clients had time to connect. */
+  /**
+   * Starts nodes and clients, and runs until the nodes agree and the clients have had time to
+   * connect.
+   */
   private void form() {
     RandomGenerator random = Chance.of(plan.seed(), "forming");
     for (SimNode node : stage.nodes()) {
@@ -268,26 +271,23 @@ public final class Simulation {
             lookout.queues()));
   }
 
-  /** When everything has had the time to be well again, and there still is load. */
+  /** The period from the recovery deadline to the end of the load. */
   private static Period quietTime(long endsNanos) {
     return new Period(endsNanos - SimPlan.CALM.minus(RECOVERY).toNanos(), endsNanos);
   }
 
-  /** Whether nobody's faults were worse than what may be expected to be survived without help. */
+  /** Whether Weir promises to recover from all of this run's faults without an operator. */
   private boolean isWithinPromise() {
     return troubles.values().stream().noneMatch(Trouble::isBeyondPromise);
   }
 
-  /**
-   * Whether a read of all regions, which repairs what one of them lacks, has its answer by far
-   * before a node gives up on it.
-   */
+  /** Whether a read of all regions, including its repair, ends well before a node's timeout. */
   private boolean areNear() {
     Network.Distances distances = plan.stage().distances();
     return FAR_TRIPS * distances.farNanos() * (1 + distances.jitter()) < FAR_LIMIT.toNanos();
   }
 
-  /** Where writes wait for every region, each fault of one is felt in all. */
+  /** Skipped if writes wait for every region, because each fault then affects all regions. */
   private void tellWhoIsSpared(Alone alone) {
     if (config().store().durability() == Durability.REGION) {
       alone.tell(
@@ -295,7 +295,7 @@ public final class Simulation {
     }
   }
 
-  /** Empty if it is too short to tell how much is asked by those who come in gangs. */
+  /** The baseline before the first fault; empty if it holds too few bursts. */
   private Period calmBefore(long begun, long healed) {
     long first =
         plan.faults().stream()
@@ -307,13 +307,13 @@ public final class Simulation {
     return new Period(isLong ? first - wholeTimes(first - from) : first, first);
   }
 
-  /** So much of a stretch that each gang comes as often in any other one that is as long. */
+  /** Rounds down to whole burst intervals, so that rates of different periods are comparable. */
   private long wholeTimes(long nanos) {
     long every = plan.load().every().toNanos();
     return nanos / every * every;
   }
 
-  /** Nobody asks any more: waits until what is under way has ended, and everybody was told. */
+  /** Stops the load, then waits for open requests, hints and circuit breakers. */
   private void end() {
     load.finish();
     probes.finish();

@@ -12,12 +12,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How callers fare while the databases of all regions are slow, and nothing else is wrong: they are
- * answered (I23), and by their own region, since no other is better (I17).
+ * Measures requests while all databases are slow and no other fault is active. They must succeed
+ * (I23) and stay in their home region (I17).
  */
 final class SlowRegions {
 
-  /** So long it may take until nodes know how slow other regions are. */
+  /** The time that nodes need to measure the remote regions. */
   private static final Duration FOUND_OUT = Duration.ofSeconds(10);
 
   private final Alone alone;
@@ -25,9 +25,9 @@ final class SlowRegions {
   private final Duration slowCall;
 
   /**
-   * Of a run.
+   * Creates the observer.
    *
-   * @param slowCall {@code failover.slow-call}: a region that takes longer is no refuge
+   * @param slowCall {@code failover.slow-call}; a slower region is not a failover target
    */
   SlowRegions(Alone alone, RecordedHistory history, Duration slowCall) {
     this.alone = alone;
@@ -35,7 +35,6 @@ final class SlowRegions {
     this.slowCall = slowCall;
   }
 
-  /** Tells how callers fared where such a fault was alone. */
   void tell(List<PlannedFault> faults, Observations observations) {
     for (PlannedFault planned : faults) {
       if (planned.fault() == Fault.ALL_SLOW) {

@@ -11,18 +11,15 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs many seeds: each on one thread from its beginning to its end, as many side by side as there
- * are threads. Keeps of each run what it came to, not its history.
- */
+/** Runs many seeds in parallel, each on a single thread. */
 final class Sweep {
 
   /**
-   * What to run.
+   * The seeds to run.
    *
-   * @param first seed, and those that follow it
-   * @param faults that the plans may draw from
-   * @param twice each seed, to compare what happened
+   * @param first the first of the consecutive seeds
+   * @param faults the faults that plans may contain
+   * @param twice whether to run each seed twice and compare the traces
    */
   record Scope(long first, int seeds, Duration length, Set<Fault> faults, boolean twice) {
 
@@ -36,10 +33,10 @@ final class Sweep {
   private final Consumer<Run> ended;
 
   /**
-   * A sweep that runs nothing yet.
+   * Creates a sweep.
    *
    * @param simulation such as {@link Simulation#run}
-   * @param ended told of each run, on the thread that ran it; one at a time
+   * @param ended receives each result on the run's thread, one call at a time
    */
   Sweep(Function<SimPlan, SimResult> simulation, int threads, Consumer<Run> ended) {
     this.simulation = simulation;
@@ -48,13 +45,12 @@ final class Sweep {
   }
 
   /**
-   * Runs everything, each seed as its plan is drawn unless {@code cut} makes it smaller. When
-   * interrupted it gives up what is under way.
+   * Runs each seed's plan after applying {@code cut}. An interrupt abandons the running seeds.
    *
-   * @return whether it came to its end
+   * @return false if interrupted
    */
   boolean run(Scope scope, Function<SimPlan, SimPlan> cut) {
-    // Made by several threads at once it would give some of them a provisional one.
+    // Initialise SLF4J first: racing threads would get substitute loggers.
     LoggerFactory.getILoggerFactory();
     AtomicLong next = new AtomicLong();
     List<Thread> workers = new ArrayList<>();

@@ -15,32 +15,32 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** What many seeds came to together. For one thread at a time. */
+/** The combined results of many seeds. Not thread-safe. */
 final class SweepReport {
 
-  /** As many failing seeds are told one by one. */
+  /** Maximum failing seeds listed. */
   static final int MAX_TOLD = 100;
 
   private static final Pattern NUMBER = Pattern.compile("(?<![A-Z\\d])-?\\d[\\d,.]*");
 
-  /** In a small sweep so many runs may prove nothing, in a large one a part of them. */
+  /** Invalid runs that any sweep may have. A large sweep may have one in {@code INVALID_OF}. */
   private static final int FEW_INVALID = 2;
 
   private static final int INVALID_OF = 20;
 
-  /** In short runs faults that take long do less often what somebody could notice. */
+  /** Short runs are invalid more often, because slow faults have less time to take effect. */
   private static final int INVALID_OF_SHORT = 10;
 
-  /** Of the operations that an invariant is about, so many of a thousand may fail. */
+  /** Failures allowed per thousand operations. */
   private static final int PER_MILLE = 1;
 
-  /** Beside a storm so many of a thousand may take twice as long as 99 of 100 do otherwise. */
+  /** Operations per thousand that may exceed twice the normal p99 during a storm. */
   private static final int SLOW_PER_MILLE = 10;
 
   private static final int LEAST_FOR_A_SHARE = 10_000;
   private static final Share NOTHING = new Share(0, 0);
 
-  /** In so many runs, each as long at least, every kind of fault is alone for a while. */
+  /** With this many long runs, every kind of fault occurs alone at least once. */
   private static final int MANY = 150;
 
   private static final Duration LONG = Duration.ofMinutes(4);
@@ -65,7 +65,6 @@ final class SweepReport {
   private long violations;
   private Duration simulated = Duration.ZERO;
 
-  /** Nothing ran yet: no fault has fired. */
   SweepReport() {
     for (Fault fault : Fault.simulated()) {
       fired.put(fault, 0L);
@@ -94,7 +93,7 @@ final class SweepReport {
     }
   }
 
-  /** A reason without its numbers, so that those of a kind count together. */
+  /** Strips the numbers from a reason, so that similar reasons are counted together. */
   private static String kind(String reason) {
     return NUMBER.matcher(reason.lines().findFirst().orElse("")).replaceAll("N");
   }
@@ -113,8 +112,8 @@ final class SweepReport {
   }
 
   /**
-   * Whether no invariant was broken, by one run or by all of them together, nearly all runs prove
-   * something, and each invariant was judged in one of them at least.
+   * Whether no invariant was violated, nearly all runs are valid, and a large sweep checked every
+   * invariant.
    */
   boolean isGood() {
     long part = seeds / (areLong() ? INVALID_OF : INVALID_OF_SHORT);
@@ -126,7 +125,7 @@ final class SweepReport {
     return simulated.compareTo(LONG.multipliedBy(seeds)) >= 0;
   }
 
-  /** Invariants of which too large a part failed in all runs together. */
+  /** Invariants whose failure rate over all runs is too high. */
   private Set<Invariant> passed() {
     Set<Invariant> passed = EnumSet.noneOf(Invariant.class);
     shares.forEach((invariant, share) -> {
@@ -138,10 +137,7 @@ final class SweepReport {
     return passed;
   }
 
-  /**
-   * Invariants that no run had anything to judge of, though there were many long runs and every
-   * fault has fired.
-   */
+  /** Invariants that were never checked, despite many long runs with every fault. */
   private Set<Invariant> unjudged() {
     Set<Invariant> unjudged = EnumSet.noneOf(Invariant.class);
     if (seeds >= MANY && areLong() && fired.values().stream().allMatch(times -> times > 0)) {
@@ -152,17 +148,11 @@ final class SweepReport {
     return unjudged;
   }
 
-  /** How far it is, in a line. */
   String progress(int of, long elapsedNanos) {
     return "%d of %d seeds, %.1f/s, %.1f h simulated, %d invalid, %d violations"
         .formatted(seeds, of, rate(elapsedNanos), hours(), invalid, violations);
   }
 
-  /**
-   * Everything, for programs.
-   *
-   * @param replays how each failing seed is run again
-   */
   Map<String, Object> json(Sweep.Scope scope, Spent spent, Replay replays) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("seeds", seeds);
@@ -196,7 +186,6 @@ final class SweepReport {
     return json;
   }
 
-  /** Everything, for people. */
   List<String> lines(Sweep.Scope scope, Spent spent) {
     List<String> lines = new ArrayList<>();
     lines.add(
@@ -266,6 +255,6 @@ final class SweepReport {
     return Math.round(value * 1_000) / 1_000.0;
   }
 
-  /** What a sweep took. */
+  /** Elapsed and CPU time of a sweep. */
   record Spent(long elapsedNanos, long cpuNanos) {}
 }

@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Draws what is special about a run, and what follows from it for its database and network. */
+/** Draws the traits of a run and adapts its database and network to them. */
 final class Traits {
 
-  /** So many of the seeds have any. */
+  /** The fraction of seeds with traits. */
   private static final double SHARE = 0.6;
 
   private static final int MOST = 2;
 
-  /** Small loads that go with any other trait, each in a sixth of the runs that have one. */
+  /** Small loads that combine with any trait. Each joins a sixth of the runs with traits. */
   private static final List<Trait> SMALL = List.of(Trait.LATE_APPENDS, Trait.RIVAL_IMPORTS);
 
   private Traits() {}
 
-  /** None, or one or two and perhaps small ones. */
+  /** Draws nothing, or one or two traits and possibly small loads. */
   static Set<Trait> draw(long seed) {
     SplittableRandom random = Chance.of(seed, "traits");
     Set<Trait> drawn = EnumSet.noneOf(Trait.class);
@@ -42,7 +42,7 @@ final class Traits {
       }
     }
     if (drawn.contains(Trait.PAGERS)) {
-      // Their pages take many milliseconds each, so that there is always one under way.
+      // Paging readers need slow pages, so that one is always in progress.
       drawn.remove(Trait.FAST_DATABASE);
     }
     return drawn;

@@ -1,8 +1,8 @@
 /**
- * Runs whole regions in one thread, on time that is made up: the same seed, the same run.
+ * Deterministic simulation of whole regions in virtual time. A seed always produces the same run.
  *
- * <p>Start at {@link dev.weir.chaos.sim.Simulation}. A run is for one thread; several may run side
- * by side.
+ * <p>Start at {@link dev.weir.chaos.sim.Simulation}. Each run uses one thread; runs may execute in
+ * parallel.
  */
 @NullMarked
 package dev.weir.chaos.sim;

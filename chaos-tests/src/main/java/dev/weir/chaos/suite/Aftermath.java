@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Looks at what is left when nobody asks any more: what waits, and what each channel holds. */
+/** Reads the queue lengths and channel contents after the load has stopped. */
 final class Aftermath {
 
   private static final List<String> QUEUES =
@@ -29,7 +29,7 @@ final class Aftermath {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final int TRIES = 5;
 
-  /** A database delivers hints every ten seconds, once it knows that the other one is back. */
+  /** A database delivers hints every ten seconds once it sees the other one again. */
   private static final Duration HINTED = Duration.ofSeconds(45);
 
   private final TwoRegions regions;
@@ -42,7 +42,7 @@ final class Aftermath {
     this.firstChannel = firstChannel;
   }
 
-  /** What is under way at all nodes, by its kind, when it had time to end. */
+  /** Waits for the queues to drain and returns their lengths, summed over all nodes. */
   Map<String, Long> queues() {
     Map<String, Long> left = new TreeMap<>();
     Patience.holdsWithin(
@@ -60,9 +60,8 @@ final class Aftermath {
   }
 
   /**
-   * Reads everything: each region by itself, once replication and hints had time to bring what the
-   * others kept, and then all together, which repairs what one of them lacks. Returns what could
-   * not be read.
+   * Reads all channels in each region, allowing time for replication and hints. Then reads them at
+   * STRONG, which repairs missing rows. Returns a violation for each unreadable channel.
    */
   List<Breach> sweep(int channels, RecordedHistory history, Observations observations) {
     List<Breach> unread = new ArrayList<>();

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Waits, when all is healed, for the members of each region to serve by one table (I18). */
+/**
+ * Measures how long the members of each region take to agree on a range table after healing (I18).
+ */
 final class Agreements {
 
   private static final Duration ONE_VIEW = Duration.ofSeconds(30);
@@ -28,9 +30,9 @@ final class Agreements {
   }
 
   /**
-   * Blocks until they do, or patience is over, and tells how long it took.
+   * Waits for agreement or a timeout, and records the time.
    *
-   * @return what those said who did not agree, for people
+   * @return a description of each node in regions that did not agree
    */
   List<String> await(Observations observations) {
     List<String> said = new ArrayList<>();

@@ -32,10 +32,10 @@ import java.util.Map;
 import java.util.concurrent.ForkJoinPool;
 
 /**
- * One run of a schedule.
+ * One run of a fault schedule.
  *
  * <pre>
- *   load ─► calm ─► faults ─► all healed ─► well again ─► nobody asks ─► all is read ─► checked
+ *   start load ─► baseline ─► faults ─► heal ─► recovery ─► stop load ─► read all ─► check
  * </pre>
  */
 final class ChaosRun implements AutoCloseable {
@@ -46,18 +46,18 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration CALM = Duration.ofSeconds(4);
   private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
 
-  /** What it may take until everything is well again. */
+  /** Time allowed for recovery. */
   private static final Duration RECOVERY = Duration.ofSeconds(30);
 
   private static final Duration WELL = Duration.ofSeconds(4);
   private static final Duration LOOK = Duration.ofMillis(500);
 
-  /** Of what the callers did while all was calm, the least that they do when it is again. */
+  /** Share of the baseline throughput that counts as recovered. */
   private static final double AS_MUCH = 0.9;
 
   private static final double MOST_AWAY = 0.02;
 
-  /** Of clocks, when some are wrong. */
+  /** Clock skew that the checkers tolerate in runs with clock faults. */
   private static final Duration MOST_SKEW = Duration.ofMinutes(1);
 
   private static final int LEAST_OPERATIONS = 1_500;
@@ -81,9 +81,9 @@ final class ChaosRun implements AutoCloseable {
   private boolean stopped;
 
   /**
-   * A run that has not begun.
+   * Prepares a run.
    *
-   * @param number no two of a testbed have the same
+   * @param number unique within the testbed
    */
   ChaosRun(Testbed testbed, Schedule schedule, int number) {
     this.testbed = testbed;
@@ -157,7 +157,7 @@ final class ChaosRun implements AutoCloseable {
     return conclude(nemesis, history);
   }
 
-  /** Times of a storm and no other fault. */
+  /** Returns the period of a storm, if that is the run's only fault. */
   private static List<Period> storms(Nemesis nemesis) {
     return nemesis.harms().size() == 1
         ? nemesis.harms().stream()
@@ -174,7 +174,6 @@ final class ChaosRun implements AutoCloseable {
     }
   }
 
-  /** All that the callers did. */
   RecordedHistory history() {
     return load.history();
   }
@@ -184,7 +183,7 @@ final class ChaosRun implements AutoCloseable {
     return faultNanos;
   }
 
-  /** Blocks until nothing failed for a while, or patience is over: then the run is not valid. */
+  /** Waits for a baseline period without failures. A timeout makes the run invalid. */
   private Stretch awaitCalm() {
     long begun = ticker.nanos();
     Patience.pass(CALM, ticker);
@@ -209,7 +208,7 @@ final class ChaosRun implements AutoCloseable {
     return Stretch.of(load.history(), now - time.toNanos(), now, _ -> true);
   }
 
-  /** Whether everybody is answered by his own region. */
+  /** Whether nearly all requests are served by their home region. */
   private boolean isHome() {
     long now = ticker.nanos();
     return Stretch.of(load.history(), now - CALM.toNanos() / 2, now, Stretch::needsOneRegion)
@@ -217,7 +216,7 @@ final class ChaosRun implements AutoCloseable {
         <= MOST_AWAY;
   }
 
-  /** Blocks until callers fare as before, or it has taken too long. */
+  /** Waits until failures stop and throughput is back. A timeout violates I12. */
   private void awaitWell(long healed, Stretch calm) {
     Duration left = RECOVERY.minusNanos(ticker.nanos() - healed);
     double least = AS_MUCH * calm.answered() / CALM.toNanos() * WELL.toNanos() / 2;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The range tables that nodes took up, all of them, as their logs tell (I10). */
+/** Extracts the epochs of all adopted range tables from the nodes' logs (I10). */
 final class EpochLog {
 
   private static final Pattern TABLE = Pattern.compile("serving by epoch (\\d+)@([^:]+): ");
@@ -27,7 +27,7 @@ final class EpochLog {
     this.nodes = nodes;
   }
 
-  /** Tells each table that a node has taken up since it was first started, in their order. */
+  /** Records every table that each node has adopted since its first start, in order. */
   void tell(Observations observations) {
     for (int place = 0; place < nodes.size(); place++) {
       long life = LIVES * place;

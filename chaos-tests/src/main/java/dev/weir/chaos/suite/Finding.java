@@ -8,12 +8,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What came of a run.
+ * The result of a chaos run.
  *
- * @param invalid why it proves nothing, if it does not
- * @param breaches of invariants
- * @param evidence that each fault was there, by its number
- * @param notes for people
+ * @param invalid reasons why the run proves nothing, if any
+ * @param breaches violated invariants
+ * @param evidence evidence of each fault, by fault number
+ * @param notes human-readable remarks
  */
 public record Finding(
     Schedule schedule,
@@ -22,13 +22,13 @@ public record Finding(
     Map<String, List<Evidence>> evidence,
     List<String> notes) {
 
-  /** What a run is worth. */
+  /** The overall outcome of a run. */
   public enum Verdict {
-    /** Everything happened as planned, and nothing was broken. */
+    /** The run went as planned and all invariants held. */
     PASSED,
-    /** Something was broken. */
+    /** An invariant was violated. */
     VIOLATED,
-    /** Nothing was seen to be broken, but it was not tried as planned either. */
+    /** No violation was found, but the run did not go as planned. */
     INVALID
   }
 
@@ -39,7 +39,7 @@ public record Finding(
     notes = List.copyOf(notes);
   }
 
-  /** A broken promise counts, however badly the run went otherwise. */
+  /** Returns the outcome. A violation counts even in an invalid run. */
   public Verdict verdict() {
     if (!breaches.isEmpty()) {
       return Verdict.VIOLATED;
@@ -47,7 +47,7 @@ public record Finding(
     return invalid.isEmpty() ? Verdict.PASSED : Verdict.INVALID;
   }
 
-  /** All of it, for people. */
+  /** Formats the result as human-readable text. */
   public String told() {
     return Stream.of(
             Stream.of("%s: %s".formatted(schedule, verdict())),

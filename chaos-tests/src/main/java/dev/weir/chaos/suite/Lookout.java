@@ -17,18 +17,18 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at nodes' figures each second, and notes what no history tells. */
+/** Samples the nodes' metrics every second, for checks that the history cannot support. */
 final class Lookout implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 1_000;
 
-  /** Configured maxima of what nodes tell, by its series; those that nobody has set otherwise. */
+  /** The default limits, by metric series. */
   private static final Map<String, Long> MAXIMA =
       Map.of(
           "weir_flight_waiters", 200_000L,
           "weir_server_connections", 10_000L);
 
-  /** What one node did since the run began, through all of its lives. */
+  /** One node's totals since the start of the run, across restarts. */
   private static final class Account {
     private double lastRetries;
     private double lastRequests;
@@ -47,7 +47,7 @@ final class Lookout implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("lookout").factory());
 
-  /** Begins to look. */
+  /** Starts sampling. */
   Lookout(List<NodePlan> nodes, Ticker ticker) {
     this.ticker = ticker;
     nodes.forEach(node -> accounts.put(node, new Account()));
@@ -106,9 +106,9 @@ final class Lookout implements AutoCloseable {
   }
 
   /**
-   * Tells all that was noted.
+   * Adds the samples to the observations.
    *
-   * @param storms times in which most readers wanted one page
+   * @param storms periods in which most reads requested the same page
    */
   synchronized void tell(Observations observations, List<Period> storms) {
     observations.queried(new Queries("all nodes", false, reads.all()));

@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A run that is to be.
+ * The workload and faults of one run.
  *
- * @param seed of what callers choose
- * @param faults with times since the load was calm
+ * @param seed seed of the workload
+ * @param faults faults timed from the end of the baseline period
  */
 public record Schedule(Workload workload, long seed, List<PlannedFault> faults) {
 

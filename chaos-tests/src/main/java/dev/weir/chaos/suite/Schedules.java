@@ -7,20 +7,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** What is run: each fault alone, and pairs of them, over all workloads in turn. */
+/** The standard schedules: each fault alone and selected pairs, rotating through the workloads. */
 public final class Schedules {
 
-  /** In place of names: a few, for every build. */
+  /** Selects a short list of schedules. */
   public static final String SELECTION = "selection";
 
-  /** In place of names: all of them. */
+  /** Selects all schedules. */
   public static final String ALL = "all";
 
   private static final Duration FIRST = Duration.ofSeconds(1);
   private static final Duration SECOND = Duration.ofSeconds(3);
   private static final List<String> SELECTED = List.of("F1", "F10", "F23");
 
-  /** Those that have come together before, to somebody. */
+  /** Faults that are known to occur together. */
   private static final List<List<Fault>> PAIRS =
       List.of(
           List.of(Fault.NODE_KILLED, Fault.SLOW_DATABASE),
@@ -38,11 +38,10 @@ public final class Schedules {
 
   private Schedules() {}
 
-  /** All of them. */
   public static List<Schedule> all() {
     List<Schedule> all = new ArrayList<>();
     for (Fault fault : Fault.ofProcesses()) {
-      // Callers have no tokens here.
+      // These runs use no access tokens.
       if (fault != Fault.BAD_TOKENS) {
         all.add(schedule(all.size(), List.of(fault)));
       }
@@ -54,11 +53,11 @@ public final class Schedules {
   }
 
   /**
-   * Some of them.
+   * Selects schedules by name.
    *
-   * @param names {@value #SELECTION}, {@value #ALL}, or numbers such as {@code F1,F4+F10}; {@code
-   *     F23:7} draws the seventh kind of F23, and so for any faults together
-   * @throws IllegalArgumentException if there is none of a name
+   * @param names {@value #SELECTION}, {@value #ALL}, or fault numbers such as {@code F1,F4+F10}; a
+   *     suffix as in {@code F23:7} sets the seed and allows any combination
+   * @throws IllegalArgumentException if a name is unknown
    */
   public static List<Schedule> named(String names) {
     if (names.equals(ALL)) {
@@ -88,7 +87,7 @@ public final class Schedules {
         .toList();
   }
 
-  /** The second one begins while the first one lasts. */
+  /** Builds a schedule in which the second fault starts two seconds after the first. */
   private static Schedule schedule(int number, List<Fault> faults) {
     Workload[] workloads = Workload.values();
     List<PlannedFault> plans = new ArrayList<>();

@@ -12,21 +12,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Who must not notice a fault that is alone, and from when on nobody may notice it (I19). */
+/** Defines which callers a single fault must not affect, and from when (I19). */
 final class Spared {
 
   private static final int EU = 0;
   private static final int US = 1;
 
-  /** A node that is gone is passed over. */
+  /** Time allowed to route around a lost node. */
   private static final Duration NODE = Duration.ofSeconds(1);
 
-  /** One request timeout, in which another region stands in. */
+  /** Time allowed for a region failover: one request timeout. */
   private static final Duration REGION = Duration.ofSeconds(3);
 
   private Spared() {}
 
-  /** Tells what is promised of a fault that was alone in its run. */
+  /** Records the expectations for a run's only fault. */
   static void tell(Harm harm, int channels, Observations observations) {
     harm.period()
         .ifPresent(period -> {
@@ -53,7 +53,9 @@ final class Spared {
     return fault != Fault.ALL_RESTARTED;
   }
 
-  /** How long those at home where it happens may notice it; empty if for as long as it lasts. */
+  /**
+   * Returns how long callers in the affected region may notice the fault; empty means throughout.
+   */
   private static Optional<Duration> noticedFor(Fault fault) {
     return switch (fault) {
       case ROLLING_RESTART,

@@ -4,15 +4,12 @@ import dev.weir.chaos.workload.Pacing;
 import java.time.Duration;
 import java.util.Random;
 
-/**
- * Sessions that do a few things without a break, and then nothing for a while: few operations a
- * second, of which many are close enough to each other to meet.
- */
+/** Paces sessions in short bursts, so that operations often overlap despite a low average rate. */
 final class Spells implements Pacing {
 
   private static final double GOES_ON = 0.7;
 
-  /** So many operations come together, on average. */
+  /** Mean number of operations per burst. */
   static final double TOGETHER = 1 / (1 - GOES_ON);
 
   private static final Duration BREAK = Duration.ofMillis(330);

@@ -4,9 +4,8 @@ import dev.weir.messages.Ticker;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Notes for how long this process stood still at most, as it shares its processors with all that it
- * harms: a thread that only wakes up again and again does so too late then. For people who read a
- * finding; no promise is judged by it.
+ * Measures this process's longest stall from a thread's late wake-ups, because it shares CPUs with
+ * the cluster. The figure is informational; no check uses it.
  */
 final class Standstills implements AutoCloseable {
 
@@ -16,7 +15,7 @@ final class Standstills implements AutoCloseable {
   private volatile long longestNanos;
   private volatile boolean closed;
 
-  /** Begins to look. */
+  /** Starts measuring. */
   Standstills(Ticker ticker) {
     this.ticker = ticker;
     Thread.ofPlatform().daemon().name("standstills").start(this::look);

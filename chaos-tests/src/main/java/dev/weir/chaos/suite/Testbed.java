@@ -24,12 +24,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What runs take place on, one after the other: region eu of three nodes, which things are done to,
- * region us of two, and a proxy before the database of eu. Whatever a run did to it is healed.
+ * The cluster shared by consecutive runs. Faults target eu, which has three nodes and a database
+ * proxy; us has two nodes. Each run heals its faults.
  */
 public final class Testbed implements AutoCloseable {
 
-  /** Second attempts that a node may make though little was asked: so few that waste is seen. */
+  /** The nodes' initial retry budget, kept small so that excess retries show. */
   static final int RETRY_CREDIT = 50;
 
   private static final int EU_NODES = 3;
@@ -50,11 +50,11 @@ public final class Testbed implements AutoCloseable {
   }
 
   /**
-   * Starts all; blocks until all nodes serve.
+   * Starts the cluster and blocks until all nodes serve.
    *
-   * @param instead a folder of classes that take the place of the nodes' own, if any
-   * @param directory for databases, configurations and logs
-   * @param records gets each run's finding and history
+   * @param instead an optional folder of classes that override the nodes' own
+   * @param directory holds databases, configurations and logs
+   * @param records receives each run's result and history
    */
   public static Testbed start(
       Optional<Path> instead,
@@ -89,7 +89,7 @@ public final class Testbed implements AutoCloseable {
     }
   }
 
-  /** Has a region's nodes find their database through a proxy, which is added to the others. */
+  /** Starts a database proxy, adds it to the list and returns node settings that use it. */
   private static Map<String, String> proxied(
       RegionPlan plan, Map<String, String> settings, List<DatabaseProxy> proxies) {
     DatabaseProxy proxy = DatabaseProxy.before(plan, PROXY_SEED);

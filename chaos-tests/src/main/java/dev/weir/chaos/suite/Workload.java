@@ -5,13 +5,13 @@ import dev.weir.chaos.workload.Quirks;
 import dev.weir.chaos.workload.Taste;
 import java.time.Duration;
 
-/** What the callers of a run like to do. */
+/** The traffic pattern of a run. */
 public enum Workload {
-  /** Most of them meet in one channel. */
+  /** Most operations target one channel. */
   HOT(new Taste(0.25, 0.8), 12),
-  /** They are everywhere alike. */
+  /** Operations are spread over all channels. */
   UNIFORM(Taste.USUAL, 30),
-  /** They write more than they read. */
+  /** Most operations are writes. */
   WRITE_HEAVY(new Taste(0.7, 0.1), 12);
 
   private static final Quirks QUIRKS = new Quirks(0.02, 0.1, 0.02, 0.1);

@@ -1,10 +1,9 @@
 /**
- * Runs of real processes under faults: a cluster, a load, a schedule, evidence that each fault was
- * there, and a verdict on all that was recorded.
+ * Chaos runs against real processes: apply load, inject scheduled faults, verify that they fired,
+ * and check the history.
  *
  * <p>Start at {@link dev.weir.chaos.suite.Testbed}, then {@link dev.weir.chaos.suite.ChaosRun};
- * what is run is in {@link dev.weir.chaos.suite.Schedules}. Everything blocks, and is for one
- * thread.
+ * {@link dev.weir.chaos.suite.Schedules} lists the runs. Methods block and are not thread-safe.
  */
 @NullMarked
 package dev.weir.chaos.suite;

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
-/** Reads all that a channel holds, page by page. Blocks. */
+/** Reads a whole channel, page by page. Blocks. */
 public final class ChannelContents {
 
   private static final int LIMIT = 200;
@@ -29,9 +29,9 @@ public final class ChannelContents {
   private final Ticker ticker;
 
   /**
-   * What one client reads at a level, in no session.
+   * Reads without a session.
    *
-   * @param ticker the client's
+   * @param ticker the client's ticker
    */
   public ChannelContents(WeirClient client, ReadLevel level, Ticker ticker) {
     this.client = client;

@@ -24,9 +24,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chat load through one client: mostly reads of channels' newest pages, some appends, a few
- * channels much more popular than others and one of them hot. Open loop: requests are due at a
- * fixed rate, whatever becomes of the earlier ones.
+ * Open-loop chat load through one client: reads of newest pages and some appends, at a fixed rate.
+ * Channel popularity is skewed, and one channel is hot.
  */
 public final class ChatLoad implements AutoCloseable {
 
@@ -60,10 +59,9 @@ public final class ChatLoad implements AutoCloseable {
   }
 
   /**
-   * Load on other channels, where those are people's.
+   * Creates a load on the given channels, for databases that also hold real data.
    *
-   * @param hot the channel that everybody looks at
-   * @param firstChannel of all the others
+   * @param firstChannel the first of the other channels
    */
   public ChatLoad(
       WeirClient client,
@@ -81,7 +79,7 @@ public final class ChatLoad implements AutoCloseable {
     this.ticker = ticker;
   }
 
-  /** Has each append told that was acknowledged, on any thread. */
+  /** Sets a listener for acknowledged appends. It may run on any thread. */
   public void onAcknowledged(Consumer<Append> listener) {
     acknowledged = listener;
   }
@@ -94,7 +92,7 @@ public final class ChatLoad implements AutoCloseable {
             this::sendWhatIsDue, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Sends no more; requests in flight still come in. */
+  /** Stops sending. Requests in flight still complete. */
   @Override
   public void close() {
     if (ticking != null) {
@@ -102,12 +100,11 @@ public final class ChatLoad implements AutoCloseable {
     }
   }
 
-  /** What came of all requests. */
   public Tally total() {
     return total;
   }
 
-  /** What came in since the last call: for a line now and then, a few stragglers may be missing. */
+  /** Returns the statistics since the last call. They may miss concurrent completions. */
   public Tally interval() {
     Tally before = interval;
     interval = new Tally();
@@ -176,7 +173,8 @@ public final class ChatLoad implements AutoCloseable {
     if (random.nextDouble() < config.hotShare()) {
       return hot;
     }
-    // The square of a uniform number favours low channels: a tenth of them gets a third.
+    // The product of two uniform numbers gives the lowest tenth of the channels a third of the
+    // load.
     double skewed = random.nextDouble() * random.nextDouble();
     return new ChannelId(firstChannel + (long) (skewed * config.channels()));
   }

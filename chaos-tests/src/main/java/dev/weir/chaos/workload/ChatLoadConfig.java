@@ -3,15 +3,14 @@ package dev.weir.chaos.workload;
 import java.time.Duration;
 
 /**
- * What load to make.
+ * Settings of a {@link ChatLoad}.
  *
- * @param requestsPerSecond of one region, open loop: sent whether or not earlier ones were
- *     answered; 1 to 1,000,000
- * @param appendShare of the requests, 0 to 1; the rest reads a channel's newest page
- * @param channels how many there are, 2 to 10,000,000; their popularity falls with their number
- * @param hotShare of the requests that go to the one hot channel, 0 to 1
- * @param pageLimit messages of a page, 1 to 1,000
- * @param timeout of each request
+ * @param requestsPerSecond per region, 1 to 1,000,000
+ * @param appendShare the fraction of appends; the other requests read a newest page
+ * @param channels 2 to 10,000,000; lower numbers are more popular
+ * @param hotShare the fraction of requests for the hot channel
+ * @param pageLimit messages per page, 1 to 1,000
+ * @param timeout per request
  */
 public record ChatLoadConfig(
     int requestsPerSecond,

@@ -19,12 +19,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Readers who come all at once, beside the sessions whose history is recorded: of each it is only
- * known whether he was answered, and in time. Never blocks; any thread.
+ * Sends extra requests that stay out of the history. Checks only that each ends in time and without
+ * an internal error. Thread-safe and non-blocking.
  */
 public final class Crowd {
 
-  /** How late an outcome may be. */
+  /** Tolerance past the deadline. */
   private static final long GRACE_NANOS = 50_000_000;
 
   private static final int MOST_TOLD = 5;
@@ -40,11 +40,9 @@ public final class Crowd {
   private long underWay;
 
   /**
-   * Nobody yet.
+   * Creates readers for the channels of the recorded load.
    *
-   * @param firstChannel of the load
-   * @param channels of the load
-   * @param explained told how each answer came about, and when it was asked for
+   * @param explained receives each answer's explanation and the request's start time
    */
   public Crowd(
       long firstChannel, int channels, Ticker ticker, ObjLongConsumer<Explanation> explained) {
@@ -54,22 +52,20 @@ public final class Crowd {
     this.ticker = ticker;
   }
 
-  /** One of the channels of the load. */
+  /** Picks a random channel of the load. */
   public ChannelId channel(RandomGenerator random) {
     return new ChannelId(firstChannel + random.nextInt(channels));
   }
 
-  /** A reader of a channel's newest page. */
   public void reads(WeirClient client, ChannelId channel) {
     ask(client, new History(channel, Slice.newest(), 20));
   }
 
-  /** A reader whom no other one can ride with. */
+  /** Sends a read that cannot coalesce with any other. */
   public void looksFor(WeirClient client, ChannelId channel, RandomGenerator random) {
     ask(client, new Get(channel, new MessageId(random.nextLong() >>> 1)));
   }
 
-  /** Anybody asks anything. */
   public void ask(WeirClient client, Request<?> request) {
     Call call = client.call().explain();
     long asked = ticker.nanos();
@@ -113,7 +109,6 @@ public final class Crowd {
     }
   }
 
-  /** All who asked. */
   public synchronized long asked() {
     return asked;
   }
@@ -122,17 +117,16 @@ public final class Crowd {
     return answered;
   }
 
-  /** Those who were told why not. */
+  /** The number of failed requests. */
   public synchronized long refused() {
     return refused;
   }
 
-  /** Those who still wait. */
   public synchronized long underWay() {
     return underWay;
   }
 
-  /** Outcomes that nobody should have. */
+  /** The first few late outcomes, internal errors and protocol errors. */
   public synchronized List<String> defects() {
     return List.copyOf(defects);
   }

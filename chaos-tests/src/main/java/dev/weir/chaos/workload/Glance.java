@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read that a session does not wait for: it goes on with other things meanwhile, whose answers
- * may overtake this one. One at a time. Safe for any thread.
+ * A read that overlaps the session's next operations, whose answers may overtake it. A session has
+ * at most one. Thread-safe.
  */
 final class Glance {
 
@@ -29,10 +29,10 @@ final class Glance {
   }
 
   /**
-   * Begins one; never blocks.
+   * Starts the read without blocking.
    *
-   * @param number the session's
-   * @param channel the channel's number among those of the load
+   * @param number the session's number
+   * @param channel the channel's number in the load
    */
   void begin(int number, Session session, int channel, History history, Call call, Terms terms) {
     long now = load.nanos();
@@ -61,7 +61,7 @@ final class Glance {
             });
   }
 
-  /** Records one that is under way as it is now, and takes no notice of how it ends. */
+  /** Records a pending read as having no outcome, and ignores its result. */
   void breakOff() {
     Underway begun = underway.getAndSet(null);
     if (begun != null) {

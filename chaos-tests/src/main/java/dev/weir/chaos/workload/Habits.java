@@ -3,17 +3,14 @@ package dev.weir.chaos.workload;
 import java.time.Duration;
 
 /**
- * What the sessions of a load do beside reading and writing. Shares are from 0 to 1.
+ * How the sessions of a load behave. Fractions range from 0 to 1.
  *
- * @param switches of the operations before which a session changes over to any client
- * @param handsAbroad whether a session takes over from any other; else only from one that is at
- *     home where it is
- * @param strong of the reads, that are to see what anybody was acknowledged
- * @param eventual of the reads, that are promised nothing
- * @param everyRegion of the writes, that every region is to keep
- * @param thinks how long a session waits after each answer
- * @param quirks what they do in some loads alone
- * @param taste what they like to do, and where
+ * @param switches the fraction of operations before which a session moves to a random client
+ * @param handsAbroad whether a session may adopt the token of a session with another home
+ * @param strong the fraction of STRONG reads
+ * @param eventual the fraction of EVENTUAL reads
+ * @param everyRegion the fraction of EVERY_REGION writes
+ * @param thinks the pause after each answer
  */
 public record Habits(
     double switches,
@@ -25,7 +22,7 @@ public record Habits(
     Quirks quirks,
     Taste taste) {
 
-  /** Sessions that change over between clients all the time, and never wait. */
+  /** Sessions that switch clients often and have no think time. */
   public static final Habits WANDERING = new Habits(0.1, true, 0, 0, 0, Duration.ZERO);
 
   public Habits {
@@ -39,7 +36,7 @@ public record Habits(
     }
   }
 
-  /** Sessions of the usual taste. */
+  /** Uses the default operation mix. */
   public Habits(
       double switches,
       boolean handsAbroad,
@@ -51,7 +48,7 @@ public record Habits(
     this(switches, handsAbroad, strong, eventual, everyRegion, thinks, quirks, Taste.USUAL);
   }
 
-  /** Sessions without quirks. */
+  /** Uses the default operation mix and no rare behaviour. */
   public Habits(
       double switches,
       boolean handsAbroad,
@@ -62,13 +59,13 @@ public record Habits(
     this(switches, handsAbroad, strong, eventual, everyRegion, thinks, Quirks.NONE);
   }
 
-  /** The same, but for a share of the operations that repeat a write. */
+  /** Returns a copy with this fraction of repeated writes. */
   public Habits repeating(double share) {
     return with(
         new Quirks(share, quirks.revisits(), quirks.glances(), quirks.follows(), quirks.returns()));
   }
 
-  /** The same, but for a share of the pages that are read since a message or around it. */
+  /** Returns a copy with this fraction of {@code since} and {@code around} reads. */
   public Habits returning(double share) {
     return with(
         new Quirks(quirks.repeats(), quirks.revisits(), quirks.glances(), quirks.follows(), share));
@@ -78,7 +75,7 @@ public record Habits(
     return new Habits(switches, handsAbroad, strong, eventual, everyRegion, thinks, others, taste);
   }
 
-  /** Sessions that stay with the client of their home, and wait after each answer. */
+  /** Sessions that stay with their client and pause after each answer. */
   public static Habits settled(Duration thinks) {
     return new Habits(0, true, 0, 0, 0, thinks);
   }

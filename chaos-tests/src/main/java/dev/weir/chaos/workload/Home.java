@@ -2,10 +2,5 @@ package dev.weir.chaos.workload;
 
 import dev.weir.client.WeirClient;
 
-/**
- * Where sessions are at home.
- *
- * @param region its number
- * @param client what they ask
- */
+/** A client and the number of its home region. */
 public record Home(int region, WeirClient client) {}

@@ -14,15 +14,14 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /**
- * What a client of a later version says on a connection: it speaks this one, too, and says things
- * in its requests that nobody here knows. There is no version before the first. Not thread-safe.
+ * Encodes the frames of a future client that also supports this protocol version. Its requests
+ * carry an unknown extension. Not thread-safe.
  */
 public final class LaterVersion {
 
-  /** Where the extensions of a request begin. */
   private static final int EXTENSIONS_AT = 19;
 
-  /** An extension that may be passed over: tag, length, and what it holds. */
+  /** An optional extension: tag, length, value. */
   private static final byte[] UNKNOWN = {77, 0, 3, 1, 2, 3};
 
   private static final int LATER = Codec.VERSION + 3;
@@ -31,12 +30,10 @@ public final class LaterVersion {
   private final ByteArrayOutputStream unread = new ByteArrayOutputStream();
   private long nextId;
 
-  /** The first thing that it says. */
   public ByteBuffer hello() {
     return frame(new Query.Hello(Codec.VERSION, LATER, Payload.EMPTY, "later"), false);
   }
 
-  /** Asks for a page. */
   public ByteBuffer ask(History history) {
     return frame(new Query.Ask(history, ReadLevel.SESSION), true);
   }
@@ -62,9 +59,9 @@ public final class LaterVersion {
   }
 
   /**
-   * Takes in what came back; returns how many answers it completed.
+   * Consumes received bytes and returns the number of completed answers.
    *
-   * @throws IllegalStateException if one of them says that a request was not understood
+   * @throws IllegalStateException if the node did not understand a request
    */
   public int hear(byte[] some) {
     unread.writeBytes(some);

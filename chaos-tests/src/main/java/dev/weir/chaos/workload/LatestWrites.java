@@ -10,15 +10,15 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The latest writes of one session, at most {@value #MAX}, to be asked for again. */
+/** The last {@value #MAX} writes of a session, kept for repeating them. */
 final class LatestWrites {
 
   private static final int MAX = 8;
 
   /**
-   * One of them.
+   * A write as it was sent.
    *
-   * @param channel the channel's number among those of the load
+   * @param channel the channel's number in the load
    */
   record Asked(
       int channel, Request<Acknowledged> request, Action.Write write, Durability durability) {}
@@ -30,7 +30,6 @@ final class LatestWrites {
     this.random = random;
   }
 
-  /** Adds one, and forgets the oldest if there are too many. */
   void add(Asked asked) {
     if (all.size() == MAX) {
       all.removeFirst();
@@ -38,7 +37,7 @@ final class LatestWrites {
     all.addLast(asked);
   }
 
-  /** Any of them, which stays among them. */
+  /** Picks a random write without removing it. */
   Optional<Asked> any() {
     return all.isEmpty()
         ? Optional.empty()

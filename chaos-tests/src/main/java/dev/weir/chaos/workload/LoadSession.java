@@ -41,13 +41,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@link Session} after the other, in which one operation follows the other, each recorded. It
- * reads mostly, changes messages of its own, goes on at another client now and then, and gives its
- * session up now and then for what another one saw.
+ * One simulated user that runs and records operations in a {@link Session}. It reads, changes its
+ * own messages, switches clients and sometimes adopts another session's token.
  *
- * <p>What comes before what is what the checker believes: a session keeps an answer's token before
- * the operation is stamped as ended, and a hand-over is stamped before the other's token is asked
- * for.
+ * <p>The checker relies on two orderings. An operation's end is stamped after the session stores
+ * its token. A hand-over is stamped before the other session's token is read.
  */
 final class LoadSession {
 
@@ -56,10 +54,10 @@ final class LoadSession {
   private static final int[] LIMITS = {5, 20};
 
   /**
-   * Which session it is now, and where.
+   * The session in use.
    *
-   * @param number the history's
-   * @param home its home's place among those of the load
+   * @param number its number in the history
+   * @param home the index of its client
    */
   private record Seat(int number, int home, Session session) {}
 
@@ -68,24 +66,24 @@ final class LoadSession {
   private final OwnMessages own;
   private final LatestWrites latest;
 
-  /** What the next answer is for; nothing between two operations. */
+  /** Null between operations. */
   private final AtomicReference<@Nullable Underway> underway = new AtomicReference<>();
 
   private final Glance glance;
   private final Map<Integer, List<Message>> lastSeen = new HashMap<>();
 
-  /** Others look at it when they take it over. */
+  /** Volatile because other sessions read it for a hand-over. */
   private volatile Seat seat;
 
   private int channel;
 
-  /** Of the channel that the session stays with; whoever has just written looks for it. */
+  /** The last message written in the current channel. Reads prefer it. */
   private @Nullable MessageId lastWritten;
 
   /**
-   * A session that has seen nothing.
+   * Creates a fresh session.
    *
-   * @param home its home's place among those of the load
+   * @param home the index of its client
    */
   LoadSession(int number, int home, SessionLoad load, SplittableRandom random) {
     this.load = load;
@@ -96,7 +94,7 @@ final class LoadSession {
     this.seat = new Seat(number, home, load.homes().get(home).client().session());
   }
 
-  /** Begins the next operation, if there is to be one; never blocks. */
+  /** Starts the next operation, if any remain. Never blocks. */
   void next() {
     if (!load.claim()) {
       if (glance.isUnderWay()) {
@@ -138,7 +136,7 @@ final class LoadSession {
     }
   }
 
-  /** Its home's place among those of the load. */
+  /** The index of the current client. */
   int home() {
     return seat.home();
   }
@@ -159,7 +157,6 @@ final class LoadSession {
     load.goOn(this);
   }
 
-  /** Goes on from what a session has seen so far. */
   private void sit(int number, int home, Session from) {
     seat = new Seat(number, home, load.homes().get(home).client().session(from.token()));
   }
@@ -242,7 +239,7 @@ final class LoadSession {
     ask(request, startedNanos, write, terms(ReadLevel.SESSION, durability), answered);
   }
 
-  /** Asks for a write again, as who does not know that he was heard. */
+  /** Resends an earlier write, like a client that missed the acknowledgement. */
   private void repeat(LatestWrites.Asked asked) {
     channel = asked.channel();
     lastWritten = new MessageId(asked.write().message());
@@ -296,7 +293,7 @@ final class LoadSession {
     return read(asked, page);
   }
 
-  /** A page that was read, as it is recorded. */
+  /** Converts a page to its recorded form. */
   static Action read(History asked, Page page) {
     return new Action.Read(Coverage.of(asked, page), sightings(page.messages()));
   }
@@ -312,9 +309,9 @@ final class LoadSession {
   }
 
   /**
-   * Asks about the channel that the session is at, records what came of it, and goes on.
+   * Sends a request, records the outcome and schedules the next operation.
    *
-   * @param unanswered what is recorded if no answer comes
+   * @param unanswered the action to record on failure
    */
   private <A extends Answer> void ask(
       Request<A> request,
@@ -362,7 +359,7 @@ final class LoadSession {
     }
   }
 
-  /** Records what is under way as it is now, and takes no notice of how it ends. Any thread. */
+  /** Records pending operations as having no outcome, and ignores their results. Thread-safe. */
   void breakOff() {
     glance.breakOff();
     Underway begun = underway.getAndSet(null);

@@ -9,19 +9,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Messages that one session appended and may change, at most {@value #MAX}: of each it is the only
- * writer, and counts its versions.
+ * Up to {@value #MAX} messages that a session appended. It is their only writer and numbers their
+ * versions.
  */
 final class OwnMessages {
 
   private static final int MAX = 32;
 
   /**
-   * One of them.
+   * A message's latest attempted version.
    *
-   * @param channel the channel's number among those of the load
-   * @param version the latest one that was tried
-   * @param atMicros when that was written, by its writer's clock
+   * @param channel the channel's number in the load
+   * @param atMicros the version's timestamp
    */
   record Own(int channel, MessageId id, int version, long atMicros) {}
 
@@ -31,9 +30,9 @@ final class OwnMessages {
   private Optional<Own> deleted = Optional.empty();
 
   /**
-   * None yet.
+   * Creates an empty set.
    *
-   * @param defects told when a clock runs behind what its session has written
+   * @param defects notified if the clock is behind an earlier edit
    */
   OwnMessages(RandomGenerator random, Consumer<String> defects) {
     this.random = random;
@@ -44,7 +43,7 @@ final class OwnMessages {
     return all.isEmpty();
   }
 
-  /** Adds a message; forgets another if there are too many. */
+  /** Adds a message, evicting a random one if the set is full. */
   void appended(int channel, MessageId id) {
     if (all.size() == MAX) {
       takeAny();
@@ -52,14 +51,14 @@ final class OwnMessages {
     all.add(new Own(channel, id, Version.APPENDED, id.unixMicros()));
   }
 
-  /** Any of the messages, at its next version. */
+  /** Advances a random message to its next version. */
   Own edit(long nowMicros) {
     Own next = next(takeAny(), nowMicros);
     all.add(next);
     return next;
   }
 
-  /** Any of the messages, as it is deleted: no longer among them. */
+  /** Removes a random message and returns it with the deletion's timestamp. */
   Own delete(long nowMicros) {
     Own last = next(takeAny(), nowMicros);
     deleted = Optional.of(last);
@@ -70,7 +69,7 @@ final class OwnMessages {
     return deleted.isPresent();
   }
 
-  /** The one that was deleted last, at its next version: as who does not know that it is gone. */
+  /** Advances the last deleted message, like an editor that missed the deletion. */
   Own editDeleted(long nowMicros) {
     Own next = next(deleted.orElseThrow(), nowMicros);
     deleted = Optional.of(next);

@@ -5,14 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** When the sessions of a load go on. */
+/** Schedules the next operation of a session. */
 @FunctionalInterface
 public interface Pacing {
 
-  /** Has a task run, which never blocks, after a while that may be zero. */
+  /** Runs a non-blocking task after the delay, which may be zero. */
   void after(Duration delay, Runnable task);
 
-  /** By the machine's clock, on an executor's threads. */
+  /** Paces in real time on the executor. */
   static Pacing on(Executor executor) {
     return (delay, task) -> {
       if (delay.isZero()) {

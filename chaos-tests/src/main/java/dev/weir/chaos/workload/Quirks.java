@@ -5,21 +5,17 @@ import dev.weir.messages.Slice;
 import java.util.random.RandomGenerator;
 
 /**
- * What not every load does: what is only ever wrong then would go unnoticed else. Shares are from 0
- * to 1.
+ * Unusual session behaviour that exposes specific bugs. All values are fractions from 0 to 1.
  *
- * @param repeats of the operations, that ask word for word for one of the session's latest writes
- *     again, whatever became of it
- * @param revisits of the deletions, in whose place a message is edited that the session has deleted
- * @param glances of the operations, beside which the session reads something else at the same time
- * @param follows of the moves to another channel, that go where somebody has just begun to write
- * @param returns of the pages after a message, in place of which a page since it or around it is
- *     read
+ * @param repeats operations that resend a recent write, regardless of its outcome
+ * @param revisits deletions replaced by an edit of a deleted message
+ * @param glances operations accompanied by a concurrent read
+ * @param follows channel changes that go to the most recently written channel
+ * @param returns {@code after} reads replaced by {@code since} or {@code around}
  */
 public record Quirks(
     double repeats, double revisits, double glances, double follows, double returns) {
 
-  /** None. */
   public static final Quirks NONE = new Quirks(0, 0, 0, 0, 0);
 
   public Quirks {
@@ -30,12 +26,12 @@ public record Quirks(
     Shares.require("pages since and around a message", returns);
   }
 
-  /** Those of sessions that never read since a message or around it. */
+  /** Without {@code since} and {@code around} reads. */
   public Quirks(double repeats, double revisits, double glances, double follows) {
     this(repeats, revisits, glances, follows, 0);
   }
 
-  /** How a session goes on from a message that it knows, which is to be on the page. */
+  /** Picks a slice that starts at or surrounds the message. */
   Slice from(MessageId id, RandomGenerator random) {
     MessageId below = new MessageId(id.value() - 1);
     if (returns == 0 || random.nextDouble() >= returns) {

@@ -27,8 +27,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Many sessions on a few channels, through some clients, each of which may know other nodes: what
- * they did and saw is recorded, to be checked. Closed loop: a session asks when it was answered.
+ * Closed-loop load of many sessions on a few channels, through several clients. Records every
+ * operation for the checks.
  */
 public final class SessionLoad {
 
@@ -50,22 +50,20 @@ public final class SessionLoad {
   private final AtomicInteger sessionsBegun;
   private final CountDownLatch running;
 
-  /** The channel that somebody began to write to last. */
   private volatile int news;
 
   private final List<LoadSession> sessions;
 
   /**
-   * A load that has not begun.
+   * Creates a load that runs in real time.
    *
-   * @param homes the sessions begin with them in turn; whether they change over, their habits say
+   * @param homes assigned to the sessions round robin
    * @param executor runs the sessions, which never block
    */
   public SessionLoad(List<Home> homes, SessionLoadConfig config, Ticker ticker, Executor executor) {
     this(homes, config, ticker, Pacing.on(executor));
   }
 
-  /** A load of which somebody else says when it goes on. */
   public SessionLoad(List<Home> homes, SessionLoadConfig config, Ticker ticker, Pacing pacing) {
     this.homes = List.copyOf(homes);
     this.config = config;
@@ -84,7 +82,7 @@ public final class SessionLoad {
             .toList();
   }
 
-  /** Runs all operations; blocks until the last one has ended, and says each second how far. */
+  /** Blocks until all operations have ended, and reports progress every second. */
   public RecordedHistory run(Consumer<String> progress) throws InterruptedException {
     long begun = ticker.nanos();
     start();
@@ -97,39 +95,35 @@ public final class SessionLoad {
     return history;
   }
 
-  /** Begins; does not wait. */
+  /** Starts the sessions without blocking. */
   public void start() {
     sessions.forEach(this::goOn);
   }
 
-  /** Begins no more operations, and blocks until those under way have ended. */
+  /** Stops the load and waits for pending operations. */
   public RecordedHistory stop() throws InterruptedException {
     finish();
     running.await();
     return history;
   }
 
-  /** Begins no more operations; does not wait for those under way. */
+  /** Stops the load without waiting. */
   public void finish() {
     claimed.set(config.operations());
   }
 
-  /**
-   * Begins no more operations, and records those that are under way as what nobody has told
-   * anything up to now: what becomes of them later is not recorded. Does not wait.
-   */
+  /** Stops the load without waiting, and records pending operations as having no outcome. */
   public RecordedHistory closeBooks() {
     finish();
     sessions.forEach(LoadSession::breakOff);
     return history;
   }
 
-  /** Whether no operation is under way, nor will be. */
+  /** Whether all sessions have ended. */
   public boolean isOver() {
     return running.getCount() == 0;
   }
 
-  /** What was recorded so far. */
   public RecordedHistory history() {
     return history;
   }
@@ -139,34 +133,33 @@ public final class SessionLoad {
     return failures.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
-  /** Failures by code, for people. */
   public String failuresByCode() {
     return failures.toString();
   }
 
-  /** The first failure of each code, in its own words. */
+  /** The message of the first failure with each code. */
   public Map<ErrorCode, String> examples() {
     return Map.copyOf(examples);
   }
 
   /**
-   * What a failure says of a write: exactly as much as is promised of its code, so that a checker
-   * sees if it is not kept.
+   * Maps an error code to exactly the outcome that it promises, so that the checks test the
+   * promise.
    */
   static Outcome outcome(ErrorCode code) {
     return code.isUndone() ? Outcome.FAILED : Outcome.UNKNOWN;
   }
 
   /**
-   * Messages that a client named before one that it had shown, so that whoever follows a channel
-   * from what was shown would never meet them; and changes that a session's clock dated before an
-   * earlier one, which would win. Nothing, as long as clocks are within bounds.
+   * Describes ids generated below an id that the client had returned, which followers would miss.
+   * Also describes changes dated before an earlier edit, which would be lost. Empty while clocks
+   * stay within bounds.
    */
   public List<String> misnamed() {
     return List.copyOf(misnamed);
   }
 
-  /** The newest message that the client of a home has shown anybody. */
+  /** The highest message id that the client has returned. */
   long newestShown(int home) {
     return newestShown.get(home);
   }
@@ -200,7 +193,7 @@ public final class SessionLoad {
     examples.putIfAbsent(failure.code(), failure.getMessage());
   }
 
-  /** Has each operation told that was recorded, at once, on the thread that had its outcome. */
+  /** Sets a listener that runs on the completing thread when an operation is recorded. */
   public void onRecorded(Consumer<Operation> told) {
     listener = told;
   }
@@ -218,9 +211,6 @@ public final class SessionLoad {
     return config.channels();
   }
 
-  /**
-   * Where there is something new, or will be in a moment: readers come when something is written.
-   */
   int news() {
     return news;
   }
@@ -241,12 +231,15 @@ public final class SessionLoad {
     return homes;
   }
 
-  /** A number that no session has had. */
+  /** Returns an unused session number. */
   int nextSession() {
     return sessionsBegun.getAndIncrement();
   }
 
-  /** Any session, or any of those that began at home where one is; itself if none did. */
+  /**
+   * Picks the source of a hand-over. Unless hand-overs cross regions, it started on the caller's
+   * client. Falls back to the caller.
+   */
   LoadSession anySession(RandomGenerator random, LoadSession asking) {
     int any = random.nextInt(sessions.size());
     if (config.habits().handsAbroad()) {

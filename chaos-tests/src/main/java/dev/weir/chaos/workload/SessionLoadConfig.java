@@ -1,14 +1,13 @@
 package dev.weir.chaos.workload;
 
 /**
- * What sessions to run.
+ * Settings of a {@link SessionLoad}.
  *
- * @param sessions at once, each with one operation under way; 1 to 100,000
- * @param operations of all together, 1 to 100,000,000
- * @param firstChannel the number of the first channel; nobody else may write to any
- * @param channels that they share, 1 to 10,000
- * @param seed of what they choose; what comes of it depends on time, too
- * @param habits what they do beside reading and writing
+ * @param sessions concurrent sessions, 1 to 100,000
+ * @param operations the total, 1 to 100,000,000
+ * @param firstChannel the first channel id; the load must be the only writer of its channels
+ * @param channels 1 to 10,000
+ * @param seed seeds the sessions' choices; results also depend on timing
  */
 public record SessionLoadConfig(
     int sessions, long operations, long firstChannel, int channels, long seed, Habits habits) {
@@ -19,7 +18,7 @@ public record SessionLoadConfig(
     requireWithin("channels", channels, 10_000);
   }
 
-  /** Of sessions that wander between the clients. */
+  /** Uses sessions that switch clients. */
   public SessionLoadConfig(
       int sessions, long operations, long firstChannel, int channels, long seed) {
     this(sessions, operations, firstChannel, channels, seed, Habits.WANDERING);

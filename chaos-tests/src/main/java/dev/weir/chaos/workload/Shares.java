@@ -1,6 +1,6 @@
 package dev.weir.chaos.workload;
 
-/** What is a part of something. Stands by itself, so that no class needs another one to begin. */
+/** Validates fractions. A separate class avoids an initialisation cycle between its users. */
 final class Shares {
 
   private Shares() {}

@@ -2,10 +2,7 @@ package dev.weir.chaos.workload;
 
 import java.util.random.RandomGenerator;
 
-/**
- * Sentences that people might write: of believable length, not of believable sense. The words are
- * many enough that a page of messages rarely shows one sentence twice.
- */
+/** Generates chat sentences of realistic length. A page rarely contains the same sentence twice. */
 final class SmallTalk {
 
   private static final String[] OPENINGS = {

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 
 /**
- * What came of the requests of a load. Latencies count from when a request was due, not from when
- * it was sent: a load generator that falls behind must not hide it.
+ * Latencies and errors of a load. Latency counts from a request's due time, to avoid coordinated
+ * omission.
  */
 public final class Tally {
 
@@ -49,7 +49,7 @@ public final class Tally {
     return appends.getTotalCount();
   }
 
-  /** Answers of the database of a region, by its number. */
+  /** The number of answers from the region's database. */
   public long answeredBy(int region) {
     return answers.get(region);
   }
@@ -59,7 +59,6 @@ public final class Tally {
     return errors.values().stream().mapToLong(LongAdder::sum).sum();
   }
 
-  /** Failures by code, for people. */
   public String errorsByCode() {
     return errors.toString();
   }
@@ -69,7 +68,6 @@ public final class Tally {
     return reads.getValueAtPercentile(percentile) / 1_000.0;
   }
 
-  /** The slowest of all, in milliseconds. */
   public double slowestMillis() {
     return Math.max(reads.getMaxValue(), appends.getMaxValue()) / 1_000.0;
   }
@@ -79,7 +77,6 @@ public final class Tally {
     return appends.getValueAtPercentile(percentile) / 1_000.0;
   }
 
-  /** Adds what another tally holds. */
   public void add(Tally other) {
     reads.add(other.reads);
     appends.add(other.appends);

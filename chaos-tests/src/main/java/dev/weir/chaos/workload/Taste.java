@@ -3,15 +3,14 @@ package dev.weir.chaos.workload;
 import java.util.random.RandomGenerator;
 
 /**
- * What sessions like to do, and where.
+ * The mix of operations and channels.
  *
- * @param writes of the operations, 0 to 1; half of them append, a third edits, the rest deletes
- * @param hot how many of those who move on go to the one channel that everybody likes, 0 to 1; the
- *     others go anywhere
+ * @param writes the fraction of writes; of these, half append, a third edit and the rest delete
+ * @param hot the fraction of channel changes that go to the hot channel
  */
 public record Taste(double writes, double hot) {
 
-  /** Reads mostly, anywhere. */
+  /** 70 % reads and no hot channel. */
   public static final Taste USUAL = new Taste(0.3, 0);
 
   private static final double APPENDS = 1 / 2.0;
@@ -24,22 +23,22 @@ public record Taste(double writes, double hot) {
     }
   }
 
-  /** Up to where on a die from 0 to 1 an operation reads. */
+  /** The probability of a read. */
   double reads() {
     return 1 - writes;
   }
 
-  /** Up to where it appends. */
+  /** The cumulative probability of a read or append. */
   double appends() {
     return reads() + APPENDS * writes;
   }
 
-  /** Up to where it edits; beyond it deletes. */
+  /** The cumulative probability of a read, append or edit. */
   double edits() {
     return reads() + EDITS * writes;
   }
 
-  /** Where somebody moves on to, of so many channels. */
+  /** Picks a session's next channel. */
   int channel(RandomGenerator random, int channels) {
     return hot > 0 && random.nextDouble() < hot ? 0 : random.nextInt(channels);
   }

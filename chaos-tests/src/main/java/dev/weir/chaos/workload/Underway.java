@@ -8,18 +8,16 @@ import dev.weir.chaos.history.Terms;
 import dev.weir.chaos.history.Told;
 
 /**
- * An operation that was begun and has not ended: whatever becomes of it is recorded once.
+ * A started operation that has not been recorded yet.
  *
- * @param unanswered what is recorded if no answer comes
+ * @param unanswered the action to record on failure
  */
 record Underway(int session, int channel, Action unanswered, long startedNanos, Terms terms) {
 
-  /** As it was answered. */
   Operation answered(Action action, long endedNanos, Told told) {
     return ended(action, Outcome.OK, endedNanos, told);
   }
 
-  /** Without an answer. */
   Operation unanswered(Outcome outcome, long endedNanos, Told told) {
     return ended(unanswered, outcome, endedNanos, told);
   }

@@ -1,10 +1,9 @@
 /**
- * Load that looks like chat, and what came of it: latencies, or a history to be checked.
+ * Chat-like load generators.
  *
- * <p>{@link dev.weir.chaos.workload.ChatLoad} is for how fast, {@link
- * dev.weir.chaos.workload.SessionLoad} for whether it is right. The first sends at a fixed rate by
- * one scheduler thread, the second as its sessions are answered; both are answered on the client's
- * threads.
+ * <p>{@link dev.weir.chaos.workload.ChatLoad} measures latency and sends at a fixed rate from one
+ * thread. {@link dev.weir.chaos.workload.SessionLoad} is closed-loop and records a history for the
+ * checks. Both receive answers on the client's threads.
  */
 @NullMarked
 package dev.weir.chaos.workload;

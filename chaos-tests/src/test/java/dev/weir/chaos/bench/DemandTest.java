@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DemandTest {
 
-  /** Nobody listens there. */
+  /** No process listens on this port. */
   private static final NodePlan NOBODY = NodePlan.local("nobody", 1);
 
   @Test

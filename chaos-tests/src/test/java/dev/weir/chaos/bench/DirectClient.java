@@ -19,9 +19,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/**
- * Asks one node, whoever owns the channel: a client that follows no table and knows nobody else.
- */
+/** A client that sends every request to one node and ignores the range table. */
 final class DirectClient implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -40,7 +38,7 @@ final class DirectClient implements AutoCloseable {
     say(new Query.Hello(Codec.VERSION, Codec.VERSION, Payload.EMPTY, "direct"));
   }
 
-  /** A name that sorts after a time in microseconds since 1970. */
+  /** Generates an id that sorts after a Unix time in microseconds. */
   MessageId name(long seenMicros) throws IOException {
     return ((Reply.Named) say(new Query.NameMessage(seenMicros))).id();
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What the bench of flights lets pass. */
+/** The pass criteria of the flights benchmark. */
 class FlightsBarsTest {
 
   private static final Seen ENOUGH = new Seen(700, 700, 10, 10, 10, 0, 0);

@@ -7,7 +7,7 @@ import dev.weir.chaos.bench.OverloadBench.Result;
 import dev.weir.chaos.bench.OverloadBench.Trial;
 import org.junit.jupiter.api.Test;
 
-/** What the bench of overload lets pass. */
+/** The pass criteria of the overload benchmark. */
 class OverloadBarsTest {
 
   private static final double PEAK = 1_000;

@@ -34,15 +34,15 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two channels, each with 300 readers who ask for what is new. In one of them, 20 people page
- * forward through old messages as fast as they can. They must not keep the others waiting: at the
- * same moment, on the same node, reads there take less than twice as long as in the quiet channel.
+ * Readers of old pages must not delay followers. Two channels on one node have 300 followers each.
+ * In one, 20 readers also page through old messages at full speed. Its followers' reads must take
+ * less than twice as long as in the other.
  */
 @Tag("long")
 @Tag("longest")
 class PagersBesideFollowersIT {
 
-  /** Below those that the system gives to outgoing connections. */
+  /** Below the ephemeral port range. */
   private static final int BASE_PORT = 22_000 + (int) (ProcessHandle.current().pid() % 900);
 
   private static final String DATABASE = "127.11.0." + (1 + ProcessHandle.current().pid() % 250);
@@ -63,7 +63,7 @@ class PagersBesideFollowersIT {
   private final AtomicLong pages = new AtomicLong();
   private volatile boolean counting;
 
-  /** What the reads of a channel took, in nanoseconds. */
+  /** A channel's read latencies, in nanoseconds. */
   private record Times(Queue<Long> nanos) {
 
     Times() {
@@ -134,7 +134,7 @@ class PagersBesideFollowersIT {
     }
   }
 
-  /** Asks once a second, from the last message on that it has seen. */
+  /** Polls once a second for messages after the last one seen. */
   private boolean follow(
       Channel channel, Function<MessageId, Slice> slice, long phaseNanos, Times times)
       throws InterruptedException {
@@ -157,7 +157,7 @@ class PagersBesideFollowersIT {
     return true;
   }
 
-  /** From the oldest message to the newest, again and again. */
+  /** Pages from the oldest message to the newest, repeatedly. */
   private boolean pageForward(Channel channel) {
     Slice next = Slice.after(MessageId.MIN);
     while (over.getCount() > 0) {
@@ -187,7 +187,6 @@ class PagersBesideFollowersIT {
       return new Clients(all);
     }
 
-    /** Any of them. */
     WeirClient of(int number) {
       return all.get(number % CLIENTS);
     }

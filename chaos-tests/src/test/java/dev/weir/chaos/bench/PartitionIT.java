@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real partitions between real nodes: both sides go on, nothing that was acknowledged is lost, and
- * afterwards there is one table.
+ * Partitions real nodes. Both sides keep serving, no acknowledged write is lost, and the nodes
+ * share one range table afterwards.
  */
 @Tag("long")
 @Tag("chaos")

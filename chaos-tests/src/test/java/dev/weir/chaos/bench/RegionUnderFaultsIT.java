@@ -29,9 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One region of three real nodes under load. Whatever is done to a node, no call fails and nothing
- * that was acknowledged is missing; how long things take is measured elsewhere, and bounded here
- * only so that hanging is noticed.
+ * Injects node faults into a region of three real nodes under load. No call may fail and no
+ * acknowledged write may be lost. The time limits only detect hangs.
  */
 @Tag("long")
 @Tag("chaos")
@@ -41,7 +40,7 @@ class RegionUnderFaultsIT {
   private static final double HANGING_MILLIS = 4_000;
   private static final int READS = 300;
 
-  /** Below those that the system gives to outgoing connections. */
+  /** Below the ephemeral port range. */
   private static final int BASE_PORT = 20_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
 
   private static final String DATABASE = "127.6.0." + (1 + ProcessHandle.current().pid() % 250);
@@ -87,7 +86,7 @@ class RegionUnderFaultsIT {
     long told = tables(victim.id()).count();
     assertUnnoticed(
         trial.disturb("thaw", () -> trial.cluster().resume(victim.id()), trial.region().nodes()));
-    // Until it was back among the others it served by no table that it had made itself.
+    // The node used no range table of its own making before it rejoined.
     assertThat(tables(victim.id()).skip(told).limit(1))
         .isNotEmpty()
         .noneMatch(line -> line.contains("@" + victim.id() + ":"));
@@ -138,8 +137,8 @@ class RegionUnderFaultsIT {
         () -> {
           Map<NodePlan, Double> before = new HashMap<>();
           trial.region().nodes().forEach(node -> before.put(node, sentOn(node)));
-          // Each draws anew which of the nodes it reads from, and one of them is the owner. Before
-          // it knows the table it asks whom it likes, so only most of its reads can tell.
+          // Each client picks a random node to read from, possibly the owner. It may use any node
+          // until it has the range table, so only the majority of its reads counts.
           try (WeirClient client = reader()) {
             for (int i = 0; i < READS; i++) {
               assertThat(client.channel(ChatLoad.HOT).latest(1).messages()).isNotEmpty();
@@ -151,7 +150,7 @@ class RegionUnderFaultsIT {
         System::nanoTime);
   }
 
-  /** Requests that a node sent on to their owner. */
+  /** Counts the requests that a node forwarded to their owner. */
   private static double sentOn(NodePlan node) {
     return NodeMetrics.of(node).value("weir_route_requests_total{way=\"sent_on\"}");
   }

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sessions that change over between two nodes, each of which believes to own everything, and that
- * hand each other what they saw: in all that they did, no two operations contradict each other.
+ * Sessions switch between two nodes that each own all ranges, and exchange session tokens. The
+ * recorded history must be consistent.
  */
 @Tag("long")
 class SessionGuaranteesIT {
 
-  /** Below those that the system gives to outgoing connections. */
+  /** Below the ephemeral port range. */
   private static final int BASE_PORT = 26_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
 
   private static final String DATABASE = "127.8.0." + (1 + ProcessHandle.current().pid() % 250);
@@ -72,7 +72,7 @@ class SessionGuaranteesIT {
     }
   }
 
-  /** Where nobody looks closely there is nothing to be seen. */
+  /** The load must be dense enough to reveal a violation. */
   private static void assertSeenEnough(Verdict.Seen seen) {
     assertThat(seen.reads()).isGreaterThan(LOAD.operations() / 2);
     assertThat(seen.closeReads()).isGreaterThan(500);

@@ -29,18 +29,17 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A reader's session is carried as a string from each day to the next, and its node is restarted
- * every night. After 400 days his reads share queries as those of a new session do.
+ * A session is saved as a string each day, and its node restarts each night. After 400 days its
+ * reads must coalesce like those of a new session.
  *
- * <p>Days and restarts are virtual. A restart gives a node another incarnation, by which tokens are
- * told apart, so the test renames the incarnations in the string. A day makes it older, so the test
- * moves its dates.
+ * <p>Days and restarts are simulated: the test shifts the dates in the string and replaces its node
+ * incarnations.
  */
 @Tag("long")
 @Tag("longest")
 class SessionThroughRestartsIT {
 
-  /** Below those that the system gives to outgoing connections. */
+  /** Below the ephemeral port range. */
   private static final int BASE_PORT = 21_000 + (int) (ProcessHandle.current().pid() % 900);
 
   private static final String DATABASE = "127.12.0." + (1 + ProcessHandle.current().pid() % 250);
@@ -52,7 +51,7 @@ class SessionThroughRestartsIT {
   private static final String CAME_IN = "weir_reads_total{at=\"clients\"}";
   private static final Duration MOST_HELD = Duration.ofSeconds(1);
 
-  /** So that reads which wait for a database that is held meet no limit. */
+  /** Reads that wait for the frozen database must hit no limit. */
   private static final Map<String, String> SETTINGS =
       Map.of(
           "limits.in-flight", "20000",
@@ -86,7 +85,7 @@ class SessionThroughRestartsIT {
     }
   }
 
-  /** A read each day, and what the reader has in the evening. */
+  /** Reads once a day and returns the final session string. */
   private String carriedFor(WeirClient client, int days) {
     Session session = client.session();
     session.channel(CHANNEL).append(2, "my first day");
@@ -100,8 +99,8 @@ class SessionThroughRestartsIT {
   }
 
   /**
-   * The string after a night in which each node was restarted. It has a version and a flag, a date,
-   * and tokens of region, incarnation and date.
+   * Ages the string by one night with a restart of each node. Its layout is version, flag, date,
+   * then tokens of region, incarnation and date.
    */
   private String aNightLater(String token) {
     ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(token));
@@ -120,7 +119,7 @@ class SessionThroughRestartsIT {
     bytes.putLong(bytes.getLong(bytes.position()) + micros);
   }
 
-  /** What reads cost that are under way at the same time: the database is held until all are in. */
+  /** Counts the queries of concurrent reads. The database is frozen until all have arrived. */
   private long queries(Cluster cluster, Supplier<Session> sessions) {
     for (int i = 0; i < READS / 10; i++) {
       sessions.get().channel(CHANNEL).latest(10);

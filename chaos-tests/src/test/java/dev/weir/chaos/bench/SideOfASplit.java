@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Writes to one node again and again, channel after channel, and remembers what was acknowledged.
+ * Keeps appending through one node on one side of a partition, and remembers the acknowledged
+ * messages.
  */
 final class SideOfASplit implements AutoCloseable {
 
@@ -51,7 +52,6 @@ final class SideOfASplit implements AutoCloseable {
     }
   }
 
-  /** Messages acknowledged so far. */
   long acknowledged() {
     return count.get();
   }
@@ -60,7 +60,7 @@ final class SideOfASplit implements AutoCloseable {
     return List.copyOf(failures);
   }
 
-  /** What was acknowledged here and cannot be read, or not as it was written, through a node. */
+  /** Returns the acknowledged messages that are missing or different when read through a node. */
   List<Append> missingAt(NodePlan reader) throws IOException {
     List<Append> missing = new ArrayList<>();
     try (DirectClient client = new DirectClient(reader.listen())) {

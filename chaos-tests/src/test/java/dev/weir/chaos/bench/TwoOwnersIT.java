@@ -30,15 +30,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two nodes of one region that each own everything, because neither knows of the other: every
- * answer is right all the same. The price is counted: reads that meet at no owner cost a query
- * each.
+ * Two nodes of one region do not know each other, so each owns all ranges. Answers must still be
+ * correct. The only cost is that reads at different nodes need separate queries.
  */
 @Tag("long")
 @Tag("chaos")
 class TwoOwnersIT {
 
-  /** Below those that the system gives to outgoing connections. */
+  /** Below the ephemeral port range. */
   private static final int BASE_PORT = 23_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
 
   private static final String DATABASE = "127.7.0." + (1 + ProcessHandle.current().pid() % 250);
@@ -69,7 +68,7 @@ class TwoOwnersIT {
     }
   }
 
-  /** Writes through either, reads through both; returns how many reads it took. */
+  /** Writes through either node and reads through both. Returns the number of reads. */
   private long writeAndCompare(List<DirectClient> nodes) throws Exception {
     SplittableRandom random = new SplittableRandom(1);
     Map<MessageId, Message> expected = new TreeMap<>();
@@ -90,7 +89,7 @@ class TwoOwnersIT {
     return reads;
   }
 
-  /** Returns how many reads it took. */
+  /** Returns the number of reads. */
   private long write(
       DirectClient node, SplittableRandom random, int step, Map<MessageId, Message> expected)
       throws Exception {
@@ -99,7 +98,7 @@ class TwoOwnersIT {
         expected.isEmpty()
             ? Optional.empty()
             : expected.values().stream().skip(random.nextInt(expected.size())).findFirst();
-    // A name is later than every write before it, and so is the end of its millisecond.
+    // A new id is later than every earlier write, and so is the end of its millisecond.
     MessageId name = node.name(seenMicros);
     long at = name.unixMicros() + 999;
     seenMicros = at;

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** I11, I17, I18: what a few numbers tell. */
+/** I11, I17, I18: counters against their bounds. */
 class BoundsCheckTest {
 
   private final Ops ops = new Ops();

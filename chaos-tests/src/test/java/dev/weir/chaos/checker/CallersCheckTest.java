@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** I12, I15, I19: how callers fare in stretches of time; seconds, a thousand operations in each. */
+/** I12, I15, I19. Times are in seconds, with a thousand operations per second. */
 class CallersCheckTest {
 
   private static final int HOT = 9;
@@ -161,7 +161,7 @@ class CallersCheckTest {
             Told.NOTHING));
   }
 
-  /** Second 0 was before the faults, which were healed at 2; well from 3 on; over at 4. */
+  /** Second 0 is the baseline. Faults heal at 2, recovery is due at 3, and the run ends at 4. */
   private void recovered(Map<String, Long> queues) {
     ops.seen.recovered(
         new Recovery(

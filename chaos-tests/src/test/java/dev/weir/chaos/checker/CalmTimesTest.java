@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Region 0 keeps a write by 1 ms. Calm from 2 ms on; a write reaches all regions in a second. */
+/** Region 0 acknowledges a write at 1 ms. The calm period starts at 2 ms; replication takes 1 s. */
 class CalmTimesTest {
 
   private static final Period CALM =

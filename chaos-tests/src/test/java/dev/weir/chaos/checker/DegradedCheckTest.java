@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** I20: a degraded answer owns up to what it lacks, to no less, and nobody else lacks anything. */
+/** I20: an answer may lack only what it declares. */
 class DegradedCheckTest {
 
   private static final Invariant UNDECLARED = Invariant.UNDECLARED;
@@ -31,7 +31,7 @@ class DegradedCheckTest {
     lacking(0, 101, 0, 101).assertViolates(UNDECLARED);
   }
 
-  /** Each of four nodes may find out by itself that all regions are back. */
+  /** Each of four nodes detects the recovery separately. */
   @Test
   void degradedAnswers_inACalmTime_areNeedless() {
     calm(4).assertClean(Invariant.NEEDLESS);
@@ -44,8 +44,8 @@ class DegradedCheckTest {
   }
 
   /**
-   * Region 0 kept what the session knows, region 1 answers; calm from 2 ms on. So often two reads
-   * come together and are degraded, two seconds after the others.
+   * Region 0 stores the write and region 1 answers. Adds pairs of degraded reads, 2 s apart, in a
+   * calm period.
    */
   private static Ops calm(int times) {
     Period calm = new Period(span(2, 2).startedNanos(), span(60_000, 60_000).startedNanos());
@@ -114,7 +114,7 @@ class DegradedCheckTest {
         .assertViolates(UNDECLARED);
   }
 
-  /** What is asked for again later is in the answering region later. */
+  /** A later retry of the append does not bind an earlier read. */
   @Test
   void editOfAMessageThatIsMissing_mayBeMissingToo_whoeverRepeatsTheMessageLater() {
     new Ops()
@@ -149,8 +149,8 @@ class DegradedCheckTest {
   }
 
   /**
-   * Session 1 has had a message kept by a region at a time of its clock; then region 1 answers it
-   * without that message, and says what it may lack.
+   * Region {@code keeper} stores a message of session 1. Region 1 then gives a degraded answer
+   * without it.
    */
   private static Ops lacking(int keeper, long atMicros, int named, long beforeMicros) {
     return new Ops()

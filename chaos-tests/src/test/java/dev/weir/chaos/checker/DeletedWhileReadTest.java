@@ -12,9 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A message is deleted, then edited by somebody who does not know: a read asks one replica before
- * the deletion has come there, and another one that has the edit alone. Together they show what
- * nobody could see at any moment. A load of the simulator found it.
+ * A message is deleted and then edited. A read merges one replica from before the deletion with one
+ * that has only the edit. The result never existed at any single moment.
  *
  * <pre>
  *   session 1  [ append ]   [ delete ]

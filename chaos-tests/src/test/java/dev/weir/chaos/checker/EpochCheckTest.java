@@ -6,7 +6,7 @@ import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import org.junit.jupiter.api.Test;
 
-/** I10: epochs only grow, and nobody leads by one older than what he has seen. */
+/** I10: epochs only increase, and no flight starts under an outdated epoch. */
 class EpochCheckTest {
 
   private static final Invariant EPOCHS = Invariant.EPOCHS;

@@ -9,7 +9,7 @@ import dev.weir.chaos.history.Sighting;
 import dev.weir.chaos.history.Span;
 import java.util.List;
 
-/** Writes small histories by hand: one operation after the other, in milliseconds. */
+/** Builds small sequential histories. Times are in milliseconds. */
 final class Histories {
 
   static final Coverage ALL = new Coverage(Long.MIN_VALUE, Long.MAX_VALUE);
@@ -17,7 +17,7 @@ final class Histories {
   private final RecordedHistory history = new RecordedHistory();
   private long millis;
 
-  /** The next operation begins so much later. */
+  /** Delays the next operation. */
   Histories pause(long more) {
     millis += more;
     return this;
@@ -53,7 +53,7 @@ final class Histories {
     return this;
   }
 
-  /** An operation whose time is its own. */
+  /** Adds an operation with explicit times. */
   Histories add(Operation operation) {
     history.add(operation);
     return this;

@@ -17,9 +17,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Valid histories out of a model: each write takes effect at some moment of its span, and each read
- * is answered as of a moment that may be long before it began, but not before what its session
- * knew.
+ * Generates valid histories. A write takes effect within its span. A read may be stale, but never
+ * older than its session's view.
  */
 final class ModelHistory {
 
@@ -30,7 +29,7 @@ final class ModelHistory {
   /** A write that took effect. */
   private record Effect(long atNanos, long message, int version) {}
 
-  /** An operation, and for a write when it took effect. */
+  /** An operation and, for a write, the time of its effect. */
   private record Planned(Operation operation, long effectNanos) {}
 
   private final SplittableRandom random;
@@ -107,9 +106,9 @@ final class ModelHistory {
   }
 
   /**
-   * The operation with its answer.
+   * Fills in the operation's answer.
    *
-   * @param points as of when each session has seen the channel
+   * @param points the time of each session's view
    */
   private Operation carriedOut(Planned one, long[] points) {
     Operation operation = one.operation();
@@ -156,7 +155,6 @@ final class ModelHistory {
     return new Action.Read(new Coverage(page.getLast().message(), Long.MAX_VALUE), page);
   }
 
-  /** A history of some operations. */
   static RecordedHistory of(List<Operation> operations) {
     RecordedHistory history = new RecordedHistory();
     operations.forEach(history::add);

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.Assertions;
 
-/** Operations whose every part is said, in milliseconds, on one channel. */
+/** Builds a one-channel history and its observations, with explicit times in milliseconds. */
 final class Ops {
 
   Observations seen = new Observations();
@@ -38,7 +38,7 @@ final class Ops {
     return write(session, new Action.Write(message, version), span, outcome, Durability.REGION);
   }
 
-  /** A write that a region keeps, at a time of its clock. */
+  /** Adds an acknowledged write of session 1. */
   Ops kept(Action.Write write, Span span, Durability durability, Told told) {
     history.add(
         new Operation(
@@ -82,19 +82,19 @@ final class Ops {
     return this;
   }
 
-  /** Everything that was seen beside is forgotten, but for this. */
+  /** Replaces all observations with these final contents. */
   Ops sweptAnew(Sweep sweep) {
     seen = new Observations();
     seen.swept(sweep);
     return this;
   }
 
-  /** Of an answer of a region, at a time of its clock. */
+  /** Metadata of a region's answer at a time of its clock. */
   static Told by(int region, long atMicros) {
     return new Told(region, Optional.empty(), Optional.empty(), atMicros);
   }
 
-  /** Of an answer of a region that may lack something of another one. */
+  /** Metadata of a degraded answer that may lack writes of {@code other}. */
   static Told lacking(int region, int other, long beforeMicros) {
     return new Told(
         region,
@@ -112,7 +112,7 @@ final class Ops {
     Assertions.assertThat(verdict.tally(invariant).judged()).isPositive();
   }
 
-  /** It was looked at, and nothing at all is wrong. */
+  /** Asserts that the invariant was checked and that none was violated. */
   void assertClean(Invariant judged) {
     Verdict verdict = verdict();
     Assertions.assertThat(verdict.told()).isEmpty();

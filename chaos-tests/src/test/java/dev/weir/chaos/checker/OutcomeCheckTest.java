@@ -10,7 +10,7 @@ import dev.weir.chaos.history.Told;
 import dev.weir.chaos.observed.Replies;
 import org.junit.jupiter.api.Test;
 
-/** I13: one outcome for each request, by its deadline and 50 ms at the latest. */
+/** I13: each request has one outcome, at most 50 ms after its deadline. */
 class OutcomeCheckTest {
 
   private static final Invariant ONE_OUTCOME = Invariant.ONE_OUTCOME;

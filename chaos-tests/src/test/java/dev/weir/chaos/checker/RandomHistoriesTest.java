@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Every valid history passes; made stale in a single place, none does. */
+/** Valid histories pass, and fail once a single read is made stale. */
 class RandomHistoriesTest {
 
   private static final int SEEDS = 300;
@@ -44,7 +44,7 @@ class RandomHistoriesTest {
     assertThat(mutated).isGreaterThan(SEEDS / 2);
   }
 
-  /** The same, but in one read a message that its session saw before is older, or is not there. */
+  /** Makes one read omit, or show an older version of, a message that its session has seen. */
   private static Optional<List<Operation>> stale(List<Operation> operations, boolean older) {
     Map<Integer, Map<Long, Integer>> seen = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {

@@ -24,9 +24,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * A tiny deployment of several regions in which one operation takes effect after the other, so that
- * nothing can be violated: each region keeps the highest version of each message, hears of others'
- * late, and says what it may lack to whoever has seen others.
+ * A sequential multi-region model that violates no invariant. Each region keeps the highest version
+ * of each message, replicates late, and declares degraded answers.
  */
 final class RegionsModel {
 
@@ -39,7 +38,7 @@ final class RegionsModel {
   /** A write on its way to a region. */
   private record Late(int region, int channel, long message, int version) {}
 
-  /** What one session must not see less than, and whose clock said when. */
+  /** A session and the latest timestamp that it has seen from each region. */
   private static final class Reader {
     int number;
     long freeNanos;
@@ -81,7 +80,6 @@ final class RegionsModel {
     }
   }
 
-  /** Runs so many operations. */
   List<Operation> run(int count) {
     for (int i = 0; i < count; i++) {
       nowNanos += 1 + random.nextLong(3 * MILLI);
@@ -92,7 +90,7 @@ final class RegionsModel {
     return operations;
   }
 
-  /** What every region holds once all has arrived. */
+  /** The contents of each region after replication. */
   List<Sweep> sweeps() {
     late.forEach(this::deliver);
     late.clear();
@@ -136,7 +134,7 @@ final class RegionsModel {
     int taken = from.number;
     reader.number = sessions++;
     for (int channel = 0; channel < CHANNELS; channel++) {
-      // It goes on from there, and forgets what it saw itself.
+      // The adopted view replaces the session's own.
       Map<Integer, Long> seen = new TreeMap<>(from.seen(channel));
       reader.seenMicros.put(channel, seen);
     }
@@ -150,7 +148,7 @@ final class RegionsModel {
     reader.freeNanos = at + 1;
   }
 
-  /** Another one asks for a write again that somebody has asked for. */
+  /** Resends an earlier write of any session. */
   private void repeat(Reader reader) {
     Operation before = writes.get(random.nextInt(writes.size()));
     Action.Write write = (Action.Write) before.action();
@@ -262,7 +260,7 @@ final class RegionsModel {
     return new Terms(0, level, durability).within(TIMEOUT_MILLIS * MILLI);
   }
 
-  /** Around now, which is when it takes effect, and after what the session did before. */
+  /** A span that contains the current time and follows the session's previous operation. */
   private Span span(Reader reader) {
     nowNanos = Math.max(nowNanos, reader.freeNanos + 1);
     long from = Math.max(reader.freeNanos, nowNanos - random.nextLong(10 * MILLI));
@@ -297,7 +295,7 @@ final class RegionsModel {
     views.get(one.region()).get(one.channel()).merge(one.message(), one.version(), Math::max);
   }
 
-  /** Whoever reads all replicas writes to each what it lacks. */
+  /** Applies the read repair of a read of all replicas. */
   private void repair(int channel) {
     Map<Long, Integer> all = new TreeMap<>();
     for (List<Map<Long, Integer>> view : views) {

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Small random histories of one message: the zones find an order exactly where a search through all
- * orders finds one (Wing and Gong, 1993), of whether the message is there and of what it says.
+ * Compares the zone algorithm with an exhaustive search (Wing and Gong, 1993) on small random
+ * histories of one message.
  */
 class RegisterSearchTest {
 
-  /** Of each build. */
+  /** Seeds in a normal build. */
   private static final int SEEDS = 1_000;
 
   private static final int LONG_SEEDS = 5_000;
   private static final int NOT_YET = -1;
   private static final int THERE = 0;
 
-  /** What an operation has to do with one of the registers. */
+  /** An operation projected onto one register. */
   private record Step(Operation operation, boolean writes, IntPredicate fits, int value) {}
 
   @Test
@@ -90,7 +90,7 @@ class RegisterSearchTest {
   }
 
   private static Operation operation(SplittableRandom random, Action action, Outcome outcome) {
-    // No two moments are the same: what happens at once is another question.
+    // A wide range avoids ties in time, which this test does not cover.
     long from = random.nextLong(1, 1_000_000);
     return new Operation(
         1,
@@ -102,7 +102,7 @@ class RegisterSearchTest {
         Told.NOTHING);
   }
 
-  /** Whether it is there: not yet, there, deleted. */
+  /** The presence register: absent, present, deleted. */
   private static List<Step> presence(List<Operation> operations) {
     List<Step> steps = new ArrayList<>();
     for (Operation one : operations) {
@@ -117,7 +117,7 @@ class RegisterSearchTest {
     return steps;
   }
 
-  /** What it says, as far as somebody was shown. */
+  /** The content register. */
   private static List<Step> text(List<Operation> operations) {
     List<Step> steps = new ArrayList<>();
     for (Operation one : operations) {
@@ -132,10 +132,10 @@ class RegisterSearchTest {
   }
 
   /**
-   * Whether those that are not taken yet fit into an order.
+   * Whether the remaining steps are linearizable.
    *
-   * @param taken a bit for each
-   * @param state which writes only ever raise
+   * @param taken a bit for each step already ordered
+   * @param state the register's value, which only increases
    */
   private static boolean search(List<Step> steps, int taken, int state) {
     long firstEnd = Long.MAX_VALUE;

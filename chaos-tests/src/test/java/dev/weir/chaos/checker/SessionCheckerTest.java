@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Session 1 writes, session 2 looks on; whatever a checker must not let pass is planted here. */
+/** Small histories with each kind of session violation. Session 1 writes and session 2 reads. */
 class SessionCheckerTest {
 
   private static final SessionChecker CHECKER = new SessionChecker(Duration.ofSeconds(1));
@@ -226,7 +226,7 @@ class SessionCheckerTest {
     assertViolates(
         Invariant.OWN_VALUE,
         told.write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, DEGRADED, at(10, 7))));
-    // The message was missing, not seen deleted: it may be there again.
+    // Absence from a degraded answer is not a deletion, so the message may reappear.
     assertClean(
         new Histories()
             .write(1, 10, 0)
@@ -241,7 +241,7 @@ class SessionCheckerTest {
     assertClean(told.write(1, 10, 0).add(read(1, 10, ReadLevel.EVENTUAL, Told.NOTHING)).pause(20));
   }
 
-  /** One replica may hold already what a quorum without it does not. */
+  /** One replica may hold a write that a quorum of the others lacks. */
   @Test
   void eventualRead_promisesNothing() {
     assertClean(
@@ -297,7 +297,6 @@ class SessionCheckerTest {
         .contains(Invariant.READ_YOUR_WRITES);
   }
 
-  /** A read that begins when the write before it, if there are at most two, has ended. */
   private static Operation read(
       int session, int atMillis, ReadLevel level, Told receipt, Sighting... page) {
     return new Operation(

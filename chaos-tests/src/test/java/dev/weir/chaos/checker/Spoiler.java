@@ -19,16 +19,16 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Ways to spoil a run in a single place, as a defect would. Some places nobody can tell. */
+/** Ways to corrupt a run in one place, as a bug would. Some corruptions are undetectable. */
 enum Spoiler {
-  /** A message is not on a page that had it. */
+  /** A page omits a message. */
   MESSAGE_MISSING {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
       return page(run, random, read -> !isEventual(read), (page, at) -> page.remove(at));
     }
   },
-  /** A message is on a page as it was before its last edit. */
+  /** A page shows the previous version of a message. */
   MESSAGE_OLDER {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
@@ -43,7 +43,7 @@ enum Spoiler {
               page.set(at, new Sighting(page.get(at).message(), page.get(at).version() - 1)));
     }
   },
-  /** A message is on a page as it was never written. */
+  /** A page shows content that was never written. */
   MESSAGE_FOREIGN {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
@@ -62,7 +62,7 @@ enum Spoiler {
       return page(run, random, read -> true, (page, at) -> page.add(at, page.get(at)));
     }
   },
-  /** What was kept is told as failed. */
+  /** An applied write is reported as failed. */
   KEPT_TOLD_FAILED {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
@@ -73,7 +73,7 @@ enum Spoiler {
           one -> with(one, one.action(), Outcome.FAILED, one.span(), Told.NOTHING));
     }
   },
-  /** What was kept nowhere is acknowledged. */
+  /** A failed write is acknowledged. */
   FAILED_TOLD_KEPT {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
@@ -116,7 +116,7 @@ enum Spoiler {
                   Ops.by(one.told().region(), Told.NEVER)));
     }
   },
-  /** A degraded answer owns up to less than it lacks. */
+  /** A degraded answer declares less than it lacks. */
   DEGRADED_BEFORE_ALL {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
@@ -135,21 +135,21 @@ enum Spoiler {
           });
     }
   },
-  /** In the end a message is not there. */
+  /** The final contents omit a message. */
   SWEEP_LACKS {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
       return sweep(run, random, (contents, message) -> contents.remove(message));
     }
   },
-  /** In the end a message is as it was before its last edit. */
+  /** The final contents have the previous version of a message. */
   SWEEP_OLDER {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
       return sweep(run, random, (contents, message) -> contents.merge(message, -1, Integer::sum));
     }
   },
-  /** In the end a deleted message is there. */
+  /** The final contents have a deleted message. */
   SWEEP_RESURRECTS {
     @Override
     Optional<Run> spoil(Run run, RandomGenerator random) {
@@ -176,7 +176,7 @@ enum Spoiler {
     }
   };
 
-  /** What is spoilt. */
+  /** A history and its final contents. */
   record Run(List<Operation> operations, List<Sweep> sweeps) {}
 
   private interface Change {
@@ -191,7 +191,7 @@ enum Spoiler {
     Operation instead(Operation one);
   }
 
-  /** The run, spoilt; empty if it has no such place. */
+  /** Returns the corrupted run, or empty if the corruption does not apply. */
   abstract Optional<Run> spoil(Run run, RandomGenerator random);
 
   private static boolean isEventual(Operation one) {

@@ -13,7 +13,7 @@ import dev.weir.messages.ReadLevel;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** I3: strong reads and writes of a message fit into one order, or do not. */
+/** I3: linearizability of the strong reads and writes of a message. */
 class StrongCheckTest {
 
   private static final int DELETED = Version.DELETED;
@@ -87,7 +87,7 @@ class StrongCheckTest {
 
   @Test
   void newerWasThere_beforeTheOlderBeganToBeWritten() {
-    // Each pair of these is in order; all together are not.
+    // Each pair of operations is linearizable, but the whole set is not.
     ops.write(1, 10, 0, 0, 1)
         .write(1, 10, 2, 2, 4)
         .strong(2, 5, 6, at(10, 2))

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** I1, I2, I8, I14: what a channel holds at the end is what everybody was told. */
+/** I1, I2, I8, I14: the final contents match the reported outcomes. */
 class SweepCheckTest {
 
   private static final int DELETED = Version.DELETED;

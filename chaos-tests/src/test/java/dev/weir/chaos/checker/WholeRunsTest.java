@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Runs of a model in which nothing is wrong pass; spoilt in a single place, most do not. */
+/** Runs of a correct model pass, and most fail after a single corruption. */
 class WholeRunsTest {
 
   private static final int SEEDS = 250;

@@ -7,7 +7,7 @@ import dev.weir.messages.WeirException;
 import org.junit.jupiter.api.Test;
 
 final class BlockingTest {
-  /** Nodes fail after their database has, and the database knows the reason. */
+  /** Nodes fail because their database did, so the database's error is the useful one. */
   @Test
   void failureOfTheFirstTask_isThrownAsItIs() {
     WeirException taken = new WeirException(ErrorCode.PORT_TAKEN, "9042");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code weir node --embedded} on a disk that fills: it names the disk, and works again by itself.
+ * On a full disk, {@code weir node --embedded} reports the cause and recovers when space is free.
  */
 @Tag("long")
 class FullDiskIT {

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Imports a history into {@code weir node --embedded}, cuts the power of node and database in the
- * middle of it, and finds everything that was acknowledged; then again when all is done.
+ * Kills {@code weir node --embedded} and its database during an import, and again after it. All
+ * acknowledged messages must survive.
  */
 @Tag("long")
 @Tag("chaos")
@@ -44,7 +44,7 @@ class PowerCutIT {
   private static final int LINES = 12_000;
   private static final int CUT_AFTER = 4_000;
 
-  /** Nobody waits for a node that the test itself has killed. */
+  /** Few retries, because the test itself kills the node. */
   private static final Patience SHORT =
       new Patience(2, Duration.ofMillis(50), Duration.ofMillis(100));
 
@@ -86,7 +86,7 @@ class PowerCutIT {
     }
   }
 
-  /** The channel is kept for the import that was cut off, for a minute after its last word. */
+  /** The interrupted import holds the channel for a minute after its last request. */
   private static ImportSummary importOnceFree(WeirClient client, List<String> lines) {
     AtomicReference<ImportSummary> summary = new AtomicReference<>();
     await()
@@ -145,7 +145,9 @@ class PowerCutIT {
     return WeirClient.connect(ClientConfig.of(plan.listen().toString()));
   }
 
-  /** A walk from newest to oldest, told from oldest to newest; each message once, in order. */
+  /**
+   * Pages from newest to oldest and returns the texts oldest first. Checks order and uniqueness.
+   */
   private static List<String> contents(WeirClient client) {
     Channel channel = client.channel(ChannelId.ofName(SampleHistory.CHANNEL));
     List<Message> walked = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Made-up lines to import: sparse over years, dense within a day, all of one channel. */
+/** Generated import lines for one channel: sparse over years, dense within one day. */
 final class SampleHistory {
 
   static final String CHANNEL = "#ubuntu";
@@ -16,7 +16,7 @@ final class SampleHistory {
 
   private SampleHistory() {}
 
-  /** The messages that lines hold, in their order. */
+  /** Returns the lines' message texts, in order. */
   static List<String> contents(List<String> lines) {
     return lines.stream().map(line -> JSON.readTree(line).get("content").asString()).toList();
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo, whole, on ports and addresses of its own. */
+/** Runs the whole demo on its own ports and addresses. */
 @Tag("long")
 @Tag("chaos")
 class DemoIT {
@@ -54,7 +54,7 @@ class DemoIT {
     }
   }
 
-  /** A terminal sends it to all of its processes; only the demo itself may mind. */
+  /** A terminal sends SIGINT to all its processes; the children must ignore it. */
   private static void pressCtrlCInTheChildren() throws Exception {
     for (ProcessHandle child : ProcessHandle.current().descendants().toList()) {
       new ProcessBuilder("kill", "-INT", Long.toString(child.pid())).start().waitFor();
@@ -75,7 +75,7 @@ class DemoIT {
     }
   }
 
-  /** By chance one sentence may come twice, but not a tenth of them. */
+  /** A few sentences may repeat by chance, but not a tenth of them. */
   private static void assertRegionsWriteTextsOfTheirOwn(List<Message> messages) {
     assertThat(messages.stream().map(Message::content).distinct().count())
         .isGreaterThan(messages.size() * 9L / 10);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Drills as users run them, in processes of their own, on a demo that runs already. */
+/** Runs drills as separate processes against a running demo. */
 @Tag("long")
 class DrillIT {
 
@@ -52,8 +52,8 @@ class DrillIT {
   }
 
   /**
-   * How fast it recovers is not asked here: that depends on the machine. Again if it proved
-   * nothing: where ten processes share two processors there may be no calm before.
+   * Ignores recovery time, which depends on the machine. Repeats an inconclusive drill, because ten
+   * processes on two processors may miss the preconditions.
    */
   @Test
   void aDatabaseIsLost_andTheReportTellsIt() throws Exception {

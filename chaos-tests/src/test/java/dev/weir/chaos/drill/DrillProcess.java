@@ -14,11 +14,11 @@ final class DrillProcess {
   private DrillProcess() {}
 
   /**
-   * Starts one.
+   * Starts a drill.
    *
-   * @param directory for its log, and what it remembers
-   * @param demo the directory of the demo that it is done to
-   * @param set keys of the drill file
+   * @param directory holds its log and state
+   * @param demo the demo's directory
+   * @param set overrides for the drill file
    */
   static Process start(
       Path directory, Path demo, String drill, Map<String, String> set, String... arguments)
@@ -35,7 +35,7 @@ final class DrillProcess {
         .start();
   }
 
-  /** What the latest one in a directory said. */
+  /** Returns the output of the latest drill in a directory. */
   static String said(Path directory) throws IOException {
     Path log = log(directory);
     return Files.exists(log) ? Files.readString(log) : "";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes that were built wrong miss in a drill what nodes that were built right do not. */
+/** Each planted bug makes a drill miss an objective that correct nodes meet. */
 @Tag("long")
 @Tag("chaos")
 @Tag("longest")
@@ -34,10 +34,10 @@ class PlantedBugsDrillIT {
   @TempDir private Path directory;
 
   /**
-   * A bug, and how it shows.
+   * A bug and the drill that reveals it.
    *
-   * @param set keys of the drill file
-   * @param bar that is missed
+   * @param set overrides for the drill file
+   * @param bar the objective that is missed
    */
   record Case(String bug, String drill, Map<String, String> set, String bar) {}
 
@@ -84,7 +84,7 @@ class PlantedBugsDrillIT {
     }
   }
 
-  /** What other bugs would miss, if they were there. */
+  /** Returns the objectives that only the other bugs should miss. */
   private static List<String> barsOfOthers(Case planted) {
     return cases().stream().filter(each -> !each.equals(planted)).map(Case::bar).toList();
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Drills on nodes that ask for TLS and an access token. Needs openssl. */
+/** Runs drills on nodes that require TLS and an access token. Needs openssl. */
 @Tag("long")
 @Tag("longest")
 final class ProtectedDrillIT {

@@ -52,7 +52,7 @@ class RecentTest {
     return recent.isAtHome(0, nanos(atMillis));
   }
 
-  /** Each 50 ms, answered by a region. */
+  /** Adds a request every 50 ms, answered by region {@code by}. */
   private void ask(long fromMillis, long toMillis, int by) {
     ask(fromMillis, toMillis, by, 50);
   }

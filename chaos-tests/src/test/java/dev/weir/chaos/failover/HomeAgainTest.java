@@ -12,7 +12,7 @@ import dev.weir.chaos.history.Told;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** An operation every ten milliseconds, which home answers or another region. */
+/** Uses one operation every 10 ms, answered by the home region or a remote one. */
 class HomeAgainTest {
 
   private final RecordedHistory history = new RecordedHistory();

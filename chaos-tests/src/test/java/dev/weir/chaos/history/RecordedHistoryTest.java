@@ -36,7 +36,7 @@ class RecordedHistoryTest {
       assertThat(history.operation(i)).isEqualTo(added.get(i));
       assertThat(history.channel(i)).isEqualTo(added.get(i).channel());
     }
-    // A third are reads, with four sightings on average.
+    // A third are reads, with four messages on average.
     assertThat(history.bytes() / history.size()).isBetween(74L, 94L);
   }
 

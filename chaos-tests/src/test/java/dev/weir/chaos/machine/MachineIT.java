@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a JVM sees of a machine that fails it. */
+/** Checks each host fault from inside an affected JVM. */
 @Timeout(30)
 @Tag("long")
 class MachineIT {
@@ -28,7 +28,7 @@ class MachineIT {
   private Process witness;
   private BufferedReader words;
 
-  /** What {@link Witness} says. */
+  /** One output line of {@link Witness}. */
   private record Sight(long wallMillis, long monotonicMillis, long waitedMillis, String disk) {
     static Sight of(String line) {
       String[] words = line.split(" ", 4);

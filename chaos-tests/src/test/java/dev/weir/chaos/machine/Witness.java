@@ -12,9 +12,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A process that says, for each line that it is given, what it sees of its machine: wall clock and
- * monotonic clock in milliseconds, how many of them a wait for 20 took, and whether what it wrote
- * is safe.
+ * For each input line, prints the wall clock, the monotonic clock, the real length of a 20 ms wait
+ * and the result of a synced write.
  */
 final class Witness {
 

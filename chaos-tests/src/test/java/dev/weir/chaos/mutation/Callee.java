@@ -4,7 +4,7 @@ import java.lang.classfile.CodeModel;
 import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.InvokeInstruction;
 
-/** The method that an instruction calls, by its short name: {@code Flight.isSealed}. */
+/** Matches call instructions by a short method name, such as {@code Flight.isSealed}. */
 final class Callee {
 
   private Callee() {}
@@ -14,7 +14,7 @@ final class Callee {
     return callee.equals(owner + "." + call.name().stringValue());
   }
 
-  /** A class's name without its package and the class around it. */
+  /** Strips the package and the enclosing class from a name. */
   static String simple(String internalName) {
     return internalName.substring(
         Math.max(internalName.lastIndexOf('/'), internalName.lastIndexOf('$')) + 1);

@@ -13,71 +13,70 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** What is done to the instructions of a method. */
+/** A change to a method's bytecode. */
 public sealed interface Change {
 
-  /** A call is left out; its arguments are dropped, and this is what it gives. */
+  /** Replaces a call with a value and drops its arguments. */
   static Change callGives(String callee, Value value) {
     return new CallGives(callee, value);
   }
 
   /**
-   * Another method is called: a public static one of {@code owner}, which gets the receiver first,
-   * each argument as a type that it fits.
+   * Redirects a call to a public static method of {@code owner}, which takes the receiver first.
    */
   static Change callGoesTo(String callee, Class<?> owner, String method) {
     return new CallGoesTo(callee, StaticMethod.of(owner, method));
   }
 
-  /** A field that is read, such as {@code Flight.claims}, gives this. */
+  /** Replaces reads of a field, such as {@code Flight.claims}, with a value. */
   static Change fieldGives(String field, Value value) {
     return new FieldGives(field, value);
   }
 
-  /** A constant has another value. */
+  /** Replaces a constant. */
   static Change constantBecomes(long from, long to) {
     return new ConstantBecomes(from, to);
   }
 
-  /** The condition of a jump is turned round: the {@code nth} of the method, from 1 on. */
+  /** Negates the {@code nth} conditional jump, counting from 1. */
   static Change negated(int nth) {
     return new Negated(nth);
   }
 
-  /**
-   * The {@code nth} condition of the method is not looked at: what is jumped over where it does not
-   * hold is always done.
-   */
+  /** Makes the {@code nth} conditional jump always fall through. */
   static Change neverJumps(int nth) {
     return new NeverJumps(nth);
   }
 
-  /** The {@code nth} condition of the method asks something else, of as many values. */
+  /** Replaces the {@code nth} condition with another that has as many operands. */
   static Change conditionBecomes(int nth, Opcode condition) {
     return new ConditionBecomes(nth, condition);
   }
 
-  /** The method does nothing but give this. */
+  /** Replaces the body with one that returns the value. */
   static Change returns(Value value) {
     return new Returns(value);
   }
 
-  /** The method hands itself and its arguments to a public static one of {@code owner}. */
+  /**
+   * Replaces the body with a call to a public static method of {@code owner}, passing receiver and
+   * arguments.
+   */
   static Change bodyIs(Class<?> owner, String method) {
     return new BodyIs(StaticMethod.of(owner, method));
   }
 
-  /** How many places of a method it changes. */
+  /** Counts the places in a method that this change affects. */
   int sites(CodeModel code);
 
   /** Changes of single instructions. */
   sealed interface Step extends Change {
 
-    /** One pass over a method: passes each element on, or something else. */
+    /** Returns a transform that copies or replaces each element of one method. */
     BiConsumer<CodeBuilder, CodeElement> pass();
   }
 
-  /** Changes of all that a method is. */
+  /** Changes that replace the whole body. */
   sealed interface Whole extends Change {
 
     /** Writes the new code of a method of this type. */

@@ -22,7 +22,7 @@ final class Conditions {
     return code.elementStream().filter(Conditions::isOne).count();
   }
 
-  /** A pass over a method that does something else at its {@code nth} condition. */
+  /** Returns a transform that replaces the {@code nth} conditional jump. */
   static BiConsumer<CodeBuilder, CodeElement> atNth(
       int nth, BiConsumer<CodeBuilder, BranchInstruction> instead) {
     int[] met = {0};

@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A house of its own, in which some walls are crooked: loads every class of Weir anew from its
- * class file, and changes a few of them on the way. Libraries are those of the other house. Only
- * the JDK's own types go in and out.
+ * A class loader that reloads all Weir classes and mutates some of them. Libraries come from the
+ * parent. Only JDK types may cross between the two loaders.
  */
 public final class MutantLoader extends ClassLoader {
 
@@ -21,7 +20,7 @@ public final class MutantLoader extends ClassLoader {
   private final Map<String, List<Mutation>> mutations = new TreeMap<>();
   private final Surgery surgery;
 
-  /** A house with these changes, each made when its class is first needed. */
+  /** Creates a loader that applies each mutation when its class is first loaded. */
   public MutantLoader(ClassLoader house, List<Mutation> mutations) {
     super("mutant", house);
     this.surgery = new Surgery(house);
@@ -31,9 +30,9 @@ public final class MutantLoader extends ClassLoader {
   }
 
   /**
-   * Makes all changes now, rather than when somebody first needs the classes.
+   * Applies all mutations eagerly.
    *
-   * @throws IllegalStateException if one of them does not fit
+   * @throws IllegalStateException if a mutation does not match the code
    */
   public void operate() throws ClassNotFoundException {
     for (String type : mutations.keySet()) {
@@ -42,10 +41,9 @@ public final class MutantLoader extends ClassLoader {
   }
 
   /**
-   * Writes the changed classes, and them alone, as files: before the others on a class path they
-   * change the house of another process.
+   * Writes the mutated classes to a folder, for the front of another process's class path.
    *
-   * @throws IllegalStateException if a change does not fit
+   * @throws IllegalStateException if a mutation does not match the code
    */
   public void writeTo(Path folder) throws ClassNotFoundException, IOException {
     for (String type : mutations.keySet()) {

@@ -5,21 +5,21 @@ import java.lang.constant.ClassDesc;
 import java.util.stream.Collectors;
 
 /**
- * A change of one class.
+ * A change to one class.
  *
- * @param type the class's full name; of a nested one {@code pack.Outer$Inner}
- * @param method by its name, which takes the lambdas in it along; or, where several are called so,
- *     with its parameters: {@code claims(Tokens, boolean)}
- * @param sites how many places it must find: a house that was rebuilt is to be looked at anew
+ * @param type the binary class name, such as {@code pack.Outer$Inner}
+ * @param method the method name, which includes its lambdas; overloads need parameters: {@code
+ *     claims(Tokens, boolean)}
+ * @param sites the expected number of matches, so that a refactoring forces a review
  */
 public record Mutation(String type, String method, Change change, int sites) {
 
-  /** A change of a single place. */
+  /** Creates a mutation that must match exactly once. */
   public static Mutation of(String type, String method, Change change) {
     return new Mutation(type, method, change, 1);
   }
 
-  /** The same in so many places. */
+  /** Returns a copy that must match this many times. */
   public Mutation times(int places) {
     return new Mutation(type, method, change, places);
   }

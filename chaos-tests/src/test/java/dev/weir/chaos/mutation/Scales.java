@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/** Something that weighs: what the tests of mutations make worse. */
+/** A sample class for the mutation tests to change. */
 public final class Scales implements LongFunction<String> {
 
   static final long MOST = 1_000L;
@@ -14,7 +14,7 @@ public final class Scales implements LongFunction<String> {
   private final List<Long> weighed = new ArrayList<>();
   private int refused;
 
-  /** Scales without anything on them. */
+  /** Creates empty scales. */
   public Scales() {}
 
   @Override

@@ -10,7 +10,7 @@ import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 
-/** A method of the zoo that takes the place of one of the house. */
+/** A static test method that replaces a production method. */
 record StaticMethod(ClassDesc owner, String name, MethodTypeDesc type) {
 
   static StaticMethod of(Class<?> owner, String name) {
@@ -30,7 +30,7 @@ record StaticMethod(ClassDesc owner, String name, MethodTypeDesc type) {
         owner.describeConstable().orElseThrow(), name, type.describeConstable().orElseThrow());
   }
 
-  /** Calls it with what lies on the stack, for a {@code wanted}. */
+  /** Emits a call with the operands on the stack, yielding a value of type {@code wanted}. */
   void call(CodeBuilder code, ClassDesc wanted) {
     code.invokestatic(owner, name, type);
     boolean fits = type.returnType().equals(wanted) || wanted.equals(ConstantDescs.CD_Object);

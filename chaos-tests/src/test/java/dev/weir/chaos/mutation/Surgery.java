@@ -12,15 +12,15 @@ import java.lang.classfile.MethodTransform;
 import java.lang.reflect.AccessFlag;
 import java.util.List;
 
-/** Applies mutations to class files, or says that they do not fit. */
+/** Applies mutations to class files and rejects those that do not match. */
 final class Surgery {
 
   private final ClassFile files;
 
   /**
-   * Surgery on classes that refer to others.
+   * Creates a mutator.
    *
-   * @param house where those are found
+   * @param house resolves referenced classes
    */
   Surgery(ClassLoader house) {
     this.files =
@@ -32,10 +32,10 @@ final class Surgery {
   }
 
   /**
-   * The class after all of these mutations.
+   * Returns the mutated class file.
    *
-   * @throws IllegalStateException if one of them finds more or fewer places than it should, or the
-   *     outcome is no valid class
+   * @throws IllegalStateException if a mutation has the wrong number of matches, or the result is
+   *     invalid
    */
   byte[] operate(byte[] original, List<Mutation> mutations) {
     byte[] bytes = original;

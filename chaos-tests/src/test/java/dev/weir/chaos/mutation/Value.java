@@ -9,10 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** What a mutant puts in the place of what the house would have computed. */
+/** A value that a mutation substitutes for a computed one. */
 public sealed interface Value {
 
-  /** Zero, false, null; of nothing, nothing. */
+  /** Zero, false or null; nothing for void. */
   static Value none() {
     return new Constant(0);
   }
@@ -35,12 +35,12 @@ public sealed interface Value {
     return new Made(List.class, "of");
   }
 
-  /** What a public constant holds. */
+  /** The value of a public constant. */
   static Value constant(Class<?> owner, String field) {
     return new Named(owner, field);
   }
 
-  /** What a public static method without parameters gives. */
+  /** The result of a public static method without parameters. */
   static Value made(Class<?> owner, String method) {
     return new Made(owner, method);
   }
@@ -48,7 +48,7 @@ public sealed interface Value {
   /** Puts it on the stack as a {@code type}. */
   void push(CodeBuilder code, ClassDesc type);
 
-  /** A number or a truth; null where a reference is wanted. */
+  /** A number or boolean; null for a reference type. */
   record Constant(long number) implements Value {
 
     @Override
@@ -69,7 +69,7 @@ public sealed interface Value {
     }
   }
 
-  /** An object that somebody makes. */
+  /** The result of a static factory method. */
   record Made(Class<?> owner, String method) implements Value {
 
     @Override

@@ -47,9 +47,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A channel of twenty buckets on the real store, while a tenth of all statements fail, before or
- * after they took effect. Walks over the channel show what was acknowledged, and nothing that was
- * deleted. The simulator cannot show this: its store has no buckets.
+ * Pages through twenty buckets on the real store while 10 % of statements fail, before or after
+ * execution. Pages must show all acknowledged messages and no deleted ones. The simulator's store
+ * has no buckets, so it cannot test this.
  */
 @Tag("long")
 @Tag("longest")
@@ -78,7 +78,7 @@ class BucketsUnderFaultsIT {
     try (EmbeddedCassandra database =
             EmbeddedCassandra.start(new DatabaseSpec("buckets", List.of(member), directory));
         DatabaseProxy faults = DatabaseProxy.start(database.contactPoints().getFirst(), SEED);
-        // The stand-in has the driver speak the version that the proxy reads.
+        // The stand-in makes the driver use the protocol version that the proxy parses.
         ScyllaStandIn front =
             ScyllaStandIn.before(
                 new InetSocketAddress(faults.address().host(), faults.address().port()));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A proxy before a database that says of everything that it is done. */
+/** Tests the proxy against a server that acknowledges every request. */
 class DatabaseProxyTest {
 
   private static final byte EXECUTE = 0x0A;

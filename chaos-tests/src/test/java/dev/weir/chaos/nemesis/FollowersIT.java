@@ -38,16 +38,15 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Ten writers append 30,000 messages, or {@code -Dweir.followers.messages}, through three nodes.
- * One half of the messages takes 20 ms to the database, the other half 700 ms, so many are stored
- * behind others with greater ids. Programs that follow the channel get each acknowledged message
- * once.
+ * Followers must receive each acknowledged message exactly once. Ten writers append 30,000 messages
+ * ({@code -Dweir.followers.messages}) through three nodes. Half are delayed by 20 ms and half by
+ * 700 ms, so many are stored out of id order.
  */
 @Tag("long")
 @Tag("longest")
 class FollowersIT {
 
-  /** Below those that the system gives to outgoing connections. */
+  /** Below the ephemeral port range. */
   private static final int BASE_PORT = 24_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
 
   private static final String DATABASE = "127.10.0." + (1 + ProcessHandle.current().pid() % 250);
@@ -65,7 +64,7 @@ class FollowersIT {
   private static final List<Duration> DELAYS =
       List.of(Duration.ofMillis(20), Duration.ofMillis(700));
 
-  /** Nodes would take the slow half for a database that has too much to do. */
+  /** The adaptive limit would mistake the delayed appends for overload. */
   private static final Map<String, String> SETTINGS =
       Map.of("database.request-timeout", "5s", "limits.adaptive", "false");
 
@@ -73,7 +72,7 @@ class FollowersIT {
   private final Map<ErrorCode, Integer> failed = new ConcurrentHashMap<>();
   private final CountDownLatch over = new CountDownLatch(1);
 
-  /** What one has got who follows the channel by {@link Page#newer}. */
+  /** The messages received by a reader that follows {@link Page#newer}. */
   private static final class Follower {
 
     private final Set<MessageId> seen = ConcurrentHashMap.newKeySet();
@@ -162,7 +161,7 @@ class FollowersIT {
         page = channel.page(page.newer().orElseThrow(), PAGE);
         follower.take(page);
       } catch (WeirException _) {
-        // It asks again from the same place.
+        // Retry from the same cursor.
       }
     }
     return page;
@@ -180,7 +179,7 @@ class FollowersIT {
     }
   }
 
-  /** As much as the nodes take; whether the last answer has come. */
+  /** Appends as fast as the nodes accept. Returns whether all responses arrived. */
   private boolean write(Channel channel, long author) throws InterruptedException {
     Semaphore room = new Semaphore(IN_FLIGHT_EACH);
     for (int i = 0; acknowledged.size() < MESSAGES && i < MESSAGES; i++) {
@@ -200,7 +199,7 @@ class FollowersIT {
     return room.tryAcquire(IN_FLIGHT_EACH, LAST_ONES.toSeconds(), TimeUnit.SECONDS);
   }
 
-  /** One for each node, which then finds the others. */
+  /** One client per node; each discovers the other nodes. */
   private record Clients(List<WeirClient> all) implements AutoCloseable {
 
     static Clients of(List<NodePlan> nodes) {

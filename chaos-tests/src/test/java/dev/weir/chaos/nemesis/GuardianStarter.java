@@ -3,7 +3,7 @@ package dev.weir.chaos.nemesis;
 import java.io.File;
 import java.time.Duration;
 
-/** A process that is guarded, and waits to be killed. */
+/** A process that starts a watchdog and waits to be killed. */
 final class GuardianStarter {
 
   private GuardianStarter() {}

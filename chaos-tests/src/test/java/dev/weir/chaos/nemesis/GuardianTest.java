@@ -34,7 +34,7 @@ class GuardianTest {
     assertThat(healed()).doesNotExist();
   }
 
-  /** The JVM that starts it is killed in the middle; its pipe ends, and no word has come. */
+  /** Killing the parent closes the pipe without the "healed" message. */
   @Test
   void deathOfTheOneWhoHarms_heals() throws Exception {
     Process starter =

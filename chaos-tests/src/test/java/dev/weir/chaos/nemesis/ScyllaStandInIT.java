@@ -48,14 +48,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store on a database that answers as ScyllaDB does. */
+/** Tests the store against ScyllaDB's behaviour, as imitated by the stand-in. */
 class ScyllaStandInIT {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
   private static final History NEWEST = new History(CHANNEL, Slice.newest(), 50);
   private static final MessageId FIRST = MessageId.floor(1_700_000_000_000L);
 
-  /** For a machine that is busy. */
+  /** Generous, for busy machines. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   @TempDir private static Path directory;
@@ -125,7 +125,7 @@ class ScyllaStandInIT {
     return stage.toCompletableFuture().join();
   }
 
-  /** A node made its keyspace with tablets, and could name no message. */
+  /** With tablets, a node cannot lease a worker id and so cannot generate message ids. */
   @Test
   void keyspaceOfANode_hasNoTablets() {
     scylla.refuseConditionsOnTablets();
@@ -149,8 +149,8 @@ class ScyllaStandInIT {
   }
 
   /**
-   * The driver forgot the statements of all sessions but the first, and could not prepare them
-   * anew. It does so once nothing of their making is left: a second after the start.
+   * The driver can lose the statements of all sessions but the first, about a second after
+   * start-up. It then cannot prepare them again.
    */
   @Test
   void statementsThatTheDatabaseForgot_arePreparedAgain() {
@@ -170,7 +170,7 @@ class ScyllaStandInIT {
     }
   }
 
-  /** Each thread that serves has a session of its own with the database. */
+  /** Each event loop has its own database session. */
   private static List<String> readOn(Executor loop, CqlStore store) {
     return done(
         CompletableFuture.supplyAsync(() -> store.history(NEWEST, call()), loop)
@@ -178,7 +178,7 @@ class ScyllaStandInIT {
             .thenApply(ScyllaStandInIT::texts));
   }
 
-  /** One page became 17 reads: a busy replica was taken for one with too many tombstones. */
+  /** Mistaking a busy replica for a tombstone failure turns one page into 17 reads. */
   @Test
   void busyReplicas_areNotAskedAgainAndAgain() {
     try (CqlStore store = open("busy")) {
@@ -191,7 +191,9 @@ class ScyllaStandInIT {
     }
   }
 
-  /** Too many callers had given up, so the driver closed the connection, and all others failed. */
+  /**
+   * By default the driver closes a connection with too many abandoned requests, failing all others.
+   */
   @Test
   void pauseOfTheDatabase_breaksNoConnection() {
     try (CqlStore store = open("paused", Map.of("eu", 1), Duration.ofMillis(200))) {
@@ -210,7 +212,7 @@ class ScyllaStandInIT {
     }
   }
 
-  /** Each thread of the node had a connection to each shard: thousands to one database node. */
+  /** A connection per event loop and shard would add up to thousands per database node. */
   @Test
   void manyShards_getOneConnectionEach() {
     scylla.divideInto(60);
@@ -236,7 +238,7 @@ class ScyllaStandInIT {
     }
   }
 
-  /** ScyllaDB ends a page after 10,000 tombstones, also an empty one. */
+  /** ScyllaDB ends a page after 10,000 tombstones, even an empty page. */
   @Test
   void emptyPage_isNotTheEnd() {
     try (CqlStore store = open("tombs")) {

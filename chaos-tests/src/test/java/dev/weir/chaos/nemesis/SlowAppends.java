@@ -17,9 +17,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stands between nodes and their database, and lets each message arrive there after one of some
- * times, drawn at random. So messages are stored in another order than they are named in. All other
- * statements pass at once. Nodes need {@link DatabaseProxy#NODE_FLAG}.
+ * A CQL proxy that delays each message insert by a random choice of delays, so messages are stored
+ * out of id order. Other statements pass immediately. Nodes need {@link DatabaseProxy#NODE_FLAG}.
  */
 final class SlowAppends implements AutoCloseable {
 
@@ -41,12 +40,12 @@ final class SlowAppends implements AutoCloseable {
             new InetSocketAddress(region.databaseAddress(), Member.CQL_PORT), Conversation::new);
   }
 
-  /** Begins to listen before a region's database. */
+  /** Starts a proxy in front of a region's database. */
   static SlowAppends before(RegionPlan region, List<Duration> delays, long seed) {
     return new SlowAppends(region, delays, seed);
   }
 
-  /** What nodes must be told to find their database through it. */
+  /** Returns the settings that point nodes at this proxy. */
   Map<String, String> settings() {
     return Map.of("database.contact-points", proxy.address().toString());
   }
@@ -78,7 +77,7 @@ final class SlowAppends implements AutoCloseable {
       try {
         line.ask(question);
       } catch (IOException _) {
-        // The connection has gone, and its node knows.
+        // The connection is closed, which the node sees too.
       }
     }
 

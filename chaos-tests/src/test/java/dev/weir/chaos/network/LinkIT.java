@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Each property of a link, by which datagrams arrive, and when. */
+/** Checks each link condition by which datagrams arrive, and when. */
 @Timeout(30)
 @Tag("long")
 class LinkIT {
@@ -28,7 +28,7 @@ class LinkIT {
   private static final int BYTES = 1_000;
   private static final int PORT = 5_000;
 
-  /** What a socket has room for, whatever the machine's settings. */
+  /** This many datagrams fit into a socket buffer on any machine. */
   private static final int AT_ONCE = 50;
 
   private static Network network;

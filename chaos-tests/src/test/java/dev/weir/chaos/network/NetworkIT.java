@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Connections over links that change, and what is left of networks. */
+/** Tests connections over changing links, and the clean-up of networks. */
 @Timeout(30)
 @Tag("long")
 class NetworkIT {
@@ -62,7 +62,7 @@ class NetworkIT {
     }
   }
 
-  /** The devices go with their process, the rest when the next network is made. */
+  /** Devices disappear with their process; the next network removes the rest. */
   @Test
   void deathOfItsMaker_leavesNothing() throws Exception {
     Process maker =

@@ -3,7 +3,7 @@ package dev.weir.chaos.network;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
-/** A process that has a network whose links are cut, and waits to be killed. */
+/** A process that creates a network, cuts its links and waits to be killed. */
 final class NetworkMaker {
 
   private NetworkMaker() {}

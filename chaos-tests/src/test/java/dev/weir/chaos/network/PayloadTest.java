@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Whatever bit is flipped, the checksum is that of what is there. */
+/** The checksum stays valid whichever bit is flipped. */
 class PayloadTest {
 
   private static final int IP_HEADER = 20;
@@ -37,7 +37,9 @@ class PayloadTest {
     assertThat(sum(packet)).isEqualTo(0xffff);
   }
 
-  /** A TCP segment with options; the pseudo header is left out, which no payload changes. */
+  /**
+   * Builds a TCP segment with options. Omits the pseudo header, which a bit flip does not change.
+   */
   private static ByteBuffer segment(SplittableRandom random, int payload) {
     byte[] bytes = new byte[IP_HEADER + TCP_HEADER + payload];
     random.nextBytes(bytes);

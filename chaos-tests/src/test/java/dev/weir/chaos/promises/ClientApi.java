@@ -23,15 +23,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Everything that a program can name in the exported packages of the client's modules, one line
- * each.
+ * Lists the API of the client's exported packages, one element a line.
  *
- * <p>What may grow has a line for each part: members, supertypes, constants of enums, permitted
- * subtypes of sealed types. What breaks callers by growing stands as a whole in the line of its
- * type: the components of a record, and the methods that an implementation must have.
+ * <p>Parts that may be added get a line each: members, supertypes, enum constants and permitted
+ * subtypes. Record components and abstract methods are in their type's line, because adding one
+ * breaks callers.
  *
- * <p>So enums and sealed types may grow, as they must with each new error code or operation. A
- * program's {@code switch} over one of them needs a {@code default}.
+ * <p>Enums and sealed types grow with each new error code or operation. A program's {@code switch}
+ * over one needs a {@code default}.
  */
 final class ClientApi {
 
@@ -40,7 +39,7 @@ final class ClientApi {
 
   private static final String CLASS_FILE = ".class";
 
-  /** What the kind of a type says already. */
+  /** Supertypes that the kind of a type implies. */
   private static final Pattern PLAIN_PARENT =
       Pattern.compile("java\\.lang\\.(Object|Record|Enum<.*>)");
 

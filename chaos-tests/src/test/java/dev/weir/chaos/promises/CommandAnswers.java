@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs commands with {@code -o json}: their exit status, and the fields that they print. */
 final class CommandAnswers {
 
-  /** In this order: some need what those before them did. */
+  /** The order matters: some commands depend on earlier ones. */
   static final String WITH_NODES =
       """
       append 42 hello
@@ -56,7 +56,7 @@ final class CommandAnswers {
       region restore nowhere
       """;
 
-  /** These look for a node, some of them for five seconds. */
+  /** These try an unreachable node, some for five seconds. */
   static final String OUT_OF_REACH =
       """
       append 42 hello
@@ -103,12 +103,11 @@ final class CommandAnswers {
 
   private final Map<String, String> environment;
 
-  /** For commands that look for nodes there. */
   CommandAnswers(String contact, String admin) {
     environment = Map.of("WEIR_CONTACT", contact, "WEIR_ADMIN", admin);
   }
 
-  /** Runs commands, one a line, side by side. */
+  /** Runs commands, one a line, in parallel. */
   Set<String> atOnce(String commands) throws InterruptedException, ExecutionException {
     Set<String> lines = new LinkedHashSet<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -122,9 +121,9 @@ final class CommandAnswers {
   }
 
   /**
-   * Runs commands, one a line and one after the other.
+   * Runs commands, one a line, in order.
    *
-   * @param values what words of the commands stand for, such as {@code ID}
+   * @param values replacements for placeholders such as {@code ID}
    */
   Set<String> of(String commands, Map<String, String> values) {
     Set<String> lines = new LinkedHashSet<>();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Command lines that a released version took are taken by every later one. */
+/** Every later version accepts the command lines of a released version. */
 class CommandsTest {
 
   private static final ReleasedList LIST =
@@ -85,7 +85,10 @@ class CommandsTest {
         .forEach(this::add);
   }
 
-  /** What must be given; one thing more would break scripts, so it stands in the command's line. */
+  /**
+   * The required arguments. They are part of the command's line, because one more would break
+   * scripts.
+   */
   private static String needs(CommandSpec command) {
     return Stream.concat(
             command.options().stream().filter(ArgSpec::required).map(OptionSpec::longestName),
@@ -98,7 +101,7 @@ class CommandsTest {
                 Collectors.joining(", "), all -> all.isEmpty() ? "" : " needs " + all));
   }
 
-  /** The words that an option with a fixed choice takes, in any case. */
+  /** The values of an enum option, which are case-insensitive. */
   private static Collection<String> values(OptionSpec option) {
     Class<?> type = option.typeInfo().getType();
     return type.isEnum()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A configuration that a released node took means the same to every later one. */
+/** A released node's configuration keeps its meaning in every later version. */
 class ConfigKeysTest {
 
   private static final ReleasedList LIST =

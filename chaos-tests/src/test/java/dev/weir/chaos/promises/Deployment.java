@@ -14,8 +14,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * Two regions of one node each, before one database, in the process of the test: made by {@code
- * weir node} as operators do it, on loopback addresses of their own.
+ * Two regions of one node each, sharing one database. The nodes run {@code weir node} in the test's
+ * process, on their own loopback addresses.
  */
 public final class Deployment implements AutoCloseable {
 
@@ -53,12 +53,12 @@ public final class Deployment implements AutoCloseable {
     }
   }
 
-  /** Where clients reach a region's node. */
+  /** The client address of a region's node. */
   public String contact(int region) {
     return host(region) + ":7400";
   }
 
-  /** Where operators reach it. */
+  /** The admin address of a region's node. */
   public String admin(int region) {
     return host(region) + ":7480";
   }
@@ -83,7 +83,9 @@ public final class Deployment implements AutoCloseable {
             Map.entry("database.local-datacenter", "eu"),
             Map.entry("database.create-replication", "eu=1"),
             Map.entry("hot.reads-per-second", "1"),
-            Map.entry("failover.slow-call", "30s"), // Else a busy machine leaves its database.
+            Map.entry(
+                "failover.slow-call",
+                "30s"), // Long limits, so that a busy machine triggers no failover.
             Map.entry("failover.silence", "30s"),
             Map.entry("failover.local-limit", "30s"),
             Map.entry("failover.hedge-after", "30s"),
@@ -103,7 +105,7 @@ public final class Deployment implements AutoCloseable {
     assertThat(node.out()).as(node.err()).startsWith("{\"ready\":true");
   }
 
-  /** Ends the nodes, and the database last: it is the first node's. */
+  /** Stops the nodes in reverse order, because the first one owns the database. */
   @Override
   public void close() {
     nodes.reversed().forEach(CommandsInProcess::interrupt);

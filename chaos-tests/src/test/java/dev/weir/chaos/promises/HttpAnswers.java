@@ -11,10 +11,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Asks a node's operators' port: status, type of content, and fields of each answer. */
+/** Queries a node's admin port, and lists each answer's status, content type and fields. */
 final class HttpAnswers implements AutoCloseable {
 
-  /** In this order: some need what those before them did. The rest of a line tells them apart. */
+  /**
+   * The order matters: some requests depend on earlier ones. Text after the path labels a repeated
+   * request.
+   */
   static final String REQUESTS =
       """
       GET /livez

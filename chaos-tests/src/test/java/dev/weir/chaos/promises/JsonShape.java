@@ -12,7 +12,7 @@ final class JsonShape {
 
   private JsonShape() {}
 
-  /** What is null, and what an empty list would hold, cannot be told. */
+  /** Nulls and the elements of empty lists have no known type. */
   static Set<String> of(JsonNode document) {
     JsonShape shape = new JsonShape();
     shape.add("", document);

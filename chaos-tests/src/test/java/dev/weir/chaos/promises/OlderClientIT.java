@@ -30,7 +30,7 @@ class OlderClientIT {
     OlderRelease.runProgramToday(classes, contact, 1_001);
   }
 
-  /** What a node may send only to clients that name it, this client takes for a wrong answer. */
+  /** This client fails on any reply that needs a negotiated feature. */
   @ParameterizedTest
   @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
   void clientOfTheFirstProtocol_getsWholeAnswers(OlderRelease release) throws Exception {

@@ -29,7 +29,7 @@ class OlderDataIT {
   private static final String FREE = "free workers of region 0: ";
   private static final String ORDER = "order for ";
 
-  /** Orders are read every two seconds; clients lease numbers in the background. */
+  /** Overrides are polled every two seconds, and clients lease worker numbers in the background. */
   private static final Duration SOON = Duration.ofSeconds(30);
 
   @ParameterizedTest
@@ -76,7 +76,7 @@ class OlderDataIT {
         .doesNotContain(before.getFirst());
   }
 
-  /** The numbers of workers with which four clients name messages, once each has its own. */
+  /** The worker numbers in the ids of four clients, once each has a lease. */
   private static Set<String> numbersOfFourClients(OlderDatabase database) {
     List<WeirClient> clients = Stream.generate(() -> connect(database)).limit(4).toList();
     try {

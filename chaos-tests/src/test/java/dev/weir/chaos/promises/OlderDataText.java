@@ -19,7 +19,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What a database shows through its node, as lines of ASCII that two versions can compare. */
+/** Dumps a database through its node as ASCII lines, for comparing two versions. */
 final class OlderDataText {
 
   /** Small, so that reading a channel needs many pages. */
@@ -83,7 +83,7 @@ final class OlderDataText {
     }
   }
 
-  /** A line for each region with an order, as the operators' port tells it. */
+  /** A line for each region with an override, from the admin port. */
   static List<String> orders(String admin) throws IOException, InterruptedException {
     List<String> lines = new ArrayList<>();
     try (HttpClient http = HttpClient.newHttpClient()) {

@@ -88,12 +88,11 @@ final class OlderDatabase implements AutoCloseable {
     return node.node().address().toString();
   }
 
-  /** Where the database's own clients connect. */
+  /** The CQL address. */
   String database() {
     return config.store().connection().contactPoints().getFirst().toString();
   }
 
-  /** Where operators ask. */
   String admin() {
     return node.node().adminAddress().toString();
   }
@@ -103,7 +102,7 @@ final class OlderDatabase implements AutoCloseable {
     node.close();
   }
 
-  /** Packs what outlives a run, without caches and logs. */
+  /** Archives the persistent data, without caches and logs. */
   static void pack(Path directory, Path archive) throws IOException {
     try (Stream<Path> walk = Files.walk(directory);
         OutputStream out = Files.newOutputStream(archive);

@@ -73,7 +73,9 @@ final class OlderLibraries {
     return jar.getFileName().toString();
   }
 
-  /** The name with no more of the version than its first number: others are another library. */
+  /**
+   * The jar's name with only its major version: another major version counts as another library.
+   */
   private static String artifact(String jar) {
     return jar.replaceAll("-([0-9]+)[^-]*", "-$1");
   }

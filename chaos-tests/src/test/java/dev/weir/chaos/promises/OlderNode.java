@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A released node in a process of its own, in front of a database that runs. */
+/** A released node in its own process, in front of a running database. */
 final class OlderNode implements AutoCloseable {
 
   static final String KEYSPACE = "older_node";
@@ -38,9 +38,9 @@ final class OlderNode implements AutoCloseable {
   /**
    * Starts the node, and blocks until it serves.
    *
-   * @param database its CQL address
-   * @param log gets what the node complains about
-   * @param settings more of them
+   * @param database the CQL address
+   * @param log receives the node's log
+   * @param settings additional configuration keys
    */
   static OlderNode start(
       OlderRelease release, String database, Path log, Map<String, String> settings)

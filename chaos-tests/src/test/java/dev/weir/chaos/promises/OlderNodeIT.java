@@ -6,10 +6,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Today's client is answered right by the nodes of each release.
+ * The current client works with the nodes of each release.
  *
- * <p>The release's folder has the node's own jar and the names of its libraries. {@link
- * OlderLibraries} says where these come from, also after a later version uses others.
+ * <p>A release's folder has the node's jar and the names of its libraries, which {@link
+ * OlderLibraries} locates.
  */
 class OlderNodeIT {
 

@@ -46,7 +46,7 @@ final class OlderReleaseMaker {
   /** Leases that the tests must respect end here. */
   private static final Instant FAR = Instant.parse("2100-01-01T00:00:00Z");
 
-  /** Workers' numbers below this one are leased. */
+  /** Worker numbers below this one are leased. */
   private static final int LEASED = 450;
 
   private static final List<String> TEXTS =
@@ -70,7 +70,7 @@ final class OlderReleaseMaker {
     this.client = client;
   }
 
-  /** Takes the folder to make. */
+  /** The argument is the folder to create. */
   public static void main(String... arguments) throws Exception {
     Path folder = Path.of(arguments[0]);
     copyJars(folder);
@@ -240,7 +240,7 @@ final class OlderReleaseMaker {
     }
   }
 
-  /** Leases most numbers of workers for decades; returns those that are free, or soon will be. */
+  /** Leases most worker numbers for decades; returns those that are free, or soon will be. */
   private String lease() {
     TreeSet<Integer> free =
         IntStream.range(LEASED, MessageId.IMPORT_WORKER)
@@ -260,7 +260,7 @@ final class OlderReleaseMaker {
         LeaseRow row = new LeaseRow(UUID.randomUUID(), now, micros(FAR));
         Call call = Call.by(Deadline.in(Duration.ofSeconds(10), System::nanoTime));
         if (!leases.insert(worker, row, call).toCompletableFuture().join().applied()) {
-          free.add(worker); // The node or a client has it, for minutes.
+          free.add(worker); // The node or a client holds this lease, for minutes only.
         }
       }
     }

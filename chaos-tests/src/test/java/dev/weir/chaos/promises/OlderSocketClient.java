@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A client written by hand from docs/protocol.md. It names no extension in HELLO and knows the
- * frames Welcome and Page alone.
+ * A minimal client that follows docs/protocol.md. It names no extension in HELLO, and knows only
+ * the frames Welcome and Page.
  */
 final class OlderSocketClient implements AutoCloseable {
 
@@ -24,14 +24,14 @@ final class OlderSocketClient implements AutoCloseable {
   /** Longer than the deadline of each request. */
   private static final int SILENCE_MILLIS = 6_000;
 
-  /** A page's request, and the bytes behind the frame's header. */
+  /** A page's request id, and the bytes after the frame's header. */
   record Page(long request, ByteBuffer body) {}
 
   private final Socket socket;
   private final DataInputStream in;
   private final DataOutputStream out;
 
-  /** Connects and says HELLO. */
+  /** Connects and sends HELLO. */
   OlderSocketClient(String host, int port) throws IOException {
     socket = new Socket(host, port);
     socket.setSoTimeout(SILENCE_MILLIS);

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 final class ReleasedList {
 
-  /** Set to append new lines, in place of failing because of them. */
+  /** Set this property to append new lines instead of failing. */
   static final String APPEND = "weir.promises.append";
 
   private static final String COMMENT = "#";
@@ -65,16 +65,16 @@ final class ReleasedList {
         .collect(Collectors.toSet());
   }
 
-  /** Checks that what there is, and what was released, are the same. */
+  /** Checks that the current elements equal the released ones. */
   void check(Collection<String> present) throws IOException {
     check(present, present);
   }
 
   /**
-   * Checks that everything that was released is still there.
+   * Checks that every released element still exists.
    *
-   * @param present what there is
-   * @param lasting those of them that are there in every run, and so must be listed
+   * @param present the current elements
+   * @param lasting those that occur in every run, and so must be listed
    */
   void check(Collection<String> present, Collection<String> lasting) throws IOException {
     List<String> whole = Files.readAllLines(file);

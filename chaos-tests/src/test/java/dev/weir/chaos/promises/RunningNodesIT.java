@@ -140,13 +140,13 @@ class RunningNodesIT {
     });
   }
 
-  /** Some metrics are there only after an event. So a new one must be listed if it is at first. */
+  /** Some metrics appear only after an event, so only those present at the start must be listed. */
   @Test
   void releasedMetrics_areStillThere() {
     settled(() -> METRICS.check(MetricFamilies.of(eu.get("/metrics")), metricsAtStart));
   }
 
-  /** Nodes need a moment to count reads, and to hear of each other. */
+  /** Nodes need a moment to count reads and to discover each other. */
   private static void settled(ThrowingRunnable check) {
     await()
         .atMost(SETTLED)

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A released step of the schema never changes: databases out there have run it. */
+/** A released schema step never changes, because deployed databases have run it. */
 class SchemaStepsTest {
 
   private static final ReleasedList LIST =

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Each toxic, by what a client and a server see of each other. */
+/** Checks each toxic from the view of a client and a server. */
 @Timeout(30)
 @Isolated("some tests wait for milliseconds")
 class TcpProxyIT {
@@ -93,7 +93,7 @@ class TcpProxyIT {
     long sent = System.nanoTime();
     say(client, server);
     say(client, server);
-    // The last piece is there before its time is over.
+    // The last piece is written before its delay.
     assertThat(System.nanoTime() - sent).isGreaterThan(Duration.ofMillis(170).toNanos());
   }
 

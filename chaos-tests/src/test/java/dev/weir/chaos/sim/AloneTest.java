@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Where a fault was alone; seconds, of a run that begins at 100 and whose faults end at 200. */
+/** Times are in seconds. The run starts at 100 and its faults end at 200. */
 class AloneTest {
 
   private static final PlannedFault KILLED = planned(Fault.NODE_KILLED, 10, 60);

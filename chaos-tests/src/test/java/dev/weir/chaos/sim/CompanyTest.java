@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Only who asks together with many others can share a query with them. */
+/** Only large groups of simultaneous reads count for coalescing. */
 class CompanyTest {
 
   private static final int MANY = 16;

@@ -14,15 +14,15 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Seeds that once broke something, and are to break nothing ever again. */
+/** Regression seeds: each one has exposed a bug. */
 @Tag("long")
 class CorpusTest {
 
   /**
-   * A seed that once failed.
+   * A regression seed.
    *
-   * @param version of the plans when it did: of another version it draws another plan by now, and
-   *     tells its story no more, but must be sound all the same
+   * @param version the plan version in which it failed; in other versions the seed runs differently
+   *     but must still pass
    */
   record Entry(long seed, Duration length, int version, String story) {
 

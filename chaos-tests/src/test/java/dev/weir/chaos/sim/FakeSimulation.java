@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** Runs nothing: what a run comes to follows from its plan alone. */
+/** Derives a result from the plan without running it. */
 record FakeSimulation(BiFunction<SimPlan, Long, List<Breach>> breaches, Set<Invariant> judgeable)
     implements Function<SimPlan, SimResult> {
 

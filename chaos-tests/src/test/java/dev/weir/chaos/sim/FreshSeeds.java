@@ -5,25 +5,25 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Seeds that each version of the node has of its own: a change of it is tried by others than the
- * one before it, and the same sources always by the same, so that a failure is no matter of luck.
+ * Derives seeds from the node's sources. Each change tests new seeds, and each commit is
+ * reproducible.
  */
 final class FreshSeeds {
 
-  /** So many of a tree's hexadecimal digits: a number that one can still read out to another. */
+  /** Hexadecimal digits taken from the tree hash, to keep seeds short. */
   private static final int DIGITS = 8;
 
   private static final long WITHOUT_GIT = 1;
 
   private FreshSeeds() {}
 
-  /** The first of them; {@code -Dweir.sim.seed=S} takes its place. */
+  /** The first seed. {@code -Dweir.sim.seed=S} overrides it. */
   static long first() {
     Long wanted = Long.getLong("weir.sim.seed");
     return wanted != null ? wanted : ofTree(tree());
   }
 
-  /** What git calls the node's sources as of the latest commit; empty if this is no clone. */
+  /** The git tree hash of the node's sources at HEAD; empty outside a clone. */
   private static String tree() {
     try {
       Process git =

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulations break nothing, and some of them do the same twice: {@linkplain FreshSeeds other
- * seeds} for each version of the node; {@code -Dweir.sim.seed=S} runs them from S.
+ * Runs {@linkplain FreshSeeds fresh seeds}, some of them twice to check determinism. {@code
+ * -Dweir.sim.seed=S} sets the first seed.
  */
 class SeedsTest {
 

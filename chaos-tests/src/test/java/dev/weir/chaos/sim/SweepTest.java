@@ -56,7 +56,7 @@ class SweepTest {
         .containsEntry("cpu_seconds", 3.0);
   }
 
-  /** One that fails now and then is nobody's fault; one of a hundred in each run is. */
+  /** Rare failures are tolerated, but 1 % in every run is not. */
   @Test
   void failuresOfManyRuns_areAddedUp() {
     SweepReport report = sweep(GOOD, new Sweep.Scope(100, 10, LENGTH, ALL, false));
@@ -117,7 +117,7 @@ class SweepTest {
             "not_judged", List.of("I17 reads of one page at the same time do not share a query"));
   }
 
-  /** Where some faults never happen, some invariants have nothing to judge. */
+  /** Some invariants can only be checked under particular faults. */
   @Test
   void sweepOfSomeFaults_needNotJudgeEverything() {
     FakeSimulation blind =

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real processes, databases and partitions: whatever a schedule does to them, every promise is
- * kept. All schedules, or those that {@code -Dweir.chaos=F1,F21} names.
+ * Checks all invariants against real processes under faults. Runs all schedules, or those selected
+ * by {@code -Dweir.chaos=F1,F21}.
  */
 @Tag("long")
 @Tag("chaos")
@@ -40,7 +40,7 @@ class ChaosIT {
     return Schedules.named(System.getProperty("weir.chaos", Schedules.SELECTION));
   }
 
-  /** Once more if it was not tried as planned; a promise that was broken is broken. */
+  /** An invalid run is repeated once. A violation is never retried. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("schedules")
   void everyPromiseIsKept(Schedule schedule) throws InterruptedException {

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes that were built wrong do not pass: the suite sees what it is there to see. */
+/** Checks that chaos runs detect bugs planted in the nodes. */
 @Tag("long")
 @Tag("chaos")
 @Tag("longest")
 class PlantedBugsIT {
 
-  /** Each of these schedules passes otherwise. */
+  /** Each schedule passes without the planted bug. */
   @ParameterizedTest
   @CsvSource({
     "fence-off, F21:0",

@@ -14,7 +14,7 @@ class SchedulesTest {
   @Test
   void everyFaultOfProcesses_isRun_alone() {
     Set<Fault> expected = Fault.ofProcesses();
-    // Callers have no tokens here.
+    // These runs use no access tokens.
     expected.remove(Fault.BAD_TOKENS);
     assertThat(
             Schedules.all().stream()

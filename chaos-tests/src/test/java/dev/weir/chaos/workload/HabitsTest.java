@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class HabitsTest {
 
-  /** Whichever class a run meets first: each has constants, and checks of them, of its own. */
+  /** The classes have validated constants and must initialise in any order. */
   @Test
   void quirks_mayBeginBeforeHabits() throws ReflectiveOperationException {
     ClassLoader anew = new Anew();
@@ -19,7 +19,7 @@ class HabitsTest {
     assertThat(habits.getMethod("quirks").invoke(wandering)).isNotNull();
   }
 
-  /** Loads this package's classes anew, whatever was loaded before. */
+  /** Loads fresh copies of this package's classes. */
   private static final class Anew extends ClassLoader {
 
     Anew() {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** How a session's messages are changed: version by version, each dated after the last one. */
+/** Each change gets the next version and a later timestamp. */
 class OwnMessagesTest {
 
   private static final MessageId ID = MessageId.of(1_700_000_000_000L, 0, 1, 0);

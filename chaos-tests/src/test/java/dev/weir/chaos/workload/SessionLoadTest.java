@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a load makes of a failed write: as much as is promised, no more and no less. */
+/** A failed write is recorded with exactly the outcome that its error code promises. */
 class SessionLoadTest {
 
   @ParameterizedTest

@@ -11,8 +11,8 @@ import java.util.Set;
 import picocli.CommandLine;
 
 /**
- * The {@code weir} command in the process of a test, with real connections: what {@link Weir#main}
- * does, but for the end of the process.
+ * Runs {@code weir} in the test's process with real connections: like {@link Weir#main}, without
+ * exiting.
  */
 public final class CommandsInProcess {
 
@@ -55,17 +55,17 @@ public final class CommandsInProcess {
     }
   }
 
-  /** Asks the command to end, as Ctrl-C does, and waits until it has. */
+  /** Stops the command as Ctrl-C does, and waits for it. */
   public void interrupt() {
     interrupts.stop(PATIENCE);
   }
 
-  /** What the command has printed on standard output up to this moment. */
+  /** Standard output so far. */
   public String out() {
     return out.toString(StandardCharsets.UTF_8);
   }
 
-  /** The same of standard error. */
+  /** Standard error so far. */
   public String err() {
     return err.toString(StandardCharsets.UTF_8);
   }

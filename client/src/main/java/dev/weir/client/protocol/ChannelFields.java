@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Lists of channels and of their names, as requests and replies carry them. */
+/** Encodes and decodes lists of channels and of channel names. */
 final class ChannelFields {
 
   private ChannelFields() {}
@@ -28,7 +28,7 @@ final class ChannelFields {
     });
   }
 
-  /** Of two entries for one channel the last counts. */
+  /** If a channel occurs twice, the last entry wins. */
   static Map<ChannelId, String> readNames(FieldSource source) {
     Map<ChannelId, String> names = new HashMap<>();
     source

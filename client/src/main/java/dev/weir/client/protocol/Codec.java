@@ -8,38 +8,36 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * Frames to bytes and back: the one codec that both ends use. {@code docs/protocol.md} describes
- * the bytes.
+ * Encodes and decodes frames, for clients and nodes. {@code docs/protocol.md} describes the format.
  *
- * <p>Pure functions, safe for any thread, none blocks. Buffers are read and written big-endian
- * whatever their order is set to. What is received may be anything: the only exception that
- * decoding throws is {@link CodecException}, and it allocates no more than a small multiple of the
- * bytes that are really there.
+ * <p>All methods are pure, thread-safe and non-blocking. They use big-endian order regardless of
+ * the buffer's setting. Input is untrusted: decoding throws only {@link CodecException}, and
+ * allocates at most a small multiple of the input size.
  */
 public final class Codec {
 
-  /** The only version of the protocol so far. */
+  /** The protocol version. */
   public static final int VERSION = 1;
 
-  /** The most bytes that may follow a frame's length. */
+  /** The maximum frame size in bytes, excluding the length prefix. */
   public static final int MAX_FRAME = 1 << 20;
 
-  /** The same for HELLO: all that a node takes from somebody whom it does not know yet. */
+  /** The maximum size of HELLO, which bounds what an unauthenticated client can send. */
   public static final int MAX_HELLO = 4 << 10;
 
-  /** The size of the length itself, which a frame begins with. */
+  /** The size of the length prefix. */
   public static final int LENGTH_BYTES = 4;
 
-  /** The size of a response's header with its length, without extensions. */
+  /** Includes the length prefix and excludes extensions. */
   static final int RESPONSE_HEADER_BYTES = LENGTH_BYTES + 1 + 1 + 8 + 8 + 2;
 
   private static final int LEFT_AT = LENGTH_BYTES + 1 + 1 + 8;
   private static final int FLAGS_AT = LEFT_AT + 4;
 
-  /** The same of a request. */
+  /** Includes the length prefix and excludes extensions. */
   static final int REQUEST_HEADER_BYTES = FLAGS_AT + 1 + 2;
 
-  /** Types below it are those of requests. */
+  /** Lower type numbers are requests. */
   static final int FIRST_REPLY_TYPE = 128;
 
   private static final long MAX_U32 = 0xFFFF_FFFFL;
@@ -47,11 +45,11 @@ public final class Codec {
   private Codec() {}
 
   /**
-   * Checks a frame's length, before anything is allocated for it.
+   * Validates a length prefix. Call it before allocating for the frame.
    *
    * @param length the first four bytes, as a signed number
-   * @param max {@link #MAX_HELLO} before HELLO was understood, else {@link #MAX_FRAME}
-   * @throws CodecException FRAME_TOO_LARGE; always closes the connection
+   * @param max {@link #MAX_HELLO} before the handshake, otherwise {@link #MAX_FRAME}
+   * @throws CodecException FRAME_TOO_LARGE; the connection must be closed
    */
   public static void requireLength(int length, int max) {
     if (length < 0 || length > max) {
@@ -64,10 +62,10 @@ public final class Codec {
   }
 
   /**
-   * The exact size of a frame in bytes, with its length.
+   * Returns the encoded size in bytes, including the length prefix.
    *
-   * @throws CodecException FRAME_TOO_LARGE, or INVALID_ARGUMENT if a value has no form on the wire;
-   *     closes nothing
+   * @throws CodecException FRAME_TOO_LARGE, or INVALID_ARGUMENT if a value cannot be encoded; the
+   *     connection stays usable
    */
   public static int sizeOf(RequestFrame frame) {
     SizeSink size = new SizeSink();
@@ -78,27 +76,25 @@ public final class Codec {
   }
 
   /**
-   * The exact size of a frame in bytes, with its length.
+   * Returns the encoded size in bytes, including the length prefix.
    *
-   * @throws CodecException FRAME_TOO_LARGE, or INVALID_ARGUMENT if a value has no form on the wire;
-   *     closes nothing
+   * @throws CodecException FRAME_TOO_LARGE, or INVALID_ARGUMENT if a value cannot be encoded; the
+   *     connection stays usable
    */
   public static int sizeOf(ResponseFrame frame) {
     return headerSizeOf(frame) + bodySizeOf(frame.reply());
   }
 
-  /**
-   * The size of a response's header with its length, in bytes: what a shared body is prefixed with.
-   */
+  /** Returns the size of a response's header in bytes, including the length prefix. */
   public static int headerSizeOf(ResponseFrame frame) {
     return RESPONSE_HEADER_BYTES + ResponseExtensions.sizeOf(frame);
   }
 
   /**
-   * The exact size of a reply's body in bytes.
+   * Returns the size of a reply's body in bytes.
    *
-   * @throws CodecException FRAME_TOO_LARGE if body and header exceed a frame, INVALID_ARGUMENT if a
-   *     value has no form on the wire; closes nothing
+   * @throws CodecException FRAME_TOO_LARGE if body and header exceed a frame, or INVALID_ARGUMENT
+   *     if a value cannot be encoded; the connection stays usable
    */
   public static int bodySizeOf(Reply reply) {
     SizeSink size = new SizeSink();
@@ -109,12 +105,12 @@ public final class Codec {
   }
 
   /**
-   * Writes a frame with its length at the target's position, which moves behind it; on failure it
-   * stays.
+   * Writes a frame with its length prefix. The target's position advances only on success.
    *
-   * @param target with {@link #sizeOf(RequestFrame)} bytes remaining, or a {@link
+   * @param target needs {@link #sizeOf(RequestFrame)} bytes remaining, or a {@link
    *     java.nio.BufferOverflowException} is thrown
-   * @throws CodecException INVALID_ARGUMENT if a value has no form on the wire; closes nothing
+   * @throws CodecException INVALID_ARGUMENT if a value cannot be encoded; the connection stays
+   *     usable
    */
   public static void encode(RequestFrame frame, ByteBuffer target) {
     Object body = bodyOf(frame.query());
@@ -136,12 +132,12 @@ public final class Codec {
   }
 
   /**
-   * Writes a frame with its length at the target's position, which moves behind it; on failure it
-   * stays.
+   * Writes a frame with its length prefix. The target's position advances only on success.
    *
-   * @param target with {@link #sizeOf(ResponseFrame)} bytes remaining, or a {@link
+   * @param target needs {@link #sizeOf(ResponseFrame)} bytes remaining, or a {@link
    *     java.nio.BufferOverflowException} is thrown
-   * @throws CodecException INVALID_ARGUMENT if a value has no form on the wire; closes nothing
+   * @throws CodecException INVALID_ARGUMENT if a value cannot be encoded; the connection stays
+   *     usable
    */
   public static void encode(ResponseFrame frame, ByteBuffer target) {
     ByteBuffer out = target.duplicate();
@@ -154,13 +150,12 @@ public final class Codec {
   }
 
   /**
-   * Writes anew into a request's frame that is already encoded what may differ from one node it is
-   * sent to, to the next: so that a repetition sends the same bytes but for the time that has gone
-   * by, and who is to serve it.
+   * Updates the two fields of an encoded request that differ between attempts, so a retry needs no
+   * new encoding.
    *
-   * @param frame with its length at its position; the position stays
-   * @param left as {@link RequestFrame#left()}
-   * @param forwarded as {@link Query.Ask#forwarded()}; only for such a query
+   * @param frame positioned at the length prefix; the position does not change
+   * @param left see {@link RequestFrame#left()}
+   * @param forwarded see {@link Query.Ask#forwarded()}; applies only to that query type
    */
   public static void restamp(ByteBuffer frame, Duration left, boolean forwarded) {
     ByteBuffer out = frame.duplicate();
@@ -170,10 +165,11 @@ public final class Codec {
   }
 
   /**
-   * Writes a reply's body alone: the part that is the same for everybody who gets this reply.
+   * Writes only a reply's body, which all of its receivers can share.
    *
-   * @param target with {@link #bodySizeOf} bytes remaining; its position moves behind the body
-   * @throws CodecException INVALID_ARGUMENT if a value has no form on the wire; closes nothing
+   * @param target needs {@link #bodySizeOf} bytes remaining; its position advances
+   * @throws CodecException INVALID_ARGUMENT if a value cannot be encoded; the connection stays
+   *     usable
    */
   public static void encodeBody(Reply reply, ByteBuffer target) {
     Object body = bodyOf(reply);
@@ -183,12 +179,11 @@ public final class Codec {
   }
 
   /**
-   * Writes a response's length and header alone: what each receiver of a shared body gets of its
-   * own.
+   * Writes only a response's length prefix and header, which differ per receiver.
    *
-   * @param frame whose reply the body holds
-   * @param bodySize bytes of the body, which follows
-   * @param target with {@link #headerSizeOf} remaining; its position moves behind them
+   * @param frame the response that the body belongs to
+   * @param bodySize the size of the following body in bytes
+   * @param target needs {@link #headerSizeOf} bytes remaining; its position advances
    */
   public static void encodeHeader(ResponseFrame frame, int bodySize, ByteBuffer target) {
     int size = bounded((long) headerSizeOf(frame) + bodySize, MAX_FRAME, frame.id());
@@ -204,10 +199,10 @@ public final class Codec {
   }
 
   /**
-   * Reads one frame of a client.
+   * Decodes a client's frame.
    *
-   * @param frame exactly the bytes that follow the length; left as it is, and not kept
-   * @throws CodecException if the bytes are no frame, or one that cannot be served
+   * @param frame exactly the bytes after the length prefix; neither modified nor retained
+   * @throws CodecException if the frame is malformed or the request is invalid
    */
   public static RequestFrame decodeRequest(ByteBuffer frame) {
     requireLength(frame.remaining(), MAX_FRAME);
@@ -238,11 +233,10 @@ public final class Codec {
   }
 
   /**
-   * Reads one frame of a node.
+   * Decodes a node's frame.
    *
-   * @param frame exactly the bytes that follow the length; left as it is, and not kept
-   * @throws CodecException if the bytes are no frame, or one of a type that this version cannot
-   *     read
+   * @param frame exactly the bytes after the length prefix; neither modified nor retained
+   * @throws CodecException if the frame is malformed or its type is unknown
    */
   public static ResponseFrame decodeResponse(ByteBuffer frame) {
     requireLength(frame.remaining(), MAX_FRAME);
@@ -271,7 +265,7 @@ public final class Codec {
       return new ResponseFrame(
           source.requestId(), clockMicros, extensions.spread(), extensions.away(), reply);
     } catch (WeirException | IllegalArgumentException e) {
-      // A node that answers what no request can have asked for is not to be trusted any further.
+      // A node that sends invalid values cannot be trusted, so the connection closes.
       throw source.malformed(String.valueOf(e.getMessage()));
     }
   }
@@ -286,7 +280,7 @@ public final class Codec {
     }
   }
 
-  /** Reads what every version's frames begin with, and returns the type. */
+  /** Reads the fields that all protocol versions share, and returns the type. */
   private static int readPreamble(FieldSource source) {
     int version = source.u8();
     int type = source.u8();

@@ -5,8 +5,8 @@ import dev.weir.messages.WeirException;
 import java.util.OptionalLong;
 
 /**
- * Why bytes are no frame, or a frame no bytes: what {@link Codec} throws. Says whom to answer, if
- * that could be read, and whether what follows on the connection can still be trusted.
+ * A frame could not be encoded or decoded by the {@link Codec}. Identifies the request, if
+ * possible, and says whether the connection is still usable.
  */
 public final class CodecException extends WeirException {
 
@@ -21,14 +21,14 @@ public final class CodecException extends WeirException {
     this.closesConnection = closesConnection;
   }
 
-  /** The id of the request concerned; empty if the bytes ended or went wrong before it. */
+  /** The affected request's id; empty if decoding failed before the id. */
   public OptionalLong requestId() {
     return requestRead ? OptionalLong.of(requestId) : OptionalLong.empty();
   }
 
   /**
-   * Whether the connection must be closed. If not, the frame's bounds and id are sound, and only
-   * this request is to be refused.
+   * Whether the connection must be closed. If false, framing and id are intact and only this
+   * request fails.
    */
   public boolean closesConnection() {
     return closesConnection;

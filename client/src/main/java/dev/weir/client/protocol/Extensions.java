@@ -3,18 +3,18 @@ package dev.weir.client.protocol;
 import dev.weir.messages.ErrorCode;
 
 /**
- * The extension block of a header: how a newer version says more to an older one without a new
- * layout. A receiver passes over what it does not know, if it may.
+ * Parses a header's extension block, which lets newer versions add fields without a new layout.
+ * Receivers skip unknown optional entries.
  */
 final class Extensions {
 
-  /** The longest block, in bytes. */
+  /** The maximum size of a block. */
   static final int MAX_BYTES = 4 << 10;
 
-  /** A receiver that does not know a tag from here on must refuse the request. */
+  /** A receiver must reject a request with an unknown tag of this value or higher. */
   static final int FIRST_MUST_UNDERSTAND = 128;
 
-  /** Bytes of an entry before what it holds. */
+  /** The size of an entry's tag and length. */
   static final int ENTRY_BYTES = 1 + 2;
 
   private static final int NOTHING = -1;
@@ -22,13 +22,13 @@ final class Extensions {
   /** Reads the entries of one kind of block. */
   interface Reader {
 
-    /** Reads an entry whole, or leaves it as it is. */
+    /** Reads the whole entry and returns true, or reads nothing and returns false. */
     boolean take(int tag, int length, FieldSource source);
   }
 
   private Extensions() {}
 
-  /** Reads a block with its length, entry by entry. */
+  /** Reads a length-prefixed block. */
   static void read(FieldSource source, Reader reader) {
     int size = source.u16();
     if (size > MAX_BYTES) {

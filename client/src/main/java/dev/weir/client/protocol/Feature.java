@@ -3,9 +3,9 @@ package dev.weir.client.protocol;
 import java.util.Set;
 
 /**
- * A part of the protocol that an end of a connection may not know. HELLO and WELCOME name the
- * features of their senders, see {@link Handshake}. An end uses a feature only if the other end has
- * named it. Later versions add constants.
+ * An optional part of the protocol. HELLO and WELCOME list their sender's features; see {@link
+ * Handshake}. Each side uses a feature only if the other side has listed it. Later versions add
+ * constants.
  */
 public enum Feature {
 
@@ -13,8 +13,8 @@ public enum Feature {
   DITTO(1),
 
   /**
-   * {@link dev.weir.messages.ImportInto} and {@link dev.weir.messages.ImportProgress}, and what
-   * answers them.
+   * {@link dev.weir.messages.ImportInto}, {@link dev.weir.messages.ImportProgress} and their
+   * answers.
    */
   IMPORTS(2),
 
@@ -33,7 +33,7 @@ public enum Feature {
     this.number = number;
   }
 
-  /** On the wire, 1 to 255; never given to anything else. */
+  /** The wire value, 1 to 255. Numbers are never reused. */
   public int number() {
     return number;
   }

@@ -3,8 +3,8 @@ package dev.weir.client.protocol;
 import dev.weir.messages.Payload;
 
 /**
- * Takes the fields of a frame one after another. The same layout code feeds {@link SizeSink}, which
- * counts, and {@link BufferSink}, which writes: so a size is exact by construction.
+ * Receives a frame's fields in order. The same layout code feeds {@link SizeSink} and {@link
+ * BufferSink}, so computed sizes are always exact.
  */
 interface FieldSink {
 

@@ -9,15 +9,15 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Gives the fields of a received frame one after another, and trusts none: every length and count
- * is held against the bytes that are really there before anything is allocated for it.
+ * Reads an untrusted frame's fields in order. Checks every length and count against the remaining
+ * bytes before allocating.
  */
 final class FieldSource {
 
   private final ByteBuffer frame;
   private OptionalLong requestId = OptionalLong.empty();
 
-  /** A source of the buffer's remaining bytes; the buffer itself is left as it is. */
+  /** Reads the buffer's remaining bytes without changing its position. */
   FieldSource(ByteBuffer frame) {
     this.frame = frame.slice();
   }
@@ -26,12 +26,11 @@ final class FieldSource {
     return frame.remaining();
   }
 
-  /** Reads the request's id, which every failure names from here on. */
+  /** Reads the request id, which all later errors carry. */
   void readRequestId() {
     requestId = OptionalLong.of(i64());
   }
 
-  /** The id that was read. */
   long requestId() {
     return requestId.orElseThrow();
   }
@@ -64,7 +63,7 @@ final class FieldSource {
     return value == 1;
   }
 
-  /** A u32 that a record keeps as an int; more than fits is refused, not wrapped. */
+  /** Reads a u32, and rejects values that do not fit an int. */
   int count32() {
     long value = u32();
     if (value > Integer.MAX_VALUE) {
@@ -77,7 +76,7 @@ final class FieldSource {
     return Utf8.decode(read(length())).orElseThrow(() -> malformed("a text is not UTF-8"));
   }
 
-  /** A text that is left as its bytes. */
+  /** Reads and validates a text without decoding it. */
   Payload utf8() {
     int length = length();
     if (!Utf8.isUtf8(frame, length)) {
@@ -100,10 +99,10 @@ final class FieldSource {
   }
 
   /**
-   * A u32 count and as many items.
+   * Reads a u32 count and that many items.
    *
-   * @param max the most items there may be
-   * @param itemBytes the fewest bytes that an item takes
+   * @param max the maximum count
+   * @param itemBytes the minimum size of an item
    */
   <T> List<T> list(int max, int itemBytes, Function<FieldSource, T> item) {
     long count = u32();
@@ -120,30 +119,28 @@ final class FieldSource {
     return items;
   }
 
-  /** Passes over bytes that are there. */
   void skip(int bytes) {
     require(bytes);
     frame.position(frame.position() + bytes);
   }
 
-  /** Nothing may follow the last field. */
+  /** Checks that no bytes remain. */
   void end() {
     if (frame.hasRemaining()) {
       throw malformed("%d bytes follow the last field".formatted(remaining()));
     }
   }
 
-  /** The bytes are no frame; nothing after them can be trusted. */
   CodecException malformed(String message) {
     return fatal(ErrorCode.MALFORMED_FRAME, message);
   }
 
-  /** The connection cannot go on. */
+  /** An error that closes the connection. */
   CodecException fatal(ErrorCode code, String message) {
     return new CodecException(code, message, requestId, true);
   }
 
-  /** The frame is sound, but this request cannot be served. */
+  /** An error that fails only this request. */
   CodecException refused(ErrorCode code, String message) {
     return new CodecException(code, message, requestId, requestId.isEmpty());
   }

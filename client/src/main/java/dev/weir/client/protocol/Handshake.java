@@ -6,15 +6,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * HELLO and WELCOME with the features that their senders understand. An extension of the header
- * holds them, so the records of both frames stay as they are, and an end that does not know
- * features passes over them.
+ * Encodes and decodes the feature lists of HELLO and WELCOME. They travel in a header extension,
+ * which versions without features skip.
  *
- * <p>Pure functions, safe for any thread, none blocks.
+ * <p>All methods are pure, thread-safe and non-blocking.
  */
 public final class Handshake {
 
-  /** The same number in both directions. */
+  /** The extension tag, in both directions. */
   private static final int FEATURES = 6;
 
   /** A header ends with the length of its extension block. */
@@ -23,11 +22,10 @@ public final class Handshake {
   private Handshake() {}
 
   /**
-   * Writes a client's frame.
+   * Encodes a client's frame.
    *
-   * @param features to be named in a HELLO, if credentials leave room for them; none in any other
-   *     frame
-   * @return the frame with its length, from position to limit
+   * @param features listed in HELLO if the credentials leave space; must be empty for other frames
+   * @return the frame with its length prefix, from position to limit
    * @throws CodecException as {@link Codec#encode(RequestFrame, ByteBuffer)}
    */
   public static ByteBuffer encode(RequestFrame frame, Set<Feature> features) {
@@ -39,10 +37,10 @@ public final class Handshake {
   }
 
   /**
-   * Writes a node's frame.
+   * Encodes a node's frame.
    *
-   * @param features to be named in a WELCOME; none in any other frame
-   * @return the frame with its length, from position to limit
+   * @param features listed in WELCOME; must be empty for other frames
+   * @return the frame with its length prefix, from position to limit
    * @throws CodecException as {@link Codec#encode(ResponseFrame, ByteBuffer)}
    */
   public static ByteBuffer encode(ResponseFrame frame, Set<Feature> features) {
@@ -52,10 +50,11 @@ public final class Handshake {
   }
 
   /**
-   * The features that a frame names, without those that this version does not know.
+   * Returns the features that a frame lists, omitting unknown ones.
    *
-   * @param frame a HELLO or WELCOME that {@link Codec} can read, without its length; left as it is
-   * @throws CodecException MALFORMED_FRAME if the header cannot be read
+   * @param frame a HELLO or WELCOME that {@link Codec} accepts, without its length prefix; not
+   *     modified
+   * @throws CodecException MALFORMED_FRAME if the header is invalid
    */
   public static Set<Feature> featuresOf(ByteBuffer frame) {
     BitSet numbers = new BitSet();
@@ -63,7 +62,7 @@ public final class Handshake {
         extensionsOf(frame),
         (tag, length, source) -> {
           if (tag != FEATURES) {
-            // The codec judges the other extensions.
+            // The codec validates the other extensions.
             source.skip(length);
             return true;
           }
@@ -87,7 +86,7 @@ public final class Handshake {
     return source;
   }
 
-  /** The same frame with one entry more at the end of its extension block. */
+  /** Appends the feature entry to the frame's extension block. */
   private static ByteBuffer extended(ByteBuffer frame, int headerBytes, Set<Feature> features) {
     if (features.isEmpty()) {
       return frame;

@@ -10,10 +10,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * How one type of frame lays its body out.
+ * The encoder and decoder of one frame type's body.
  *
- * @param type the number in the frame's header, never given to anything else
- * @param subject the class of what the body holds
+ * @param type the type number in the header; never reused
+ * @param subject the class of the decoded body
  */
 record Layout<T>(
     int type, Class<T> subject, BiConsumer<FieldSink, T> writer, Function<FieldSource, T> reader) {
@@ -22,7 +22,7 @@ record Layout<T>(
     writer.accept(sink, subject.cast(body));
   }
 
-  /** The layouts of one direction, found by number and by class. */
+  /** The layouts of one direction, indexed by type number and by class. */
   static final class Table {
 
     /** A type is one byte. */
@@ -39,7 +39,6 @@ record Layout<T>(
       }
     }
 
-    /** Every layout, in no order. */
     Collection<Layout<?>> layouts() {
       return Collections.unmodifiableCollection(bySubject.values());
     }

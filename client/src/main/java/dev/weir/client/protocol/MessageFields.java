@@ -14,10 +14,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** The layout of what both requests and replies are made of: ids, bodies, messages, leases. */
+/**
+ * Encodes and decodes the values that requests and replies share: ids, bodies, messages, leases.
+ */
 final class MessageFields {
 
-  /** The fewest bytes of a message: id, author, two empty lengths, "never edited". */
+  /** The minimum size of a message: id, author, two lengths and the edited flag. */
   static final int MIN_MESSAGE = 8 + 8 + 4 + 4 + 1;
 
   static final int ID = 8;
@@ -125,7 +127,7 @@ final class MessageFields {
     long seconds = at.getEpochSecond();
     long micros = at.getNano() / NANOS_PER_MICRO;
     if (seconds < 0) {
-      // Towards zero: else the first second of all that 64 bits hold would overflow.
+      // Round towards zero, or the earliest representable second would overflow.
       seconds++;
       micros -= MICROS_PER_SECOND;
     }

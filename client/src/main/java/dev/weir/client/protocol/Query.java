@@ -13,21 +13,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/** What a client may say to a node. */
+/** The body of any frame from a client to a node. */
 public sealed interface Query {
 
   /**
    * The first frame of every connection.
    *
-   * @param minVersion the oldest protocol version that the client speaks, 1 to 255
-   * @param maxVersion the newest, not below the oldest
-   * @param credentials what proves who the client is; empty where the node asks for nothing
+   * @param minVersion the oldest supported protocol version, 1 to 255
+   * @param maxVersion the newest supported version, at least {@code minVersion}
+   * @param credentials authenticate the client; empty if the node requires none
    * @param client a name for logs and metrics, at most {@value #MAX_NAME} characters
    */
   record Hello(int minVersion, int maxVersion, Payload credentials, String client)
       implements Query {
 
-    /** The longest name of a client, in characters. */
+    /** The maximum length of a client's name, in characters. */
     public static final int MAX_NAME = 64;
 
     private static final int MAX_VERSION = 255;
@@ -46,73 +46,72 @@ public sealed interface Query {
   }
 
   /**
-   * Brings credentials that take the place of those of HELLO, which may be about to expire. A node
-   * that refuses them keeps to those that it had.
+   * Replaces the connection's credentials before they expire. A node that rejects them keeps the
+   * previous ones.
    *
    * @param credentials as in HELLO
    */
   record Authenticate(Payload credentials) implements Query {}
 
-  /** Asks for a sign of life. */
+  /** A liveness probe. */
   record Ping() implements Query {}
 
   /**
-   * Asks the node to name a message, for a client that has no worker number of its own.
+   * Requests a message id, for a client without a worker lease.
    *
-   * @param seenMicros the client's hybrid clock, in microseconds since 1970: the name sorts after
-   *     everything that the client has seen, whichever nodes it saw it on
+   * @param seenMicros the client's hybrid clock, in microseconds since 1970; the id sorts after
+   *     everything that the client has seen on any node
    */
   record NameMessage(long seenMicros) implements Query {}
 
   /**
-   * Asks for the region's range table, whenever it is newer than what the client knows: now, and
-   * after each change for as long as the connection lives. Every table comes with request id 0,
-   * before the answers of requests that were served by it.
+   * Subscribes the connection to newer range tables. Each table arrives with request id 0, before
+   * the responses to requests that it routed.
    *
-   * @param known the newest table that the client has
+   * @param known the epoch of the client's latest table
    */
   record FollowTable(Optional<Epoch> known) implements Query {}
 
-  /** Concerns the number of a worker. A process asks it by itself, not for its user. */
+  /** A worker lease operation. The process sends it on its own behalf, not for the application. */
   sealed interface AboutWorker extends Query {
 
-    /** The process that has the number, or is to have one: drawn at random by each process. */
+    /** The random id of the process that holds or requests the lease. */
     UUID holder();
   }
 
   /**
-   * Asks for a worker's number of the client's own, or to keep one for longer.
+   * Acquires or renews a client's worker lease.
    *
-   * @param holder drawn at random by each client process
-   * @param kept the number to keep, of a lease that has not ended
+   * @param holder the client's random id
+   * @param kept the worker number of an unexpired lease to renew
    */
   record LeaseWorker(UUID holder, OptionalInt kept) implements Query, AboutWorker {}
 
   /**
-   * Asks for a number of the region where this arrives, for a node of another region. The region
-   * may give it one that no client gets.
+   * Acquires or renews a worker lease for a node of another region. The receiving region may grant
+   * a number that is reserved for nodes.
    *
-   * @param holder drawn at random by each start of a node
+   * @param holder a random id, new at each start of the node
    * @param kept as in {@link LeaseWorker}
    */
   record LeaseForNode(UUID holder, OptionalInt kept) implements AboutWorker {}
 
   /**
-   * Gives a number back before its lease ends.
+   * Releases a worker lease early.
    *
-   * @param holder that has leased it
-   * @param rest of the lease: the holder has named no message that is dated in it, and names none
+   * @param holder the lease's holder
+   * @param rest the unused period; the holder has generated no id in it and never will
    */
   record ReturnWorker(UUID holder, WorkerLease rest) implements AboutWorker {}
 
   /**
-   * Asks something about messages.
+   * A read or write request with its call options; see {@link dev.weir.messages.Call}.
    *
-   * @param forwarded to be served where it arrives, see {@link dev.weir.messages.Call}
-   * @param regional to be served in the region where it arrives, likewise
-   * @param durability of a write; the deployment's own if none is named
-   * @param tokens what a read must not begin before
-   * @param explained whether the answer is to say how it came about
+   * @param forwarded the receiving node must serve it
+   * @param regional the receiving region must serve it
+   * @param durability for writes; empty for the deployment's default
+   * @param tokens session tokens that a read must start after
+   * @param explained whether the answer should include an explanation
    */
   record Ask(
       Request<?> request,
@@ -124,12 +123,12 @@ public sealed interface Query {
       boolean explained)
       implements Query {
 
-    /** Asks the owner of the request's channel. */
+    /** Creates a request for the channel's owner. */
     public Ask(Request<?> request, ReadLevel level) {
       this(request, level, false, false, Optional.empty(), Tokens.NONE, false);
     }
 
-    /** Asks as the call says. */
+    /** Creates a request with the call's options. */
     public static Ask of(Request<?> request, Call call) {
       return new Ask(
           request,

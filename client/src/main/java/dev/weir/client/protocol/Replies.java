@@ -8,21 +8,21 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What a node says over one connection, frame by frame, and what of it is said once for many
- * requests. For one thread.
+ * Decodes one connection's responses, and expands those that answer several requests. Not
+ * thread-safe.
  */
 public final class Replies {
 
-  /** The frame that came last, but for dittos. */
+  /** The last frame that was not a DITTO. */
   private Optional<ResponseFrame> latest = Optional.empty();
 
   private Set<Feature> features = Set.of();
 
-  /** Nothing was said yet. */
+  /** Creates a decoder for a new connection. */
   public Replies() {}
 
   /**
-   * Reads a frame, without its length.
+   * Decodes a frame without its length prefix.
    *
    * @throws CodecException as {@link Codec#decodeResponse(ByteBuffer)}
    */
@@ -37,16 +37,16 @@ public final class Replies {
     return frame;
   }
 
-  /** The features that the node has named in WELCOME; none before. */
+  /** The features that the node listed in WELCOME; empty before that. */
   public Set<Feature> features() {
     return features;
   }
 
   /**
-   * The answers that a ditto stands for.
+   * Expands a DITTO frame into one response per request.
    *
-   * @param answered the request whose answer it repeats
-   * @throws CodecException MALFORMED_FRAME if that is not what came last
+   * @param answered the id of the request whose answer is repeated
+   * @throws CodecException MALFORMED_FRAME if that was not the last answer
    */
   public List<ResponseFrame> repeated(long answered, Reply.Ditto ditto) {
     ResponseFrame answer =

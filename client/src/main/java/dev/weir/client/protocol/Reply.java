@@ -12,15 +12,14 @@ import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.List;
 
-/** What a node may say to a client. */
+/** The body of any frame from a node to a client. */
 public sealed interface Reply {
 
   /**
-   * The answer to HELLO.
+   * The response to HELLO.
    *
-   * @param version the protocol version that both speak from here on
-   * @param maxInFlight requests that the node takes on this connection before it answers the first;
-   *     at least 1
+   * @param version the negotiated protocol version
+   * @param maxInFlight the limit of unanswered requests on this connection, at least 1
    */
   record Welcome(int version, NodeId node, Region region, int maxInFlight) implements Reply {
 
@@ -32,41 +31,40 @@ public sealed interface Reply {
     }
   }
 
-  /** The sign of life. */
+  /** The response to a ping. */
   record Pong() implements Reply {}
 
-  /** A name for one message, given once. */
+  /** A newly generated message id. */
   record Named(MessageId id) implements Reply {}
 
-  /** Who owns what; comes with request id 0. */
+  /** A range table, sent with request id 0. */
   record Table(RangeTable table) implements Reply {}
 
   /**
-   * A worker's number, for some time.
+   * A granted worker lease.
    *
-   * @param left until it should be asked for again, on the client's own clock; in whole
-   *     milliseconds
+   * @param left the remaining time on the client's clock, in whole milliseconds
    */
   record Leased(WorkerLease lease, Duration left) implements Reply {}
 
-  /** A success, with the receipt that its frame's header holds. */
+  /** A successful answer, with the receipt from the frame's header. */
   record Answered(Answer answer, Receipt receipt) implements Reply {
 
-    /** A success without a receipt. */
+    /** Creates an answer without a receipt. */
     public Answered(Answer answer) {
       this(answer, Receipt.NONE);
     }
   }
 
   /**
-   * The answer of the frame before it answers these requests, too: not said again, it costs the
-   * network and both ends next to nothing. The frame has the id of that one.
+   * Repeats the previous frame's answer for more requests, without sending it again. The frame
+   * carries the previous frame's request id.
    *
-   * @param ids of the requests; at most {@value #MAX_IDS}
+   * @param ids the additional request ids, at most {@value #MAX_IDS}
    */
   record Ditto(List<Long> ids) implements Reply {
 
-    /** The most requests that are answered at once. */
+    /** The maximum number of ids per frame. */
     public static final int MAX_IDS = 1_000;
 
     public Ditto {
@@ -75,16 +73,16 @@ public sealed interface Reply {
   }
 
   /**
-   * A failure.
+   * An error response.
    *
-   * @param code of a newer node possibly one that this version reads as {@link ErrorCode#INTERNAL}
-   * @param message for people: cut after {@value #MAX_MESSAGE} characters, and what UTF-8 cannot
-   *     hold becomes a question mark, so that reporting a failure never fails itself
-   * @param retryAfter zero if the node gives no hint; in whole milliseconds, rounded up
+   * @param code unknown codes of newer nodes decode as {@link ErrorCode#INTERNAL}
+   * @param message human-readable. Truncated to {@value #MAX_MESSAGE} characters, with unpaired
+   *     surrogates replaced by question marks, so that encoding never fails
+   * @param retryAfter rounded up to whole milliseconds; zero if the node gives no hint
    */
   record Refused(ErrorCode code, String message, Duration retryAfter) implements Reply {
 
-    /** The longest message, in characters. */
+    /** The maximum message length, in characters. */
     public static final int MAX_MESSAGE = 1_024;
 
     public Refused {

@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node may say, byte by byte: the table of {@code docs/protocol.md}. */
+/** The body layouts of all replies, as listed in {@code docs/protocol.md}. */
 final class ReplyLayouts {
 
   static final Layout.Table TABLE =
@@ -112,7 +112,7 @@ final class ReplyLayouts {
     page.messages().forEach(message -> MessageFields.writeMessage(sink, message));
   }
 
-  /** All of a page before its messages. */
+  /** Writes the fields that precede a page's messages. */
   static void pageHead(FieldSink sink, Page page, int count) {
     sink.flag(page.partial());
     sink.flag(page.older().isPresent());

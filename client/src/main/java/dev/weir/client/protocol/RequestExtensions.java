@@ -8,15 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What a request's header says beyond its fixed fields: a reader's tokens, a write's durability.
- */
+/** The extensions of a request header: session tokens and durability. */
 final class RequestExtensions implements Extensions.Reader {
 
-  /** A node that does not know tokens cannot keep what they promise. */
+  /** Must be understood: skipping it would break the session's guarantees. */
   private static final int TOKENS = Extensions.FIRST_MUST_UNDERSTAND;
 
-  /** Nor can one that does not know durabilities keep what is asked. */
+  /** Must be understood: skipping it could weaken the write. */
   private static final int DURABILITY = Extensions.FIRST_MUST_UNDERSTAND + 1;
 
   static final int TOKEN_BYTES = 1 + 8 + 8;
@@ -26,7 +24,7 @@ final class RequestExtensions implements Extensions.Reader {
 
   private RequestExtensions() {}
 
-  /** Bytes of the block, without its length. */
+  /** The block's size in bytes, excluding its length prefix. */
   static int sizeOf(Query query) {
     return sizeOf(tokensOf(query))
         + (durabilityOf(query).isPresent() ? Extensions.ENTRY_BYTES + 1 : 0);
@@ -36,7 +34,7 @@ final class RequestExtensions implements Extensions.Reader {
     return tokens.isEmpty() ? 0 : Extensions.ENTRY_BYTES + 1 + TOKEN_BYTES * tokens.listed().size();
   }
 
-  /** Writes the block with its length. */
+  /** Writes the block with its length prefix. */
   static void write(FieldSink sink, Query query) {
     sink.u16(sizeOf(query));
     Tokens tokens = tokensOf(query);

@@ -4,7 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 
-/** The flags in a request's header: how a request is to be served that its body describes. */
+/** Encodes and decodes the call options in a request header's flag byte. */
 final class RequestFlags {
 
   private static final int LEVEL_MASK = 0b11;
@@ -36,12 +36,11 @@ final class RequestFlags {
         | (ask.regional() ? REGIONAL : 0);
   }
 
-  /** The same flags, but for {@link Query.Ask#forwarded()}. */
   static int withForwarded(int flags, boolean forwarded) {
     return forwarded ? flags | FORWARDED : flags & ~FORWARDED;
   }
 
-  /** What a client says with a body and the header before it. */
+  /** Combines a decoded body with its header's options. */
   static Query queryOf(Object body, int flags, RequestExtensions extensions, FieldSource source) {
     boolean regional = (flags & REGIONAL) != 0;
     if (body instanceof Request<?> request) {

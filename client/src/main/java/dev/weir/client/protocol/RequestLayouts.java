@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
 
-/** What a client may say, byte by byte: the table of {@code docs/protocol.md}. */
+/** The body layouts of all requests, as listed in {@code docs/protocol.md}. */
 final class RequestLayouts {
 
   static final int HELLO = 1;

@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** What a response's header says beyond its fixed fields: advice, and the answer's receipt. */
+/** The extensions of a response header: routing advice and the answer's receipt. */
 final class ResponseExtensions implements Extensions.Reader {
 
-  /** The most bytes that a block of this version takes. */
+  /** The maximum size of a block that this version writes. */
   static final int MAX_BYTES = 1 << 10;
 
   private static final int SPREAD = 1;
@@ -25,7 +25,7 @@ final class ResponseExtensions implements Extensions.Reader {
   private static final int DEGRADED_BYTES = 1 + 1 + 8;
   private static final int AWAY_BYTES = 1;
 
-  /** The fewest bytes of a step: three texts, two flags, a role, an age and a number. */
+  /** The minimum size of a step: two texts, two flags, role, age and waiter count. */
   private static final int MIN_STEP = 4 + 1 + 1 + 1 + 4 + 4 + 4;
 
   private Optional<Spread> spread = Optional.empty();
@@ -36,7 +36,7 @@ final class ResponseExtensions implements Extensions.Reader {
 
   private ResponseExtensions() {}
 
-  /** Bytes of the block, without its length. */
+  /** The block's size in bytes, excluding its length prefix. */
   static int sizeOf(ResponseFrame frame) {
     Receipt receipt = receiptOf(frame);
     int size = frame.spread().isPresent() ? Extensions.ENTRY_BYTES + SPREAD_BYTES : 0;
@@ -55,7 +55,7 @@ final class ResponseExtensions implements Extensions.Reader {
     return size;
   }
 
-  /** Writes the block with its length. */
+  /** Writes the block with its length prefix. */
   static void write(FieldSink sink, ResponseFrame frame) {
     sink.u16(sizeOf(frame));
     frame
@@ -94,7 +94,6 @@ final class ResponseExtensions implements Extensions.Reader {
         });
   }
 
-  /** Reads a block with its length. */
   static ResponseExtensions read(FieldSource source) {
     ResponseExtensions block = new ResponseExtensions();
     Extensions.read(source, block);
@@ -140,7 +139,7 @@ final class ResponseExtensions implements Extensions.Reader {
     return false;
   }
 
-  /** A reason that this version does not know is one all the same. */
+  /** An unknown reason still marks the answer as degraded. */
   private static Degraded readDegraded(FieldSource source) {
     Degraded.Reason reason = Degraded.Reason.of(source.u8()).orElse(Degraded.Reason.OTHER_REGION);
     return new Degraded(reason, source.u8(), source.i64());

@@ -7,11 +7,11 @@ import java.util.OptionalInt;
 /**
  * One frame from a node.
  *
- * @param id of the request that it answers; 0 when the node speaks of the connection itself
+ * @param id the request's id; 0 for frames about the connection itself
  * @param clockMicros the node's hybrid clock, in microseconds since 1970
- * @param spread advice about the channel that was asked, if it is hot
- * @param away advice to clients of several regions: the share of channels, in percent, that they
- *     are to take to other regions; 1 to {@value #MAX_AWAY}
+ * @param spread advice to spread the channel's reads, if it is hot
+ * @param away the percentage of channels that multi-region clients should send to other regions, 1
+ *     to {@value #MAX_AWAY}
  */
 public record ResponseFrame(
     long id, long clockMicros, Optional<Spread> spread, OptionalInt away, Reply reply) {
@@ -26,12 +26,12 @@ public record ResponseFrame(
     }
   }
 
-  /** The same to another request. */
+  /** Returns a copy with another request id. */
   public ResponseFrame to(long other) {
     return new ResponseFrame(other, clockMicros, spread, away, reply);
   }
 
-  /** A frame without advice. */
+  /** Creates a frame without routing advice. */
   public ResponseFrame(long id, long clockMicros, Reply reply) {
     this(id, clockMicros, Optional.empty(), OptionalInt.empty(), reply);
   }

@@ -2,12 +2,11 @@ package dev.weir.client.protocol;
 
 import dev.weir.messages.Payload;
 
-/** Counts the bytes that fields take. Wide enough for frames beyond every limit. */
+/** Counts the encoded size of fields. Uses a long, so oversized frames cannot overflow it. */
 final class SizeSink implements FieldSink {
 
   private long size;
 
-  /** Bytes so far. */
   long size() {
     return size;
   }

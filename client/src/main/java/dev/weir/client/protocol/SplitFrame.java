@@ -11,21 +11,20 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The frame of a page, or of a message that was found, in two pieces: the head is each receiver's
- * own; the messages behind it, to the frame's end, are the same bytes for everybody who gets them.
- * So a node encodes messages once, and sends any run of them to many.
+ * Encodes a response in two parts: a head per receiver, and message bytes that all receivers share.
+ * A node can thus encode messages once and send any run of them to many clients.
  *
- * <p>Head and messages one after another are the bytes that {@link Codec#encode(ResponseFrame,
- * ByteBuffer)} writes. Pure functions, safe for any thread, none blocks.
+ * <p>Head and messages together equal the output of {@link Codec#encode(ResponseFrame,
+ * ByteBuffer)}. All methods are pure, thread-safe and non-blocking.
  */
 public final class SplitFrame {
 
-  /** Where the id of the request that is answered stands in a head, 8 bytes. */
+  /** The offset of the 8-byte request id in a head. */
   public static final int ID_AT = Codec.LENGTH_BYTES + 1 + 1;
 
   private SplitFrame() {}
 
-  /** The exact size of one message in bytes. */
+  /** Returns a message's encoded size in bytes. */
   public static int sizeOf(Message message) {
     SizeSink size = new SizeSink();
     MessageFields.writeMessage(size, message);
@@ -33,11 +32,10 @@ public final class SplitFrame {
   }
 
   /**
-   * Writes messages one after another at the target's position, which moves behind them; on failure
-   * it stays.
+   * Writes the messages in order. The target's position advances only on success.
    *
-   * @param target with the sum of {@link #sizeOf} bytes remaining
-   * @throws WeirException INVALID_ARGUMENT if a value has no form on the wire
+   * @param target needs the sum of {@link #sizeOf} bytes remaining
+   * @throws WeirException INVALID_ARGUMENT if a value cannot be encoded
    */
   public static void encode(List<Message> messages, ByteBuffer target) {
     ByteBuffer out = target.duplicate();
@@ -47,7 +45,7 @@ public final class SplitFrame {
   }
 
   /**
-   * The exact size of a frame's head in bytes, with the frame's length.
+   * Returns the head's size in bytes, including the length prefix.
    *
    * @param frame as for {@link #encodeHead}
    */
@@ -58,15 +56,13 @@ public final class SplitFrame {
   }
 
   /**
-   * Writes all of a frame that stands before its messages.
+   * Writes the part of a frame that precedes its messages.
    *
-   * @param frame that answers with a {@link Page} or {@link Found}, whose own messages are not
-   *     looked at: it may as well have none
-   * @param count messages that follow; at most one of a {@link Found}
-   * @param bytes of these messages together
-   * @param target with {@link #headSizeOf} bytes remaining; its position moves behind the head; on
-   *     failure it stays
-   * @throws CodecException FRAME_TOO_LARGE; closes nothing
+   * @param frame a response with a {@link Page} or {@link Found}, whose messages are ignored
+   * @param count the number of following messages; at most one for a {@link Found}
+   * @param bytes their total size
+   * @param target needs {@link #headSizeOf} bytes remaining; its position advances only on success
+   * @throws CodecException FRAME_TOO_LARGE; the connection stays usable
    */
   public static void encodeHead(ResponseFrame frame, int count, int bytes, ByteBuffer target) {
     int headBytes = headSizeOf(frame) - Codec.headerSizeOf(frame);

@@ -4,13 +4,11 @@ import dev.weir.messages.WeirException;
 import java.time.Duration;
 
 /**
- * What a node advises the readers of a hot channel: to spread their reads over some nodes of the
- * region, which merge them.
+ * Advice to spread a hot channel's reads over several nodes, each of which coalesces its part.
  *
- * @param nodes how many, the owner among them: 2 to 255. They are the owner and those that follow
- *     it in the table's order of members
- * @param lasting how long to do so; then the owner is asked again. In whole milliseconds, at most
- *     {@value #MAX_SECONDS} s
+ * @param nodes 2 to 255: the owner and the members that follow it in the range table
+ * @param lasting how long the advice applies; in whole milliseconds, at most {@value #MAX_SECONDS}
+ *     s
  */
 public record Spread(int nodes, Duration lasting) {
 

@@ -9,12 +9,12 @@ import dev.weir.topology.Region;
 import java.util.List;
 
 /**
- * A range table, compactly: the members once, and then two indexes for each range, of a byte each
- * where a byte will do.
+ * Encodes and decodes a range table: the members, then an owner and a standby index per range.
+ * Indexes take one byte if they fit.
  */
 final class TableFields {
 
-  /** The fewest bytes of a member: two empty texts and a port. */
+  /** The minimum size of a member: two empty texts and a port. */
   private static final int MIN_MEMBER = 4 + 4 + 2;
 
   private static final int NARROW_NONE = 0xFF;

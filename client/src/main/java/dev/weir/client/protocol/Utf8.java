@@ -9,27 +9,27 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * Text to bytes and back without ever changing it: where Java's own methods would put a question
- * mark or U+FFFD in place of what they cannot convert, these refuse.
+ * Strict UTF-8 conversion. Rejects input for which the JDK would substitute a question mark or
+ * U+FFFD.
  */
 final class Utf8 {
 
   private static final char REPLACEMENT = '\uFFFD';
 
-  /** Of eight bytes those bits that ASCII does not have. */
+  /** The high bit of each of eight bytes. */
   private static final long BEYOND_ASCII = 0x8080_8080_8080_8080L;
 
   private Utf8() {}
 
-  /** The bytes that a text takes. */
+  /** The encoded size in bytes. */
   static int length(String text) {
     return Body.utf8Length(text);
   }
 
   /**
-   * The text's bytes.
+   * Encodes a text.
    *
-   * @throws WeirException INVALID_ARGUMENT if half of a surrogate pair stands alone
+   * @throws WeirException INVALID_ARGUMENT if it has an unpaired surrogate
    */
   static byte[] encode(String text) {
     int lone = indexOfLoneSurrogate(text);
@@ -41,7 +41,7 @@ final class Utf8 {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The first characters of a text, with a question mark for what UTF-8 cannot hold. */
+  /** Truncates a text and replaces unpaired surrogates with question marks. */
   static String lenient(String text, int maxChars) {
     String start = text.substring(0, Math.min(maxChars, text.length()));
     return indexOfLoneSurrogate(start) < 0
@@ -49,7 +49,7 @@ final class Utf8 {
         : new String(start.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 
-  /** Whether the next bytes of a buffer, whose position stays, are UTF-8. */
+  /** Whether the next {@code length} bytes are valid UTF-8. The position does not change. */
   static boolean isUtf8(ByteBuffer buffer, int length) {
     int at = buffer.position();
     int end = at + length;
@@ -67,7 +67,7 @@ final class Utf8 {
     return decode(rest).isPresent();
   }
 
-  /** The text of these bytes; empty if they are not UTF-8. */
+  /** Empty if the bytes are not valid UTF-8. */
   static Optional<String> decode(byte[] bytes) {
     String text = new String(bytes, StandardCharsets.UTF_8);
     // Malformed bytes become U+FFFD, so only a text that has one needs the slow, strict decoder.

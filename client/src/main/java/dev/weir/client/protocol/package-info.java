@@ -1,8 +1,8 @@
 /**
- * The wire protocol: frames, and the one codec that both ends use.
+ * The wire protocol: its frames, and the codec that clients and nodes share.
  *
- * <p>Described for implementers in other languages in {@code docs/protocol.md}. Pure functions over
- * buffers: no I/O, no threads, no clock.
+ * <p>Start at {@link dev.weir.client.protocol.Codec}. {@code docs/protocol.md} specifies the format
+ * for other languages. The package uses no I/O, threads or clocks.
  */
 @NullMarked
 package dev.weir.client.protocol;

@@ -3,9 +3,9 @@ package dev.weir.client.tls;
 import java.nio.file.Path;
 
 /**
- * The files by which an end proves itself.
+ * The PEM files of a TLS identity.
  *
- * @param certificates its own first, then those between it and an authority
- * @param key of its own certificate
+ * @param certificates the leaf certificate, then any intermediates
+ * @param key the leaf's private key
  */
 record Identity(Path certificates, Path key) {}

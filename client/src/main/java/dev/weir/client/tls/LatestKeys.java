@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
-/** Proves who we are by the keys that were read last. */
+/** Delegates to the most recently loaded keys. */
 final class LatestKeys extends X509ExtendedKeyManager {
 
   private final Supplier<X509ExtendedKeyManager> latest;

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Judges certificates by the authorities that were read last. */
+/** Delegates to the most recently loaded certificate authorities. */
 final class LatestTrust extends X509ExtendedTrustManager {
 
   private final Supplier<X509ExtendedTrustManager> latest;

@@ -24,25 +24,23 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What the JDK speaks TLS with, made of PEM files.
+ * Key and trust managers, built from PEM files.
  *
- * @param keys prove who we are
- * @param trust judges the other end
- * @param expiry when the first of our own certificates ends; empty for none
+ * @param expiry the earliest expiry in the local certificate chain; empty without a certificate
  */
 record Managers(
     X509ExtendedKeyManager keys, X509ExtendedTrustManager trust, Optional<Instant> expiry) {
 
-  /** Protects a key that never leaves this process's memory. */
+  /** The key store exists only in memory. */
   private static final char[] NO_PASSWORD = {};
 
   private static final byte[] SPECIMEN = "weir".getBytes(StandardCharsets.US_ASCII);
 
   /**
-   * Reads the files, and blocks meanwhile.
+   * Reads the files. Blocks.
    *
-   * @param authorities those that Java trusts, if none are named
-   * @param identity none for an end that proves nothing
+   * @param authorities empty for the JDK's default trust store
+   * @param identity empty to present no certificate
    * @throws WeirException FILE_UNREADABLE
    */
   static Managers of(Optional<Path> authorities, Optional<Identity> identity) {
@@ -65,7 +63,7 @@ record Managers(
     }
   }
 
-  /** A context of these, with no sessions yet. */
+  /** Creates a context with an empty session cache. */
   SSLContext context() {
     try {
       SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -90,7 +88,7 @@ record Managers(
         Pem.certificates(identity.certificates()).toArray(X509Certificate[]::new);
     PrivateKey key = Pem.privateKey(identity.key());
     if (!belongTogether(key, chain[0].getPublicKey())) {
-      // One of two files was replaced, and the other one is about to be.
+      // Happens during rotation, when only one of the two files has been replaced.
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE,
           "%s is not the key of the first certificate of %s"

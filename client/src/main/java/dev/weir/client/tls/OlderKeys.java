@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Private keys in the forms that came before PKCS#8: cert-manager and older {@code openssl} write
- * them. PKCS#8 wraps the same bytes with the kind of the key, and the JDK reads nothing else.
+ * Converts PKCS#1 and SEC 1 private keys, as written by cert-manager and older {@code openssl}. The
+ * JDK reads only PKCS#8, which wraps the same bytes with an algorithm identifier.
  */
 final class OlderKeys {
 
@@ -18,31 +18,31 @@ final class OlderKeys {
   private static final byte SEQUENCE = 0x30;
   private static final byte OCTETS = 0x04;
 
-  /** Of an EC key: names its curve. */
+  /** The tag of an EC key's curve. */
   private static final byte PARAMETERS = (byte) 0xA0;
 
   private static final byte[] VERSION = {2, 1, 0};
 
-  /** Object 1.2.840.113549.1.1.1, and no parameters. */
+  /** OID 1.2.840.113549.1.1.1, with null parameters. */
   private static final byte[] RSA_KIND = {
     6, 9, 42, (byte) 134, 72, (byte) 134, (byte) 247, 13, 1, 1, 1, 5, 0
   };
 
-  /** Object 1.2.840.10045.2.1, before the object that names the curve. */
+  /** OID 1.2.840.10045.2.1; the curve's OID follows. */
   private static final byte[] EC_KIND = {6, 7, 42, (byte) 134, 72, (byte) 206, 61, 2, 1};
 
   private OlderKeys() {}
 
-  /**
-   * The same key in PKCS#8.
-   *
-   * @throws IllegalArgumentException if it is damaged, or names no curve
-   */
+  /** Converts a key to PKCS#8. */
   static byte[] ofRsa(byte[] key) {
     return element(SEQUENCE, VERSION, element(SEQUENCE, RSA_KIND), element(OCTETS, key));
   }
 
-  /** As {@link #ofRsa}. */
+  /**
+   * Converts a key to PKCS#8.
+   *
+   * @throws IllegalArgumentException if it is corrupt or names no curve
+   */
   static byte[] ofEc(byte[] key) {
     return element(SEQUENCE, VERSION, element(SEQUENCE, EC_KIND, curve(key)), element(OCTETS, key));
   }
@@ -62,7 +62,7 @@ final class OlderKeys {
     throw new IllegalArgumentException("no curve is named");
   }
 
-  /** What the element holds whose tag was read last; goes on behind it. */
+  /** Reads the content of the DER element whose tag was just read. */
   private static ByteBuffer content(ByteBuffer from, byte tag) {
     int length = from.get() & 0xFF;
     if (length > 0x82) {

@@ -23,19 +23,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads what {@code openssl} writes: certificates and keys between lines of dashes (RFC 7468).
- * Blocks while a file is read; fails with FILE_UNREADABLE, never showing what is in the file.
+ * Reads certificates and keys from PEM files (RFC 7468). All methods block. They fail with
+ * FILE_UNREADABLE, and errors never include key material.
  */
 public final class Pem {
 
-  /** Of the largest bundles of authorities there are. */
+  /** Enough for the largest CA bundles. */
   private static final long MAX_BYTES = 4 << 20;
 
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final String PRIVATE_KEY = "PRIVATE KEY";
   private static final String PUBLIC_KEY = "PUBLIC KEY";
 
-  /** The kinds of keys that are taken, as the JDK calls them. */
+  /** The JDK names of the supported key algorithms. */
   private static final List<String> ALGORITHMS = List.of("EdDSA", "EC", "RSA");
 
   private static final Pattern BLOCK =
@@ -48,7 +48,7 @@ public final class Pem {
   private Pem() {}
 
   /**
-   * All certificates of a file, in its order.
+   * Reads all certificates in file order.
    *
    * @throws WeirException FILE_UNREADABLE, also if there is none
    */
@@ -67,9 +67,9 @@ public final class Pem {
   }
 
   /**
-   * The first private key of a file.
+   * Reads the first private key.
    *
-   * @throws WeirException FILE_UNREADABLE, also if there is none, or one that asks for a password
+   * @throws WeirException FILE_UNREADABLE, also if there is none or it is encrypted
    */
   public static PrivateKey privateKey(Path file) {
     Block first = blocks(file, PRIVATE_KEY, OlderKeys.RSA, OlderKeys.EC).get(0);
@@ -90,7 +90,7 @@ public final class Pem {
   }
 
   /**
-   * All public keys of a file, in its order.
+   * Reads all public keys in file order.
    *
    * @throws WeirException FILE_UNREADABLE, also if there is none
    */
@@ -103,19 +103,19 @@ public final class Pem {
     return keys;
   }
 
-  /** The encoding names the key's kind, but only its factory can read it: each is asked. */
+  /** Tries each algorithm, because only the matching factory can parse the key. */
   private static <T> T key(Path file, Making<T> making) {
     for (String algorithm : ALGORITHMS) {
       try {
         return making.of(KeyFactory.getInstance(algorithm));
       } catch (GeneralSecurityException e) {
-        // Of another kind.
+        // Try the next algorithm.
       }
     }
     throw unreadable(file, "holds a key that is none of Ed25519, EC and RSA");
   }
 
-  /** What stood between two lines of dashes. */
+  /** The label and decoded content of one PEM block. */
   private static final class Block {
 
     private final String kind;
@@ -127,7 +127,7 @@ public final class Pem {
     }
   }
 
-  /** All blocks of the kinds that are taken, the first of which is the usual one. */
+  /** Returns all blocks with one of the labels. Errors name the first label. */
   private static List<Block> blocks(Path file, String... kinds) {
     String text = textOf(file);
     List<Block> blocks = new ArrayList<>();
@@ -162,7 +162,7 @@ public final class Pem {
       if (Files.size(file) > MAX_BYTES) {
         throw unreadable(file, "is longer than %d bytes".formatted(MAX_BYTES));
       }
-      // Text around the blocks may be of any encoding.
+      // Text outside the blocks may have any encoding.
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
       throw unreadable(file, "cannot be read", e);

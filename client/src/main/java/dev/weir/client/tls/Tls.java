@@ -16,18 +16,20 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * One end of TLS 1.3, of a client or of a node: whom it trusts, and by what it proves itself. Files
- * that change are read again by {@link #refresh}: connections made before stay as they are, later
- * ones use what is new. While what is new cannot be used, what was there before is.
+ * The TLS 1.3 settings of a client or node: trusted authorities, and optionally its own
+ * certificate. {@link #refresh} reloads changed files for new connections; existing ones are
+ * unaffected. If the new files are invalid, the previous ones stay in use.
  */
 public final class Tls {
 
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-  /** For so long a lasting context may take somebody back whom it would not let in any more. */
+  /**
+   * Bounds how long a long-lived context resumes sessions of certificates that lost their trust.
+   */
   private static final int SESSION_SECONDS = 60;
 
-  /** What was made of the files, and what they were like before they were read. */
+  /** The loaded material, with the files' attributes from just before loading. */
   private record Known(List<Object> stamps, Managers managers, SSLContext context) {}
 
   private final Optional<Path> authorities;
@@ -42,44 +44,44 @@ public final class Tls {
   }
 
   /**
-   * Trusts the authorities that Java trusts: those of the web. Reads nothing yet.
+   * Trusts the JDK's default authorities. Reads no files yet.
    *
-   * @see #of(SSLContext) for key stores, smart cards, and whatever else Java can be taught
+   * @see #of(SSLContext) for key stores, smart cards and other providers
    */
   public static Tls usual() {
     return new Tls(Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Trusts whom these authorities have signed, and nobody else. Reads nothing yet. */
+  /** Trusts only the authorities in this PEM file. Reads no files yet. */
   public static Tls trusting(Path authorities) {
     return new Tls(Optional.of(authorities), Optional.empty(), Optional.empty());
   }
 
-  /** Trusts and proves itself as this context does, which never changes. */
+  /** Uses the given context, which is never reloaded. */
   public static Tls of(SSLContext context) {
     return new Tls(Optional.empty(), Optional.empty(), Optional.of(context));
   }
 
   /**
-   * The same, proving itself so. Reads nothing yet.
+   * Returns a copy that presents a certificate. Reads no files yet.
    *
-   * @param certificates PEM: its own first, then those between it and an authority
-   * @param key PEM, PKCS#8, without a password: a file that nobody else may read
+   * @param certificates PEM file with the leaf certificate, then any intermediates
+   * @param key PEM file with the unencrypted private key; restrict its permissions
    */
   public Tls withCertificate(Path certificates, Path key) {
     return new Tls(authorities, Optional.of(new Identity(certificates, key)), Optional.empty());
   }
 
-  /** Whether it trusts authorities of its own, rather than those of the web. */
+  /** Whether custom authorities replace the JDK's defaults. */
   public boolean hasAuthorities() {
     return authorities.isPresent();
   }
 
   /**
-   * Reads the files, unless they are as they were. Blocks while it reads them.
+   * Loads the files if they have changed. Blocks.
    *
-   * @return whether something was read
-   * @throws WeirException FILE_UNREADABLE; what was read before stays in use
+   * @return whether they were loaded
+   * @throws WeirException FILE_UNREADABLE; the previous material stays in use
    */
   public boolean refresh() {
     if (given.isPresent()) {
@@ -91,25 +93,23 @@ public final class Tls {
       return false;
     }
     Managers managers = Managers.of(authorities, identity);
-    // Each time a new context: with the old one go its sessions, which were made by certificates
-    // that may be trusted no more.
+    // A new context drops cached sessions, whose certificates may have lost their trust.
     known = Optional.of(new Known(stamps, managers, managers.context()));
     return true;
   }
 
   /**
-   * The client's end of a new connection, which takes no node but the one that it was meant for.
-   * Blocks while files that changed are read.
+   * Creates a client engine with host name verification. Blocks while changed files are loaded.
    *
-   * @param host the node's name or address, which its certificate must have
-   * @throws WeirException FILE_UNREADABLE, if what is there cannot be used, and never could
+   * @param host the name or address that the node's certificate must contain
+   * @throws WeirException FILE_UNREADABLE if the files have never loaded successfully
    */
   public SSLEngine towards(String host, int port) {
     try {
       refresh();
     } catch (WeirException e) {
       if (known.isEmpty()) {
-        // Nothing was ever there to go on with.
+        // There is no previous material to fall back on.
         throw e;
       }
     }
@@ -123,9 +123,9 @@ public final class Tls {
   }
 
   /**
-   * The node's end of a new connection, by what was {@linkplain #refresh read} last. Asks for a
-   * certificate if there are authorities to judge it: one that they did not sign ends the
-   * connection, none at all does not.
+   * Creates a server engine from the last {@linkplain #refresh loaded} files. With custom
+   * authorities it requests a client certificate. An untrusted certificate fails the handshake; a
+   * missing one does not.
    */
   public SSLEngine welcoming() {
     SSLEngine engine = context().createSSLEngine();
@@ -137,19 +137,22 @@ public final class Tls {
     return engine;
   }
 
-  /** When the first of the certificates that we prove ourselves by ends; empty for none. */
+  /** The earliest expiry in the local certificate chain; empty without a certificate. */
   public Optional<Instant> expiry() {
     return known.flatMap(some -> some.managers().expiry());
   }
 
-  /** What was {@linkplain #refresh read} last, for whoever makes connections in his own way. */
+  /**
+   * The context of the last {@linkplain #refresh loaded} files, for code that creates its own
+   * connections.
+   */
   public SSLContext context() {
     return given.orElseGet(() -> known().context());
   }
 
   /**
-   * A context for those who take one for good: its connections are made by what was {@linkplain
-   * #refresh read} last, at any time.
+   * Returns a context that follows every {@linkplain #refresh reload}, for libraries that accept a
+   * context only once.
    */
   public SSLContext lasting() {
     if (given.isPresent()) {
@@ -170,7 +173,7 @@ public final class Tls {
         () -> new WeirException(ErrorCode.FILE_UNREADABLE, "no certificates were read yet"));
   }
 
-  /** Whoever replaces a file, or what a link points to, changes one of these. */
+  /** Attributes that change when a file or a link's target is replaced. */
   private List<Object> stamps() {
     List<Object> stamps = new ArrayList<>();
     Stream.concat(
@@ -189,7 +192,7 @@ public final class Tls {
     return stamps;
   }
 
-  /** Names files, never what is in them. */
+  /** Shows file names, never their content. */
   @Override
   public String toString() {
     return "Tls[authorities=%s, identity=%s]".formatted(authorities, identity);

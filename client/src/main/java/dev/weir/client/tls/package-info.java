@@ -1,9 +1,8 @@
 /**
- * Who is at the other end, and who we are: certificates and keys, read from files and read again
- * when these change.
+ * TLS certificates and keys, loaded from files and reloaded when these change.
  *
- * <p>Start at {@link dev.weir.client.tls.Tls}. Clients and nodes use the same: a node is a client
- * of its peers. Knows nothing of sockets or frames. Safe for any thread; what reads files says so.
+ * <p>Start at {@link dev.weir.client.tls.Tls}. Clients and nodes share this code. Everything is
+ * thread-safe; methods that read files say that they block.
  */
 @NullMarked
 package dev.weir.client.tls;

@@ -9,7 +9,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The share of channels that operators ask clients to take elsewhere. */
+/** Encoding of the evacuation advice. */
 class AwayTest {
 
   private static final Reply PONG = new Reply.Pong();

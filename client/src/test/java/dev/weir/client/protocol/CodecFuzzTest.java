@@ -16,9 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Frames of an enemy: valid ones with bits flipped, numbers made huge, ends cut off or parts
- * doubled. Whatever comes, the codec either reads it or throws its own exception, and allocates in
- * proportion to the bytes that are really there.
+ * Mutates valid frames: flipped bits, huge numbers, truncation and duplication. The codec must
+ * decode them or throw its own exception, and allocate in proportion to the input.
  */
 class CodecFuzzTest {
 
@@ -90,7 +89,7 @@ class CodecFuzzTest {
     ByteBuffer frame = ByteBuffer.wrap(content);
     long most = (long) MAX_ALLOCATION_FACTOR * content.length + ALLOCATION_CONSTANT;
     long allocated = Long.MAX_VALUE;
-    // The first time in a path also loads and links its classes: what counts is the second.
+    // The first run of a path also allocates for class loading, so measure again.
     for (int tries = 0; tries < 3 && allocated > most; tries++) {
       long before = threads.getCurrentThreadAllocatedBytes();
       decode(frame, decoder, number);
@@ -153,7 +152,7 @@ class CodecFuzzTest {
     return content;
   }
 
-  /** A huge or empty number in place of four bytes: sooner or later a length or a count. */
+  /** Overwrites four bytes with an extreme value, which eventually hits a length or count. */
   private byte[] extreme(byte[] content) {
     int at = random.nextInt(Math.min(64, content.length - 4));
     ByteBuffer.wrap(content).putInt(at, EXTREMES[random.nextInt(EXTREMES.length)]);

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What goes in comes out: over random frames of every type, with the exact size announced. */
+/** Random frames of every type survive a round trip and have the computed size. */
 class CodecRoundTripTest {
 
   private static final long SEED = 20_260_101;
@@ -98,7 +98,7 @@ class CodecRoundTripTest {
     return frame.position(Codec.LENGTH_BYTES);
   }
 
-  /** Every class that may stand in a frame: none is forgotten by the generator. */
+  /** All body classes, to check that the generator covers them. */
   private static Set<Class<?>> alternatives(Class<?> root, Class<?> wrapper, Class<?> wrapped) {
     Set<Class<?>> classes = new HashSet<>();
     Stream.of(root, wrapped)

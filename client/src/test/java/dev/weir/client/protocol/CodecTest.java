@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the codec refuses, with which code, and whether the connection survives it. */
+/** Invalid frames: their error codes, and whether they close the connection. */
 class CodecTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
   private static final MessageId ID = MessageId.of(1_420_070_400_000L, 1, 2, 3);
 
-  /** Where things stand in a request, counted without its length. */
+  /** Field offsets in a request, after the length prefix. */
   private static final int VERSION_AT = 0;
 
   private static final int TYPE_AT = 1;

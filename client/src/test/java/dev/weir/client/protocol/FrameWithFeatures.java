@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 
 /**
- * A frame of either direction, with the features that it names.
+ * A frame with its feature list.
  *
  * @param frame a {@link RequestFrame} or a {@link ResponseFrame}
- * @param features none but in HELLO and WELCOME
+ * @param features empty except in HELLO and WELCOME
  */
 record FrameWithFeatures(Object frame, Set<Feature> features) {
 

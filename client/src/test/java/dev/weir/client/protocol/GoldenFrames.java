@@ -54,7 +54,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 
-/** One frame of each kind, by name: what the golden bytes and the document's examples show. */
+/** One named frame of each type, for the golden bytes and the protocol document's examples. */
 final class GoldenFrames {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
@@ -109,7 +109,7 @@ final class GoldenFrames {
     workers();
   }
 
-  /** What was added to the first release. */
+  /** Worker lease frames. */
   private void workers() {
     request("lease-for-node", new Query.LeaseForNode(new UUID(1, 2), OptionalInt.of(17)));
     request(

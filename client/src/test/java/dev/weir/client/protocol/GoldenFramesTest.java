@@ -22,10 +22,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
-/**
- * The bytes that clients and nodes in use speak: {@code golden.txt} has a frame in each line, and
- * may only grow.
- */
+/** Pins the released wire format. {@code golden.txt} has one frame per line and is append-only. */
 class GoldenFramesTest {
 
   /** Number of lines to their SHA-256. New lines need a new entry; no entry is ever changed. */

@@ -25,7 +25,7 @@ class HandshakeTest {
         .isEqualTo(new FrameWithFeatures(hello(0), Set.of()));
   }
 
-  /** Credentials that leave no room for features are as good as before there were any. */
+  /** Maximum-size credentials work even though they leave no space for features. */
   @Test
   void longestHello_isWrittenWithoutFeatures() {
     int most = Codec.MAX_HELLO + Codec.LENGTH_BYTES - Codec.sizeOf(hello(0));

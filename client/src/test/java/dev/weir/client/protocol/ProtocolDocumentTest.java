@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/protocol.md} is held against the code, so that it cannot lie. */
+/** Checks {@code docs/protocol.md} against the code. */
 class ProtocolDocumentTest {
 
   private static final Pattern EXAMPLE =
@@ -164,7 +164,7 @@ class ProtocolDocumentTest {
         .collect(Collectors.toMap(Layout::type, layout -> layout.subject().getSimpleName()));
   }
 
-  /** The cells of every table row of a section, heads included, rules left out. */
+  /** The cells of a section's table rows, with headers and without separators. */
   private List<List<String>> rows(String section) {
     String begin = "\n## " + section + "\n";
     assertThat(document).contains(begin);

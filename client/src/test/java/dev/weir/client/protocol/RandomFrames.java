@@ -58,7 +58,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Any frame at all, drawn from a seed: every type, every optional part, any text. */
+/** Generates seeded random frames of every type, with every optional part. */
 final class RandomFrames {
 
   private static final int[] ALPHABETS = {0x80, 0x800, 0xD800, 0x10_FFFF};
@@ -169,7 +169,7 @@ final class RandomFrames {
     return new WorkerLease(below(8), below(511), from, from + 1 + below(1 << 30));
   }
 
-  /** Of few members mostly, sometimes of more than a byte can tell apart. */
+  /** Usually has few members, and sometimes enough to need two-byte indexes. */
   private RangeTable table() {
     int count = below(20) == 0 ? 300 : 1 + below(5);
     List<Member> members =
@@ -233,7 +233,7 @@ final class RandomFrames {
     return new Body(text(below(10) == 0 ? 3_000 : 40), payload());
   }
 
-  /** Of ASCII, of two bytes, of three, of four: each draw its own mixture. */
+  /** A random mix of characters with one to four UTF-8 bytes. */
   private String text(int maxChars) {
     int top = ALPHABETS[below(ALPHABETS.length)];
     StringBuilder text = new StringBuilder();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A head and a run of messages that were encoded once are the frame, byte for byte. */
+/** A head plus a run of pre-encoded messages equals the normally encoded frame. */
 class SplitFrameTest {
 
   private static final long SEED = 20_260_202;

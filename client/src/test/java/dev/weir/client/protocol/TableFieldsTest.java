@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tables travel compactly, and none is taken for granted. */
+/** Range tables are encoded compactly and validated when decoded. */
 class TableFieldsTest {
 
   @Test

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Keys as cert-manager and older versions of openssl write them. */
 class OlderKeysTest {
 
-  /** Bytes that PKCS#8 has before the older form of an RSA key of 2,048 bits. */
+  /** The size of the PKCS#8 wrapper before a 2,048-bit PKCS#1 key. */
   private static final int BEFORE_RSA = 26;
 
-  /** SEC 1 before and after the 32 bytes of a key on the curve P-256, which it names. */
+  /** The SEC 1 bytes around a 32-byte P-256 key. */
   private static final byte[] BEFORE_EC = {48, 49, 2, 1, 1, 4, 32};
 
   private static final byte[] AFTER_EC = {

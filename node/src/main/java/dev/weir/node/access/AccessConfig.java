@@ -5,14 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * By what access tokens are judged.
+ * Settings for verifying access tokens.
  *
- * @param keys PEM: the public keys of those who issue them; empty if there are no access tokens
- * @param revoked names access tokens and certificates that count no more, one a line; empty for
- *     none
- * @param audience for whom they must be issued: those for other services count nothing here
- * @param leeway how far the issuer's clock may be from this node's
- * @param longestLife the most that may be left of one: what is stolen is of use no longer
+ * @param keys PEM file with the issuers' public keys; empty disables access tokens
+ * @param revoked file of revoked access tokens and certificates, one per line; empty for none
+ * @param audience required {@code aud} claim, which excludes tokens issued for other services
+ * @param leeway allowed clock skew between the issuer and this node
+ * @param longestLife maximum remaining lifetime of a token, which limits the use of a stolen one
  */
 public record AccessConfig(
     Optional<Path> keys,

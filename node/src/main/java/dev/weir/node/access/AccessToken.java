@@ -17,13 +17,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Says who somebody is and what he may do, signed by an issuer: a JSON Web Token (RFC 7519) in its
- * compact form. Read strictly: what is not as expected is refused, not guessed.
+ * A signed JSON Web Token (RFC 7519, compact form) with a client's identity and permissions.
+ * Parsing is strict: anything unexpected is refused.
  *
- * @param id names this token alone, to revoke it; empty if it has none
- * @param subject who it was issued to; empty if it does not say
- * @param fromSeconds when it begins to count, since 1970
- * @param untilSeconds when it ends
+ * @param id unique id, used for revocation; empty if absent
+ * @param subject the client's identity; empty if absent
+ * @param fromSeconds start of validity, in Unix seconds
+ * @param untilSeconds end of validity, in Unix seconds
  */
 record AccessToken(String id, String subject, Rights rights, long fromSeconds, long untilSeconds) {
 
@@ -37,9 +37,9 @@ record AccessToken(String id, String subject, Rights rights, long fromSeconds, l
           .build();
 
   /**
-   * Reads one, and believes nothing of it before a key has signed it.
+   * Parses a token. The signature is verified before any claim is read.
    *
-   * @throws WeirException UNAUTHENTICATED, with what is wrong with it
+   * @throws WeirException UNAUTHENTICATED, with the reason
    */
   static AccessToken read(String text, List<PublicKey> keys, String audience) {
     String[] parts = text.split("\\.", -1);
@@ -76,7 +76,7 @@ record AccessToken(String id, String subject, Rights rights, long fromSeconds, l
   }
 
   private static Set<Role> roles(JsonNode claims) {
-    // Roles of other versions and services mean nothing here.
+    // Unknown roles belong to other versions or services and are ignored.
     Set<Role> roles = EnumSet.noneOf(Role.class);
     textsOf(claims, "roles").forEach(word -> Role.of(word).ifPresent(roles::add));
     return roles;
@@ -102,7 +102,7 @@ record AccessToken(String id, String subject, Rights rights, long fromSeconds, l
     return textsOf(object, name).stream().findFirst().orElse("");
   }
 
-  /** One text may stand without a list around it. */
+  /** Reads a claim that is either a string or an array of strings. */
   private static List<String> textsOf(JsonNode object, String name) {
     JsonNode value = object.path(name);
     List<JsonNode> all = new ArrayList<>();
@@ -124,7 +124,7 @@ record AccessToken(String id, String subject, Rights rights, long fromSeconds, l
         return node;
       }
     } catch (JacksonException e) {
-      // Of no use to whoever sent it.
+      // The parser's message would not help the client.
     }
     throw refused("is no JSON Web Token");
   }

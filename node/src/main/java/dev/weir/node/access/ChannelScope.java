@@ -8,28 +8,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Some channels: a tenant's, if each tenant has numbers of his own. Written as {@code 42}, {@code
- * 1000..1999} or {@code *} for all, with commas between.
+ * A set of channels, such as one tenant's. The text form is a comma-separated list like {@code
+ * 42,1000..1999}, or {@code *} for all channels.
  *
  * @param stretches at most {@value #MAX}
  */
 public record ChannelScope(List<Stretch> stretches) {
 
-  /** As many fit into an access token. */
+  /** The number of intervals that fit into an access token. */
   public static final int MAX = 64;
 
-  /** Every channel. */
   public static final ChannelScope ALL =
       new ChannelScope(List.of(new Stretch(Long.MIN_VALUE, Long.MAX_VALUE)));
 
   private static final String EVERY = "*";
   private static final Pattern STRETCH = Pattern.compile("(-?\\d{1,19})(?:\\.\\.(-?\\d{1,19}))?");
 
-  /**
-   * Channels whose numbers follow each other.
-   *
-   * @param last not below the first
-   */
+  /** Consecutive channel ids, both ends inclusive. */
   public record Stretch(long first, long last) {
 
     public Stretch {
@@ -57,9 +52,9 @@ public record ChannelScope(List<Stretch> stretches) {
   }
 
   /**
-   * Reads what {@link #toString} writes.
+   * Parses the output of {@link #toString}.
    *
-   * @throws IllegalArgumentException with the part that is wrong
+   * @throws IllegalArgumentException naming the invalid part
    */
   public static ChannelScope parse(String text) {
     if (text.equals(EVERY)) {
@@ -84,7 +79,6 @@ public record ChannelScope(List<Stretch> stretches) {
     return new Stretch(first, last == null ? first : Long.parseLong(last));
   }
 
-  /** Whether the channel is one of these. */
   public boolean holds(ChannelId channel) {
     return stretches.stream().anyMatch(stretch -> stretch.holds(channel.value()));
   }

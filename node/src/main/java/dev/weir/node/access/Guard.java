@@ -17,20 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides who is let in, and for how long. Keys and revocations are read again by {@link #refresh};
- * what they change holds for those who are in as well, as their passes are out of date then.
+ * Authenticates clients by access token or certificate. {@link #refresh} reloads keys and
+ * revocations; changes also apply to connected clients.
  */
 public final class Guard {
 
   private static final Logger log = LoggerFactory.getLogger(Guard.class);
 
-  /** Issuers at once: two while one takes the place of another. Each costs a look. */
+  /** Bounded because each key costs a signature check. A key rotation needs two. */
   private static final int MAX_KEYS = 8;
 
   private final Optional<AccessConfig> config;
   private final InstantSource wall;
 
-  /** Empty where nobody is judged. */
+  /** Empty if authentication is disabled. */
   private volatile Optional<Judgement> judgement = Optional.empty();
 
   private Guard(Optional<AccessConfig> config, InstantSource wall) {
@@ -38,13 +38,13 @@ public final class Guard {
     this.wall = wall;
   }
 
-  /** Lets everybody in, to do everything: on loopback, and in closed test networks. */
+  /** Returns an authenticator that allows everything, for loopback and closed test networks. */
   public static Guard open() {
     return new Guard(Optional.empty(), InstantSource.fixed(Instant.EPOCH));
   }
 
   /**
-   * Lets those in whom this configuration means. Blocks while files are read.
+   * Creates an authenticator. Blocks while it reads the files.
    *
    * @throws WeirException FILE_UNREADABLE
    */
@@ -54,16 +54,16 @@ public final class Guard {
     return guard;
   }
 
-  /** Whether everybody may do everything. */
+  /** Whether authentication is disabled. */
   public boolean isOpen() {
     return config.isEmpty();
   }
 
   /**
-   * Reads keys and revocations again. Blocks meanwhile.
+   * Reloads keys and revocations. Blocks.
    *
-   * @throws WeirException FILE_UNREADABLE of the first file that cannot be used; of that one, what
-   *     was read before counts on, and the other one counts as it is now
+   * @throws WeirException FILE_UNREADABLE for the first unusable file. Its previous content stays
+   *     in force; the other file is still reloaded
    */
   public void refresh() {
     if (config.isEmpty()) {
@@ -104,10 +104,10 @@ public final class Guard {
   }
 
   /**
-   * Judges somebody.
+   * Authenticates a client.
    *
    * @param credentials an access token; empty for none
-   * @param certificate that TLS has found good, which counts if there is no access token
+   * @param certificate already verified by TLS; used only without an access token
    * @throws WeirException UNAUTHENTICATED, with the reason
    */
   public Pass admit(Payload credentials, Optional<X509Certificate> certificate) {
@@ -122,13 +122,13 @@ public final class Guard {
   }
 
   /**
-   * Looks at somebody's pass again, before he does more.
+   * Checks that an earlier authentication is still valid.
    *
-   * @param credentials by which he got it
-   * @param certificate likewise
-   * @return the pass; another one if keys or revocations have changed since it was given
-   * @throws WeirException UNAUTHENTICATED if it has ended or would be given no more; DRAINING if he
-   *     has to connect again to show a newer certificate
+   * @param credentials the access token of that authentication
+   * @param certificate the certificate of that authentication
+   * @return the same result, or a new one if keys or revocations have changed
+   * @throws WeirException UNAUTHENTICATED if expired or revoked; DRAINING if the client must
+   *     reconnect with a newer certificate
    */
   public Pass check(Pass pass, Payload credentials, Optional<X509Certificate> certificate) {
     if (wall.millis() > pass.untilMillis()) {

@@ -11,12 +11,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What somebody is judged by at one time: who issues access tokens, and which count no more.
- * Immutable: a pass tells by which one it was given.
+ * An immutable snapshot of trusted issuers and revocations.
  *
- * @param keys of those who issue access tokens
- * @param revoked access tokens and certificates that count no more
- * @param edition another one each time that anything of it changes
+ * @param keys the issuers' public keys
+ * @param revoked revoked access tokens and certificates
+ * @param edition increases whenever keys or revocations change
  */
 record Judgement(AccessConfig config, List<PublicKey> keys, Revocations revoked, int edition) {
 
@@ -31,7 +30,7 @@ record Judgement(AccessConfig config, List<PublicKey> keys, Revocations revoked,
   }
 
   /**
-   * Judges an access token.
+   * Verifies an access token.
    *
    * @throws WeirException UNAUTHENTICATED
    */
@@ -58,7 +57,7 @@ record Judgement(AccessConfig config, List<PublicKey> keys, Revocations revoked,
   }
 
   /**
-   * Judges a certificate that TLS has found good: whoever has one is a node, or as good as one.
+   * Accepts a certificate that TLS has verified. Its holder gets all permissions, like a node.
    *
    * @throws WeirException UNAUTHENTICATED
    */
@@ -68,14 +67,14 @@ record Judgement(AccessConfig config, List<PublicKey> keys, Revocations revoked,
     requireNotRevoked("the certificate", serial, subject);
     long until = certificate.getNotAfter().toInstant().toEpochMilli();
     if (nowMillis > until) {
-      // A connection may outlive the certificate that it began with.
+      // A connection may outlive the certificate of its handshake.
       throw new WeirException(
           ErrorCode.UNAUTHENTICATED, "the certificate expired at " + Instant.ofEpochMilli(until));
     }
     return new Pass(subject, Rights.ALL, until, edition);
   }
 
-  /** As {@code openssl x509 -serial} writes it. */
+  /** Formats the serial number like {@code openssl x509 -serial}. */
   private static String serialOf(X509Certificate certificate) {
     String digits = certificate.getSerialNumber().toString(HEXADECIMAL).toUpperCase(Locale.ROOT);
     return digits.length() % 2 == 0 ? digits : "0" + digits;

@@ -1,10 +1,10 @@
 package dev.weir.node.access;
 
 /**
- * What the guard gave to somebody whom it let in.
+ * The result of a successful authentication.
  *
- * @param subject who he is, for the log
- * @param untilMillis when it ends, since 1970
- * @param edition of what he was judged by
+ * @param subject the client's identity, for the audit log
+ * @param untilMillis expiry, in Unix milliseconds
+ * @param edition version of the {@link Judgement} that accepted the client
  */
 public record Pass(String subject, Rights rights, long untilMillis, int edition) {}

@@ -4,13 +4,12 @@ import dev.weir.client.tls.Tls;
 import java.util.Optional;
 
 /**
- * What stands at a node's doors, for clients and for operators alike.
+ * TLS and authentication for both the client port and the admin port.
  *
- * @param tls encrypts, and proves who the node is; empty for neither
- * @param guard judges whoever comes
+ * @param tls encrypts and identifies the node; empty for plaintext
  */
 public record Protection(Optional<Tls> tls, Guard guard) {
 
-  /** Nothing: for loopback, and closed test networks. */
+  /** Plaintext without authentication, for loopback and closed test networks. */
   public static final Protection NONE = new Protection(Optional.empty(), Guard.open());
 }

@@ -16,14 +16,14 @@ import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * The file {@code auth.revoked}: a line for each access token or certificate that counts no more.
+ * The parsed {@code auth.revoked} file, with one revoked access token or certificate per line.
  *
- * <p>People write these lines in a hurry, from what other tools print. So comments, labels such as
- * {@code jti=}, and the spellings of serial numbers and subjects are all understood.
+ * <p>Operators paste these lines from other tools, often in a hurry. The parser therefore accepts
+ * comments, labels such as {@code jti=}, and common spellings of serial numbers and subjects.
  *
- * @param count lines that revoke something
- * @param entries ids and subjects of access tokens, serial numbers and subjects of certificates
- * @param doubtful lines that are none of these
+ * @param count number of lines with an entry
+ * @param entries token ids and subjects, certificate serial numbers and subjects
+ * @param doubtful lines that match none of these forms
  */
 record Revocations(int count, Set<String> entries, List<String> doubtful) {
 
@@ -93,7 +93,7 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
     }
   }
 
-  /** As {@link Judgement} writes serial numbers: capital digits, in pairs, without colons. */
+  /** Normalizes to the form that {@link Judgement} uses: upper-case hex pairs without colons. */
   private static String serial(String text) {
     String digits = text.replaceFirst("(?i)^0x", "").replace(":", "").toUpperCase(Locale.ROOT);
     String significant = digits.replaceFirst("^0+(?=.)", "");
@@ -101,7 +101,7 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
   }
 
   /**
-   * Adds a certificate's subject in both orders: openssl begins with the country, others end so.
+   * Adds a certificate subject in both orders: openssl prints the country first, other tools last.
    */
   private static boolean addName(String text, Set<String> entries) {
     try {

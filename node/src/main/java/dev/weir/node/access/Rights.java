@@ -11,26 +11,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What somebody may do.
+ * A client's roles and the channels they apply to.
  *
- * @param roles none for nothing at all
- * @param channels on which he may read and write
+ * @param roles an empty set allows nothing
+ * @param channels the channels that the client may read or write
  */
 public record Rights(Set<Role> roles, ChannelScope channels) {
 
-  /** For nodes, and where nobody is asked who he is. */
+  /** For nodes, and for all clients if authentication is disabled. */
   public static final Rights ALL = new Rights(Set.of(Role.values()), ChannelScope.ALL);
 
   public Rights {
     roles = Set.copyOf(roles);
   }
 
-  /** What is missing for this; empty if nothing is. */
+  /** Describes the missing permission; empty if the role is granted. */
   public Optional<String> missingFor(Role role) {
     return roles.contains(role) ? Optional.empty() : Optional.of("the role " + role.word());
   }
 
-  /** What is missing for this request; empty if nothing is. */
+  /** Describes the missing permission; empty if the request is allowed. */
   public Optional<String> missingFor(Request<?> request) {
     Role role = request.isWrite() ? Role.WRITE : Role.READ;
     return missingFor(role).or(() -> missingOn(request));
@@ -38,7 +38,7 @@ public record Rights(Set<Role> roles, ChannelScope channels) {
 
   private Optional<String> missingOn(Request<?> request) {
     return switch (request) {
-      // What an import says of itself is about no channel.
+      // A progress report touches no channel.
       case ImportProgress _ -> Optional.empty();
       case ImportChannels some -> missingOnAny(some.channels());
       case NameChannels some -> missingOnAny(some.names().keySet());
@@ -47,7 +47,7 @@ public record Rights(Set<Role> roles, ChannelScope channels) {
     };
   }
 
-  /** Whoever lists channels sees all of them. */
+  /** A request without a channel lists channels, so it needs permission for all of them. */
   private Optional<String> missingOn(Optional<ChannelId> channel) {
     boolean allowed = channel.map(channels::holds).orElse(channels.equals(ChannelScope.ALL));
     return allowed

@@ -5,28 +5,27 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What somebody may do, on the channels that he may do it on. */
+/** A kind of operation that an access token can allow. */
 public enum Role {
   /** Reads messages. */
   READ,
   /** Appends, edits and deletes messages. */
   WRITE,
-  /** Asks the operators' port how the node is. */
+  /** Reads the node's status on the admin port. */
   OBSERVE,
-  /** Changes nodes and regions through the operators' port, and asks it anything. */
+  /** Has full access to the admin port, including changes to nodes and regions. */
   ADMIN;
 
-  /** As access tokens and commands say it. */
+  /** The role's name in access tokens and on the command line. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** The role of this word, if there is one. */
+  /** Looks up a role by its {@link #word}. */
   public static Optional<Role> of(String word) {
     return Arrays.stream(values()).filter(role -> role.word().equals(word)).findFirst();
   }
 
-  /** The words of all roles. */
   public static List<String> words() {
     return Arrays.stream(values()).map(Role::word).toList();
   }

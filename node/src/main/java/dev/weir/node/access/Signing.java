@@ -10,8 +10,8 @@ import java.security.interfaces.EdECKey;
 import java.util.Optional;
 
 /**
- * The ways to sign that are taken (RFC 7518, RFC 8037). A key has one way, whatever an access token
- * says of itself: no token chooses how it is checked.
+ * The supported signature algorithms (RFC 7518, RFC 8037). The key determines the algorithm, so a
+ * token cannot choose how it is verified.
  */
 enum Signing {
   ED25519("EdDSA", "Ed25519"),
@@ -19,10 +19,10 @@ enum Signing {
 
   private static final int P256_BITS = 256;
 
-  /** As access tokens call it. */
+  /** The value of a token's {@code alg} header. */
   private final String name;
 
-  /** As the JDK does. */
+  /** The JDK's name. */
   private final String algorithm;
 
   Signing(String name, String algorithm) {
@@ -30,7 +30,7 @@ enum Signing {
     this.algorithm = algorithm;
   }
 
-  /** The way of a key; empty if it is of none of these kinds. */
+  /** The algorithm for a key; empty if the key type is unsupported. */
   static Optional<Signing> of(Key key) {
     if (key instanceof ECKey curve) {
       return curve.getParams().getOrder().bitLength() == P256_BITS
@@ -53,7 +53,7 @@ enum Signing {
     return signature.sign();
   }
 
-  /** Whether this key has signed the text; false for what is no signature at all. */
+  /** Verifies a signature; false if it is malformed. */
   boolean isSigned(PublicKey key, byte[] text, byte[] signed) {
     try {
       Signature signature = Signature.getInstance(algorithm);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Issues access tokens: for operators without a service of their own that does. */
+/** Issues access tokens, for operators without their own token service. */
 public final class TokenIssuer {
 
   private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
@@ -21,9 +21,9 @@ public final class TokenIssuer {
   private final Signing signing;
 
   /**
-   * An issuer with this key, whose public half nodes know.
+   * Creates an issuer. The nodes must have the matching public key.
    *
-   * @throws WeirException INVALID_ARGUMENT if it is of no kind that nodes take
+   * @throws WeirException INVALID_ARGUMENT if the key type is unsupported
    */
   public TokenIssuer(PrivateKey key) {
     this.key = key;
@@ -34,13 +34,13 @@ public final class TokenIssuer {
   }
 
   /**
-   * Issues one.
+   * Issues a signed token.
    *
-   * @param id to revoke it by, another one each time
-   * @param subject who gets it
-   * @param audience whom it is for: auth.audience of the nodes
-   * @param fromSeconds when it begins to count, since 1970
-   * @param untilSeconds when it ends
+   * @param id unique id, used for revocation
+   * @param subject the client's identity
+   * @param audience the nodes' {@code auth.audience}
+   * @param fromSeconds start of validity, in Unix seconds
+   * @param untilSeconds end of validity, in Unix seconds
    */
   public String issue(
       String id,

@@ -1,10 +1,9 @@
 /**
- * Who may do what: access tokens and certificates are judged here, by what is at hand in this
- * process. Nobody else is asked.
+ * Authentication and authorization. Access tokens and certificates are verified in this process,
+ * without network calls.
  *
- * <p>Start at {@link dev.weir.node.access.Guard}; a {@link dev.weir.node.access.Pass} is what it
- * gives to those that it lets in. The word token alone means a session's elsewhere in this project;
- * here it is always an access token. Safe for any thread; only what says so reads files.
+ * <p>Start at {@link dev.weir.node.access.Guard}. In this package "token" means an access token;
+ * elsewhere it means a session token. Thread-safe; methods that read files say so.
  */
 @NullMarked
 package dev.weir.node.access;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers operators. Alive means that the process can answer; ready means that it should get
- * requests. What changes the node is asked by POST, and told to the log {@code dev.weir.audit}.
+ * The HTTP API for operators. Live means that the process answers; ready means that it should get
+ * requests. Changes use POST and are logged to {@code dev.weir.audit}.
  */
 public final class AdminServer implements AutoCloseable {
 
@@ -53,13 +53,13 @@ public final class AdminServer implements AutoCloseable {
   private final PrometheusMeterRegistry registry;
   private final HttpPort http;
 
-  /** What the node does before it serves, in words. */
+  /** The current start-up step. */
   private volatile String step = "starting";
 
   /** Empty while the node starts. */
   private volatile Optional<Desk> desk = Optional.empty();
 
-  /** What answers once the node has started. */
+  /** What the routes need from a started node. */
   private record Desk(Operations operations, Gate gate) {}
 
   private AdminServer(
@@ -70,7 +70,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   /**
-   * Listens. Says that the node lives and is not ready, until {@link #serve}.
+   * Starts listening. Reports live but not ready until {@link #serve}.
    *
    * @throws WeirException {@code PORT_TAKEN}
    */
@@ -87,22 +87,22 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** Tells operators what the starting node does now, such as "waiting for the database". */
+  /** Sets the start-up step that {@code /readyz} shows, such as "waiting for the database". */
   public void starting(String now) {
     step = now;
   }
 
   /**
-   * Answers everything from now on.
+   * Enables all routes.
    *
-   * @param operations asked on threads of this server
-   * @param guard as clients meet it; only whether the node lives and is ready is told to all
+   * @param operations called on this server's threads
+   * @param guard protects all routes except {@code /livez} and {@code /readyz}
    */
   public void serve(Operations operations, Guard guard) {
     desk = Optional.of(new Desk(operations, new Gate(guard)));
   }
 
-  /** The port that it listens at. */
+  /** Returns the bound port. */
   public int port() {
     return http.port();
   }
@@ -120,7 +120,7 @@ public final class AdminServer implements AutoCloseable {
     return answer;
   }
 
-  /** A failure behind the checks of the request may have changed something. */
+  /** A request that fails after validation may have changed something. */
   private static String outcome(HttpAnswer answer) {
     return switch (answer.status()) {
       case OK -> "done";
@@ -253,7 +253,7 @@ public final class AdminServer implements AutoCloseable {
     return json(operations.order(asked.region(), asked.command(), by));
   }
 
-  /** What was asked is not done: 400 for a mistake, 409 for what the node refuses to everybody. */
+  /** Maps an error to its HTTP status and JSON body. */
   private static HttpAnswer refusal(WeirException refusal) {
     ErrorCode code = refusal.code();
     byte[] body =
@@ -269,7 +269,7 @@ public final class AdminServer implements AutoCloseable {
     return status == UNAUTHORIZED ? answer.with("WWW-Authenticate", "Bearer") : answer;
   }
 
-  /** A browser says from which page it posts: no page has a reason to change a node. */
+  /** Browsers send {@code Origin} with a POST. Rejecting it prevents cross-site request forgery. */
   private static boolean isFromWebPage(HttpCall call) {
     return call.header("Origin").isPresent();
   }

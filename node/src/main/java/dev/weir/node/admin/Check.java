@@ -3,8 +3,8 @@ package dev.weir.node.admin;
 /**
  * One condition of a node's readiness.
  *
- * @param name a word or two, such as {@code database}
- * @param ok whether it holds
- * @param detail what an operator wants to know of it, in a line
+ * @param name such as {@code database}
+ * @param ok whether the condition holds
+ * @param detail one line for the operator
  */
 public record Check(String name, boolean ok, String detail) {}

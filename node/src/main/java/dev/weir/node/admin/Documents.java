@@ -8,8 +8,8 @@ import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What the operators' port says, as JSON: the names of a record's components in {@code snake_case}.
- * What a newer node says in addition is passed over.
+ * The JSON mapping of the admin API: record components in {@code snake_case}. Unknown fields are
+ * ignored, because newer nodes may add some.
  */
 public final class Documents {
 
@@ -23,9 +23,9 @@ public final class Documents {
   }
 
   /**
-   * Reads what {@link AdminServer} wrote.
+   * Parses a response of {@link AdminServer}.
    *
-   * @throws JacksonException if it is anything else
+   * @throws JacksonException if the JSON does not match {@code type}
    */
   public static <T> T read(byte[] json, Class<T> type) {
     return MAPPER.readValue(json, type);

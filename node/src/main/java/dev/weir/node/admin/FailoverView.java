@@ -3,28 +3,28 @@ package dev.weir.node.admin;
 import java.util.List;
 
 /**
- * What a node does about regions that fail.
+ * A node's failover state.
  *
- * @param targets the regions that it asks, its own first, then in the order of failover
- * @param timeline what changed lately, the latest last; bounded by whoever keeps it
+ * @param targets the local region, then the remote regions in failover order
+ * @param timeline a bounded list of recent transitions, oldest first
  */
 public record FailoverView(List<Target> targets, List<Change> timeline) {
 
   /**
-   * A region that may be asked.
+   * A region that can serve requests.
    *
-   * @param breaker the state of its breaker
-   * @param share of this node's requests that it gets, in percent
-   * @param since when that began, as in ISO 8601
-   * @param reason why
+   * @param breaker the state of its circuit breaker
+   * @param share the percentage of this node's requests that it gets
+   * @param since when the state began, in ISO 8601
+   * @param reason the cause of the last transition
    */
   public record Target(String region, String breaker, int share, String since, String reason) {}
 
   /**
-   * Something that changed.
+   * One transition.
    *
-   * @param at when, as in ISO 8601
-   * @param what in a line
+   * @param at in ISO 8601
+   * @param what a one-line description
    */
   public record Change(String at, String region, String what) {}
 

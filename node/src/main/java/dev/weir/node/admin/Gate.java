@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets operators through who show an access token, as a bearer's (RFC 6750), or a certificate. Who
- * they are, and what they changed, is told to the log {@code dev.weir.audit}.
+ * Authorizes admin requests by bearer token (RFC 6750) or client certificate. Logs changes and
+ * rejections to {@code dev.weir.audit}.
  */
 final class Gate {
 
@@ -28,10 +28,10 @@ final class Gate {
   }
 
   /**
-   * Lets a request through, or not.
+   * Returns normally if the request is allowed.
    *
-   * @param changes whether it is to change something
-   * @throws WeirException UNAUTHENTICATED, FORBIDDEN
+   * @param changes whether the request changes the node
+   * @throws WeirException {@code UNAUTHENTICATED}, {@code FORBIDDEN}
    */
   void pass(HttpCall call, boolean changes) {
     if (guard.isOpen()) {
@@ -55,7 +55,7 @@ final class Gate {
   }
 
   private static String what(HttpCall call) {
-    // As it was sent: what %0a stands for would begin a line of the log.
+    // The raw path, because a decoded %0a would start a new log line.
     return call.method() + " " + call.uri().getRawPath();
   }
 

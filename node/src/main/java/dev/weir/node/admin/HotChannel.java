@@ -3,10 +3,10 @@ package dev.weir.node.admin;
 /**
  * A channel that is read often at a node.
  *
- * @param channel its number, as text because JavaScript rounds large numbers
- * @param readsPerSecond what clients asked this node, at least
- * @param databaseReadsPerSecond what this node asked the database, at least
- * @param nodes how many nodes its readers are spread over; 1 normally
+ * @param channel its id, as text because JavaScript rounds large numbers
+ * @param readsPerSecond reads from clients; a lower bound
+ * @param databaseReadsPerSecond reads sent to the database; a lower bound
+ * @param nodes how many nodes its readers are spread over; normally 1
  */
 public record HotChannel(
     String channel, long readsPerSecond, long databaseReadsPerSecond, int nodes) {}

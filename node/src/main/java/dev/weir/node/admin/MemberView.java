@@ -1,17 +1,16 @@
 package dev.weir.node.admin;
 
 /**
- * A node of the region, as one of its nodes sees it.
+ * One member of the region.
  *
  * @param address where clients reach it
  * @param admin where operators reach it
- * @param weight what it takes in comparison with others
- * @param phase what it says that it is about to do: {@code serving}, {@code draining}, {@code
- *     restarting}
- * @param present whether it is there
- * @param coordinator whether it plans who owns what
- * @param owned ranges that it owns
- * @param standby ranges that it stands by for
+ * @param weight its share of the ranges, relative to other members
+ * @param phase {@code serving}, {@code draining} or {@code restarting}
+ * @param present whether it is in the cluster view
+ * @param coordinator whether it plans the range table
+ * @param owned the number of ranges that it owns
+ * @param standby the number of ranges for which it is the standby
  */
 public record MemberView(
     String node,

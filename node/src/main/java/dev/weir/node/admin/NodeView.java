@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node, and its region as it sees it.
+ * The response of {@code /status}: a node and its view of the region.
  *
- * @param ready whether all checks hold
- * @param degraded whether it is cut off from most of its region
- * @param epoch of the table that it serves by; empty before it has one
- * @param ranges how many ranges the table has
- * @param members those that it knows, by name
- * @param database how the node finds its own region's database; empty from an older node
+ * @param ready whether all checks pass
+ * @param degraded whether the node is cut off from most of its region
+ * @param epoch the range table's epoch; empty before the first table
+ * @param ranges the number of ranges in the table
+ * @param members sorted by name
+ * @param database the local database's health; empty from an older node
  * @param traffic empty from an older node
  */
 public record NodeView(

@@ -2,39 +2,38 @@ package dev.weir.node.admin;
 
 import java.util.List;
 
-/** What operators may ask of a node, and do to it. Any thread. */
+/** What the admin API needs from a node. Implementations are thread-safe. */
 public interface Operations {
 
-  /** What must hold for the node to be ready. */
+  /** Runs the readiness checks. */
   List<Check> checks();
 
-  /** The node, and its region as it sees it. */
+  /** Returns the node's state and its view of the region. */
   NodeView status();
 
-  /** Who owns what. */
+  /** Returns the range table. */
   RangesView ranges();
 
-  /** The channels that are read most at this node, at most {@code limit}. */
+  /** Returns up to {@code limit} of this node's most-read channels. */
   List<HotChannel> top(int limit);
 
-  /** All regions, as this node knows them. */
+  /** Returns this node's view of all regions. */
   RegionsView regions();
 
   /**
-   * Gives an order for a region. Blocks for some seconds at most, while the database is asked to
-   * keep it.
+   * Applies an override to a region. Blocks for a few seconds at most while the database stores it.
    *
-   * @param by who orders it, at most 120 characters
-   * @throws dev.weir.messages.WeirException {@code INVALID_ARGUMENT} for a region or an order that
-   *     makes no sense; {@code EVACUATION_REFUSED} if the other regions could not carry it
+   * @param by the operator, at most 120 characters
+   * @throws dev.weir.messages.WeirException {@code INVALID_ARGUMENT} for an unknown region or an
+   *     inapplicable command; {@code EVACUATION_REFUSED} if the other regions lack capacity
    */
   OrderedView order(String region, RegionCommand command, String by);
 
   /**
-   * Gives this node's ranges away, or takes some again. Blocks shortly, until the node has said so
-   * to itself; the ranges move later.
+   * Starts or undoes a drain. Blocks briefly until the node's phase has changed; the ranges move
+   * later.
    *
-   * @return the status after it
+   * @return the status after the change
    */
   NodeView drain(boolean away);
 }

@@ -4,18 +4,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The last order given for a region.
+ * A region's latest override. The JSON calls it an order.
  *
  * @param kind {@code serve}, {@code evacuate} or {@code lost}
- * @param inForce whether it holds now: not if it has expired, or only took another back
- * @param steps of an evacuation, percentages; else empty
- * @param stepMillis how long each step lasts
- * @param awayShare how much of the region's requests is sent away now, in percent
- * @param setAt when it was given, as in ISO 8601
- * @param expiresAt from when it holds no more, as in ISO 8601; empty for never
- * @param expiresInMillis until then; empty for never, 0 if it has expired
- * @param by who gave it
- * @param revision microseconds since 1970; of two orders the one with the higher revision holds
+ * @param inForce false if it has expired or only cancels an earlier override
+ * @param steps an evacuation's percentages; otherwise empty
+ * @param stepMillis the duration of each step
+ * @param awayShare the percentage of the region's requests currently sent elsewhere
+ * @param setAt in ISO 8601
+ * @param expiresAt in ISO 8601; empty if it never expires
+ * @param expiresInMillis empty if it never expires, 0 if it has expired
+ * @param by the operator
+ * @param revision microseconds since 1970; the higher revision wins
  */
 public record OrderView(
     String kind,

@@ -1,11 +1,11 @@
 package dev.weir.node.admin;
 
 /**
- * What became of an order.
+ * The result of a region command.
  *
- * @param order as it holds now
- * @param kept whether the database has it; if not, it is written once the database answers, and
- *     other regions hear of it all the same
- * @param explained the numbers that it rests on, in a line; empty if it rests on none
+ * @param order the resulting override
+ * @param kept whether the database has stored it. If not, the node retries the write; the bridge
+ *     spreads the override either way
+ * @param explained the preflight figures in one line; empty if there are none
  */
 public record OrderedView(String region, OrderView order, boolean kept, String explained) {}

@@ -4,12 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who owns what, as one node serves by it. Range {@code r} is owned by the member whose place in
- * the list is {@code owners[r]}.
+ * The response of {@code /ranges}. The owner of range {@code r} is {@code members[owners[r]]}.
  *
- * @param epoch of the table; empty before there is one
- * @param members their names
- * @param standbys like {@code owners}; −1 where nobody stands by
+ * @param epoch empty before the first table
+ * @param members node names
+ * @param standbys like {@code owners}; −1 for a range without a standby
  */
 public record RangesView(
     Optional<EpochView> epoch, List<String> members, List<Integer> owners, List<Integer> standbys) {
@@ -35,12 +34,12 @@ public record RangesView(
     }
   }
 
-  /** The name of the node that owns a range. */
+  /** Returns the name of a range's owner. */
   public String owner(int range) {
     return members.get(owners.get(range));
   }
 
-  /** The name of the node that stands by for a range. */
+  /** Returns the name of a range's standby. */
   public Optional<String> standby(int range) {
     int place = standbys.get(range);
     return place < 0 ? Optional.empty() : Optional.of(members.get(place));

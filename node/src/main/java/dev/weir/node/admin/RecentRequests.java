@@ -17,21 +17,21 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rate, errors and latency of the last seconds: the difference between two readings of the timers
- * of {@link RequestTimes}. Requests pay nothing for it. Any thread.
+ * Computes the rate, errors and latency of the last seconds. It subtracts two readings of the
+ * {@link RequestTimes} timers, so it adds no cost to requests. Thread-safe.
  */
 public final class RecentRequests {
 
-  /** How often {@link #sample} is to be called. */
+  /** How often to call {@link #sample}. */
   public static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final int SAMPLES = 5;
 
   /**
-   * Totals since the start.
+   * Totals since the node started.
    *
-   * @param within a bucket's upper bound in nanoseconds, to the requests that took no longer
-   * @param maxNanos the longest request of the last minutes
+   * @param within cumulative request counts by bucket bound in nanoseconds
+   * @param maxNanos the slowest request of the last minutes
    */
   private record Totals(
       long nanos, Map<String, Long> outcomes, Map<Double, Double> within, double maxNanos) {}
@@ -40,14 +40,16 @@ public final class RecentRequests {
   private final Ticker ticker;
   private final Deque<Totals> samples = new ArrayDeque<>();
 
-  /** Begins now. Only the histograms of Prometheus count from the start. */
+  /**
+   * Takes the first sample. Needs a Prometheus registry, because only its histograms never reset.
+   */
   public RecentRequests(PrometheusMeterRegistry registry, Ticker ticker) {
     this.registry = registry;
     this.ticker = ticker;
     samples.add(read());
   }
 
-  /** Moves the window on. */
+  /** Advances the window. */
   public synchronized void sample() {
     samples.add(read());
     if (samples.size() > SAMPLES) {
@@ -55,7 +57,7 @@ public final class RecentRequests {
     }
   }
 
-  /** From the oldest sample until now. */
+  /** Returns the traffic since the oldest sample. */
   public synchronized TrafficView view() {
     Totals then = samples.element();
     Totals now = read();

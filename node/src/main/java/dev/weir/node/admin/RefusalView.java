@@ -1,9 +1,9 @@
 package dev.weir.node.admin;
 
 /**
- * Why the operators' port did not do what it was asked.
+ * The body of an error response.
  *
  * @param code the name of a {@link dev.weir.messages.ErrorCode}
- * @param number of the code
+ * @param number that code's number
  */
 public record RefusalView(String code, int number, String message) {}

@@ -3,16 +3,16 @@ package dev.weir.node.admin;
 import java.time.Duration;
 import java.util.List;
 
-/** What an operator orders of a region. */
+/** An operator's command for a region. */
 public sealed interface RegionCommand {
 
   /**
-   * Send its requests to the others.
+   * Sends the region's requests to the other regions.
    *
-   * @param lasts after which time it serves again by itself
-   * @param steps percentages, each not below the one before
-   * @param each how long a step lasts
-   * @param force whatever the others can carry
+   * @param lasts the time until the evacuation expires
+   * @param steps non-decreasing percentages
+   * @param each the duration of a step
+   * @param force whether to proceed even if the preflight fails
    */
   record Evacuate(Duration lasts, List<Integer> steps, Duration each, boolean force)
       implements RegionCommand {
@@ -28,7 +28,7 @@ public sealed interface RegionCommand {
     }
   }
 
-  /** Serve again. */
+  /** Ends an evacuation. */
   record Restore() implements RegionCommand {
 
     @Override
@@ -37,7 +37,7 @@ public sealed interface RegionCommand {
     }
   }
 
-  /** Count it as lost. */
+  /** Declares the region lost. */
   record DeclareLost() implements RegionCommand {
 
     @Override
@@ -46,7 +46,7 @@ public sealed interface RegionCommand {
     }
   }
 
-  /** Count it as there again. */
+  /** Undoes {@link DeclareLost}. */
   record DeclareBack() implements RegionCommand {
 
     @Override

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads orders out of addresses: {@code /regions/eu/evacuate?expires_s=7200&steps=25,100}. */
+/** Parses region commands from URIs such as {@code /regions/eu/evacuate?expires_s=7200}. */
 final class RegionRequests {
 
   private static final Pattern PATH =
@@ -32,21 +32,21 @@ final class RegionRequests {
   private static final int MAX_BY = 64;
 
   /**
-   * An order that was read.
+   * A parsed command.
    *
-   * @param by who says that it is from them; empty if nobody does
+   * @param by the operator's name, unverified; may be empty
    */
   record Asked(String region, RegionCommand command, String by) {}
 
   private RegionRequests() {}
 
-  /** Whether the path is that of an order. */
+  /** Whether the path is a region command. */
   static boolean matches(String path) {
     return PATH.matcher(path).matches();
   }
 
   /**
-   * Reads one.
+   * Parses a command.
    *
    * @throws WeirException {@code INVALID_ARGUMENT}
    */
@@ -56,7 +56,7 @@ final class RegionRequests {
       throw WeirException.invalid("no order: " + uri.getPath());
     }
     Map<String, String> values = values(uri.getRawQuery());
-    // The name is a remark for the log: a long one must not stop an evacuation.
+    // The name is only logged, so a long one must not stop an evacuation.
     String by = shortened(values.getOrDefault(BY, ""));
     if (by.chars().anyMatch(c -> c < ' ')) {
       throw WeirException.invalid("by: use printable characters");

@@ -4,18 +4,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A region, as one node knows it from the region's newest digest.
+ * A region as described by its latest digest.
  *
- * @param number as in message ids; empty if it is not known
- * @param state {@code here} for the node's own, {@code fresh}, {@code stale} or {@code unknown}
- * @param ageMillis since the newest digest arrived; empty if none did
- * @param clock how far its clock is ahead of that of the node's own region; empty if not known
- * @param database how it finds its database; empty without a digest
- * @param epoch of its table; empty without one
- * @param nodes those of its nodes that tell of themselves
- * @param hot the channels that are read most there
- * @param load what it does; empty without a digest
- * @param order the last one given for it
+ * @param number its number in message ids; empty if unknown
+ * @param state {@code here} for the local region, else {@code fresh}, {@code stale} or {@code
+ *     unknown}
+ * @param ageMillis the time since the digest arrived; empty without a digest
+ * @param clock its clock's offset from the local region's; empty if unknown
+ * @param database its database's health; empty without a digest
+ * @param epoch its range table's epoch; empty without a table
+ * @param nodes the nodes that reported recently
+ * @param hot its most-read channels
+ * @param load empty without a digest
+ * @param order its latest override
  */
 public record RegionView(
     String region,
@@ -34,38 +35,38 @@ public record RegionView(
   public static final String FRESH = "fresh";
 
   /**
-   * How far a clock is ahead.
+   * A clock offset.
    *
-   * @param offsetMicros below zero if it is behind
-   * @param errorMicros by how much that may be wrong at most
+   * @param offsetMicros positive if the clock is ahead
+   * @param errorMicros the maximum error of the offset
    */
   public record Clock(long offsetMicros, long errorMicros) {}
 
-  /** How a region finds its database. */
+  /** The health of a region's database. */
   public record Database(boolean well, String detail) {}
 
   /**
    * A node of the region.
    *
    * @param address where clients reach it
-   * @param owned ranges that it owns
+   * @param owned the number of ranges that it owns
    */
   public record Node(String node, String address, boolean ready, boolean draining, int owned) {}
 
   /**
-   * A channel that is read often.
+   * A hot channel.
    *
-   * @param channel its number, as text because JavaScript rounds large numbers
+   * @param channel its id, as text because JavaScript rounds large numbers
    */
   public record Hot(String channel, long readsPerSecond) {}
 
   /**
-   * What a region does, and could.
+   * A region's load and capacity.
    *
-   * @param requestsPerSecond in the last second
-   * @param inFlight requests that it works at now
-   * @param limit the most that it would work at, at once
-   * @param carries requests a second that it could carry, as is estimated
+   * @param requestsPerSecond the rate in the last second
+   * @param inFlight requests in progress
+   * @param limit the concurrency limit
+   * @param carries the estimated capacity in requests per second
    */
   public record Load(long requestsPerSecond, long inFlight, long limit, long carries) {}
 
@@ -74,7 +75,7 @@ public record RegionView(
     hot = List.copyOf(hot);
   }
 
-  /** Nodes that should get requests. */
+  /** Returns the number of ready nodes. */
   public long ready() {
     return nodes.stream().filter(Node::ready).count();
   }

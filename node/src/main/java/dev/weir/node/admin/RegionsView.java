@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All regions, as one node knows them.
+ * The response of {@code /regions}: one node's view of all regions.
  *
- * @param node who knows it
- * @param region of that node
- * @param bridged whether the node has a bridge to other regions
- * @param siteMaster the node that speaks for its region on the bridge; empty if not known
- * @param regions the node's own first, then the others by name
- * @param failover what the node does about regions that fail; empty if it does nothing
+ * @param node the responding node
+ * @param region that node's region
+ * @param bridged whether the node has a bridge
+ * @param siteMaster the node that represents the region on the bridge; empty if unknown
+ * @param regions the local region, then the others by name
+ * @param failover the node's failover state, if it has one
  */
 public record RegionsView(
     String node,
@@ -25,7 +25,7 @@ public record RegionsView(
     regions = List.copyOf(regions);
   }
 
-  /** The regions that are not the node's own. */
+  /** Returns the remote regions. */
   public List<RegionView> others() {
     return regions.stream().filter(each -> !each.region().equals(region)).toList();
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Exports every request that was answered: how many, how long, with what outcome. Any thread. */
+/** Metrics of answered requests: count, latency and outcome. Thread-safe. */
 public final class RequestTimes {
 
   static final String METRIC = "weir.requests";
@@ -22,7 +22,7 @@ public final class RequestTimes {
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();
   private final LongAdder answered = new LongAdder();
 
-  /** Made once: made where it is needed it would be garbage of every request. */
+  /** A field, because the capturing lambda would otherwise be allocated for every request. */
   private final Function<Class<?>, Operation> beginning = Operation::new;
 
   public RequestTimes(MeterRegistry registry) {
@@ -30,22 +30,22 @@ public final class RequestTimes {
   }
 
   /**
-   * Counts one.
+   * Records one request.
    *
-   * @param request its class
-   * @param failure why it was refused; null if it was served
+   * @param request the request's class
+   * @param failure null on success
    */
   public void add(Class<?> request, long nanos, @Nullable Throwable failure) {
     operations.computeIfAbsent(request, beginning).add(nanos, failure);
     answered.increment();
   }
 
-  /** Requests that were answered since the start, whatever the answer. */
+  /** Returns the number of requests answered so far, including errors. */
   public long answered() {
     return answered.sum();
   }
 
-  /** One kind of request, with one timer for each outcome: both are few. */
+  /** The timers of one request type, one per outcome. */
   private final class Operation {
 
     private final String name;

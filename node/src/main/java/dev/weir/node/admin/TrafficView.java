@@ -3,29 +3,29 @@ package dev.weir.node.admin;
 import java.util.List;
 
 /**
- * What a node has answered in about the last ten seconds, to clients and to other nodes.
+ * The requests from clients and nodes that a node answered in about the last ten seconds.
  *
- * @param millis the length of that time
- * @param requests answers of any outcome
- * @param errors refusals, by the name of their code
- * @param p99Micros the 99th percentile of all answers' durations, rounded up to a histogram bucket;
- *     0 without requests
+ * @param millis the length of the window
+ * @param requests all answers, including errors
+ * @param errors counts by error code
+ * @param p99Micros the 99th percentile of latency, rounded up to a histogram bucket; 0 without
+ *     requests
  */
 public record TrafficView(long millis, long requests, List<Errors> errors, long p99Micros) {
 
-  /** How often requests were refused with one code. */
+  /** The count of one error code. */
   public record Errors(String code, long count) {}
 
   public TrafficView {
     errors = List.copyOf(errors);
   }
 
-  /** Refusals of any code. */
+  /** Returns the total of all errors. */
   public long errorCount() {
     return errors.stream().mapToLong(Errors::count).sum();
   }
 
-  /** The mean rate of answers. */
+  /** Returns the mean request rate. */
   public double perSecond() {
     return requests * 1_000.0 / Math.max(1, millis);
   }

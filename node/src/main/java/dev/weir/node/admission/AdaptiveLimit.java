@@ -5,29 +5,30 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Follows what the database can take, by how long it takes. Netflix' Gradient2 decides: while work
- * takes as long as it did in the latest minutes it grows slowly; when work takes longer, it queues
- * up, and the limit falls. That bears times that vary, as those of a large cluster do, where Vegas,
- * which compares with the best time ever, refuses what could be served. Two bounds mend what it
- * cannot know:
+ * A concurrency limit that adapts to database latency, using Netflix's Gradient2. The limit grows
+ * slowly while latency matches the recent average, and falls when latency rises. Gradient2
+ * tolerates the varying latency of a large cluster. Vegas compares with the best latency ever seen,
+ * and would refuse requests that could be served.
+ *
+ * <p>Two bounds correct the gradient:
  *
  * <ul>
- *   <li>It decides only beyond {@value #FIRST} requests: a database does more when more is asked at
- *       once.
- *   <li>Never are more at the database than it answers within a tenth of the timeout: what the
- *       gradient compares with is an average, which an overload of ten minutes takes along.
- *       Requests wait better in front of the database, where they have an order.
+ *   <li>It applies only above {@value #FIRST} requests, because database throughput grows with
+ *       concurrency.
+ *   <li>The database gets no more requests than it answers in a tenth of the timeout. The
+ *       gradient's baseline is an average, which a ten-minute overload drags up. Requests are
+ *       better queued in the node, which orders them.
  * </ul>
  *
- * <p>All learn from the mean of a window, which closes after {@value #WINDOW_MILLIS} ms and {@value
- * #SAMPLES} samples, whichever is later: a slow database brings few.
+ * <p>The limit is updated once per window. A window needs both {@value #WINDOW_MILLIS} ms and
+ * {@value #SAMPLES} samples, because a slow database yields few samples.
  */
 final class AdaptiveLimit implements WorkLimit {
 
   private static final long WINDOW_MILLIS = 100;
   private static final int SAMPLES = 10;
 
-  /** Windows that the gradient compares with: five minutes of the shortest. */
+  /** At least five minutes. */
   private static final int COMPARED = 3_000;
 
   private static final double TOLERANCE = 1.5;
@@ -39,7 +40,7 @@ final class AdaptiveLimit implements WorkLimit {
 
   private volatile int limit;
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object lock = new Object();
 
   private final WithinTime within;
@@ -51,11 +52,11 @@ final class AdaptiveLimit implements WorkLimit {
   private double meanNanos;
 
   /**
-   * A limit that begins at {@value #FIRST}, if that is within its bounds.
+   * Creates a limit.
    *
-   * @param least requests at once, 1 or more
-   * @param most the same, {@code least} or more
-   * @param timeout after which work is given up
+   * @param least lower bound, 1 or more
+   * @param most upper bound
+   * @param timeout the database's request timeout
    */
   AdaptiveLimit(int least, int most, Duration timeout) {
     this.least = least;
@@ -85,7 +86,7 @@ final class AdaptiveLimit implements WorkLimit {
     }
   }
 
-  /** What failed sooner than others are answered says nothing of how busy the database is. */
+  /** Ignores failures that are faster than the mean, because they say nothing about load. */
   @Override
   public void unanswered(long nowNanos, long tookNanos, int inFlight) {
     synchronized (lock) {

@@ -32,9 +32,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The first room of a node: refuses what is too large, at once and with a reason, so that no later
- * room has to. The date of a write does not move the node's clock: every answer carries that clock
- * to all clients, and one writer's wrong clock would date the messages of all.
+ * Refuses oversized messages and isolates session tokens from the future.
+ *
+ * <p>A write's timestamp does not advance the node's clock. Every response carries that clock, so
+ * one writer's wrong time would spread to all clients.
  */
 public final class Admission implements Room {
 
@@ -47,9 +48,9 @@ public final class Admission implements Room {
   private final Duration drift;
 
   /**
-   * A room before {@code next}.
+   * Creates the stage.
    *
-   * @param drift how far ahead of the clock a token may be dated
+   * @param drift how far a session token may be ahead of the clock
    */
   public Admission(Room next, AdmissionLimits limits, HybridClock clock, Duration drift) {
     this.next = next;
@@ -101,9 +102,9 @@ public final class Admission implements Room {
   }
 
   /**
-   * A session has a token from the future if a node's clock was ahead when it answered. A token
-   * covers all earlier ones of its incarnation, and this one would cover writes that are yet to
-   * come. So it gets an incarnation of its own, in which it covers itself alone.
+   * A node whose clock is ahead issues tokens from the future. A token covers all earlier ones of
+   * its incarnation, so such a token would cover writes yet to happen. Giving it a unique
+   * incarnation makes it cover only itself.
    */
   private Call withinTime(Call call) {
     if (call.tokens().isEmpty()) {

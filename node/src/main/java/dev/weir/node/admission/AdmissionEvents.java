@@ -1,21 +1,20 @@
 package dev.weir.node.admission;
 
-/** Is told which requests were refused to spare the database; on any thread, must not block. */
+/** Listener for requests that admission control refuses. Called on any thread; must not block. */
 @FunctionalInterface
 public interface AdmissionEvents {
 
-  /** Why a request would have waited for too long. */
+  /** Why a request would have waited too long. */
   enum Reason {
-    /** As much is under way as the database takes. */
+    /** The concurrency limit is reached. */
     LIMIT,
-    /** As much is under way as leaves room for what is more precious. */
+    /** The remaining slots are reserved for higher priorities. */
     PART,
-    /** More came at once from other regions than is let in by steps. */
+    /** Traffic from remote regions grew faster than the ramp allows. */
     RAMP,
-    /** Its own client has as much under way as leaves room for others. */
+    /** The client has used its fair share. */
     CLIENT
   }
 
-  /** Work of this priority was refused. */
   void refused(Priority priority, Reason reason);
 }

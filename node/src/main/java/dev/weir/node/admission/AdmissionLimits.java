@@ -3,27 +3,25 @@ package dev.weir.node.admission;
 import dev.weir.messages.Body;
 
 /**
- * What a node takes.
+ * A node's limits on concurrency and message size.
  *
- * @param inFlight requests at once, 1 to 1,000,000
- * @param adaptive whether the database is given less at once when that makes it faster
- * @param leastInFlight requests at once that the database is given however slow it is, 1 to {@code
- *     inFlight}
- * @param contentBytes of one message's text in UTF-8, 1 to {@value Body#MAX_BYTES}
- * @param payloadBytes of one message's payload, 0 to {@value Body#MAX_BYTES}
+ * @param inFlight maximum concurrent requests, 1 to 1,000,000
+ * @param adaptive whether the database's concurrency limit adapts to its latency
+ * @param leastInFlight lower bound of the adaptive limit, 1 to {@code inFlight}
+ * @param contentBytes maximum UTF-8 size of a message's text, 1 to {@value Body#MAX_BYTES}
+ * @param payloadBytes maximum size of a message's payload, 0 to {@value Body#MAX_BYTES}
  */
 public record AdmissionLimits(
     int inFlight, boolean adaptive, int leastInFlight, int contentBytes, int payloadBytes) {
 
   public static final int DEFAULT_IN_FLIGHT = 4_096;
 
-  /** As many as Cassandra reads at once, unless it is told otherwise. */
+  /** Cassandra's default for concurrent reads. */
   public static final int DEFAULT_LEAST_IN_FLIGHT = 32;
 
   public static final int DEFAULT_CONTENT_BYTES = 64 * 1024;
   public static final int DEFAULT_PAYLOAD_BYTES = 64 * 1024;
 
-  /** The limits of a node whose operator chose none. */
   public static final AdmissionLimits DEFAULT =
       new AdmissionLimits(
           DEFAULT_IN_FLIGHT,

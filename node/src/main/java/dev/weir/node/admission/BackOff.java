@@ -5,11 +5,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * How long whoever is refused is asked to stay away: the longer, the larger the part of the latest
- * requests that had to be refused; and never the same for two, so that they do not come back
- * together. Between {@link #LEAST} and {@link #MOST}.
+ * Computes the retry-after time of refused requests, between {@link #LEAST} and {@link #MOST}. The
+ * time grows with the recent refusal rate. Jitter keeps clients from retrying together.
  *
- * <p>Time is an argument. Any thread; the generator must be made for that, too.
+ * <p>Thread-safe if the random generator is.
  */
 final class BackOff {
 
@@ -19,12 +18,12 @@ final class BackOff {
   private static final double RANGE = MOST.toNanos() / (double) LEAST.toNanos();
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Of the pressure so far, what is left after a step. */
+  /** The fraction of the pressure that remains after one step. */
   private static final double MEMORY = 0.8;
 
   private final RandomGenerator random;
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object lock = new Object();
 
   private double pressure;
@@ -37,7 +36,7 @@ final class BackOff {
     this.random = random;
   }
 
-  /** A request was taken, or refused. */
+  /** Records that a request was admitted or refused. */
   void decided(long nowNanos, boolean taken) {
     synchronized (lock) {
       if (!begun) {
@@ -58,14 +57,13 @@ final class BackOff {
     }
   }
 
-  /** The part of the latest requests that was refused, 0 to 1, over about half a second. */
+  /** The fraction of requests refused over about the last half second. */
   double pressure() {
     synchronized (lock) {
       return pressure;
     }
   }
 
-  /** A time for one that is refused. */
   Duration hint() {
     double middle = LEAST.toNanos() * Math.pow(RANGE, pressure());
     long nanos = (long) (middle * random.nextDouble(0.5, 1.5));

@@ -25,10 +25,10 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import java.util.List;
 
-/** About how many bytes a request and its answer have: those of the messages in them. */
+/** Estimates the size of a request or answer from the messages in it. */
 final class Bytes {
 
-  /** Of a message without its body, and of whatever has none. */
+  /** Bytes per request, answer and message, excluding bodies. */
   private static final int LEAST = 32;
 
   private Bytes() {}

@@ -4,28 +4,27 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * One client's requests of one priority: those that wait, and the number of those at the database.
- * Guarded by the lock of {@link DatabaseWork}.
+ * One client's queued requests of one priority, and its in-flight count. Guarded by the lock of
+ * {@link DatabaseWork}.
  */
 final class ClientQueue {
 
-  /** So many bytes count as much as one more request. */
+  /** This many bytes cost as much as one more request. */
   private static final double BYTES_PER_REQUEST = 16 * 1024;
 
-  /** What is believed of a client before its first answer. */
+  /** The assumed size until the client's first answer. */
   private static final double FIRST_BYTES = 2 * BYTES_PER_REQUEST;
 
-  /** The weight of the latest request in the mean. */
   private static final double LATEST = 0.2;
 
   final Object client;
 
-  /** Its place among clients with equal shares. */
+  /** Breaks ties between clients with equal virtual times. */
   final long number;
 
   final Deque<QueuedRequest<?>> waiting = new ArrayDeque<>();
 
-  /** What the client has had of its share. Of two that wait, the one that had less is next. */
+  /** The service received so far. The client with the lowest value goes next. */
   double had;
 
   private int underWay;
@@ -43,23 +42,23 @@ final class ClientQueue {
   }
 
   /**
-   * Whether one more of its requests may begin; a first one always may.
+   * Whether another request may start. One request in flight is always allowed.
    *
-   * @param limit requests that the database is given at once: large answers take the places of many
+   * @param limit the concurrency limit; a large answer counts as several requests
    */
   boolean mayBegin(int limit) {
     return !waiting.isEmpty()
         && (underWay == 0 || (underWay + 1) * meanBytes <= limit * BYTES_PER_REQUEST);
   }
 
-  /** Its next request, which begins. */
+  /** Dequeues the next request and charges the client for it. */
   QueuedRequest<?> begin() {
     underWay++;
     had += 1 + meanBytes / BYTES_PER_REQUEST;
     return waiting.removeFirst();
   }
 
-  /** A request has ended, of so many bytes with its answer; 0 if that is not known. */
+  /** Records a finished request; {@code bytes} includes the answer and is 0 if unknown. */
   void ended(long bytes) {
     underWay--;
     if (bytes > 0) {

@@ -3,19 +3,18 @@ package dev.weir.node.admission;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides which requests may wait for the database: by how long the queue has stood, not by its
- * length. The idea is CoDel's.
+ * Decides whether a request may queue for the database. Like CoDel, it uses how long the queue has
+ * been non-empty instead of its length.
  *
  * <ul>
- *   <li>A queue that has stood for up to five seconds is a burst. A request waits if its turn is
- *       expected in time. All wait in the first second and during the first thousand turns: a cold
- *       node or database is many times slower then than a moment later.
- *   <li>A queue that stands for longer is an overload: a longer one makes answers later, and not
- *       more. A request waits if its turn is expected within a quarter of the time that it has
- *       left, and within a second.
+ *   <li>Up to five seconds is a burst. A request may queue if it is expected to start in time. All
+ *       may queue during the first second and the first thousand dequeues, because a cold node or
+ *       database speeds up many times over.
+ *   <li>Anything longer is overload, where a longer queue adds latency but no throughput. The
+ *       expected wait must be within one second and a quarter of the request's remaining time.
  * </ul>
  *
- * <p>Time is an argument. Guarded by the lock of {@link DatabaseWork}.
+ * <p>Guarded by the lock of {@link DatabaseWork}.
  */
 final class ControlledDelay {
 
@@ -23,18 +22,18 @@ final class ControlledDelay {
   private static final int UNKNOWN_TURNS = 1_000;
   private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /** A queue that is empty for less is the same queue when it fills again. */
+  /** A queue must stay empty this long to end a burst or overload. */
   private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** The longest wait, of calls whose deadline is far away. */
+  /** Caps the wait of requests with distant deadlines. */
   private static final long LONGEST_IN_BURST_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Turns count less and less for their mean rate, by half in 0.7 seconds. */
+  /** Time constant of the mean dequeue rate; the half-life is 0.7 seconds. */
   private static final double MEMORY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** The weight of the latest request in the mean time at the database. */
+  /** Weight of the latest sample in the mean database latency. */
   private static final double LATEST = 0.05;
 
   private boolean known;
@@ -44,16 +43,16 @@ final class ControlledDelay {
 
   private long turnNanos;
 
-  /** All turns since the queue stands. */
+  /** Dequeues since the burst began. */
   private long count;
 
-  /** The latest turns, and the time that they took. */
+  /** Decaying count of recent dequeues. */
   private double turns;
 
   private double turnsTookNanos;
   private double databaseNanos;
 
-  /** So many requests wait now. */
+  /** Records the current queue length. */
   void waiting(long nowNanos, int requests) {
     if (requests == 0) {
       if (stands) {
@@ -73,7 +72,6 @@ final class ControlledDelay {
     }
   }
 
-  /** A request has its turn while others wait. */
   void turn(long nowNanos) {
     if (stands) {
       double kept = Math.exp((turnNanos - nowNanos) / MEMORY_NANOS);
@@ -84,12 +82,12 @@ final class ControlledDelay {
     }
   }
 
-  /** The database took so long for a request. */
+  /** Records a database latency. */
   void answered(long tookNanos) {
     databaseNanos += LATEST * (tookNanos - databaseNanos);
   }
 
-  /** Whether a request with so much time left may wait behind so many. */
+  /** Whether a request may queue behind {@code ahead} others. */
   boolean mayWait(long nowNanos, int ahead, long leftNanos) {
     long standsNanos = stands ? nowNanos - sinceNanos : 0;
     if (standsNanos <= UNKNOWN_NANOS || standsNanos <= BURST_NANOS && count < UNKNOWN_TURNS) {
@@ -103,7 +101,7 @@ final class ControlledDelay {
     return expected <= turns * most;
   }
 
-  /** Whether the database may answer in time a request that has so much left, and has waited. */
+  /** Whether a dequeued request has enough time left for the database to answer. */
   boolean isInTime(long leftNanos) {
     return !stands || leftNanos > databaseNanos;
   }

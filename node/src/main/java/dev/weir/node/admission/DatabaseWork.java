@@ -29,25 +29,27 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives this region's database no more at once than it can take. What comes beyond that waits for
- * its turn, or is refused at once if its turn would come too late.
+ * Limits concurrent requests to the local database. Excess requests queue, or are refused at once
+ * if they would start too late.
  *
  * <pre>
- *   request ─► may it wait? ─► its priority's queue ─► a place is free ─► database
- *              ControlledDelay  FairQueue               AdaptiveLimit, Priority, Ramp
+ *   request ─► may it wait? ─► its priority's queue ─► a slot is free ─► database
+ *              ControlledDelay  FairQueue              AdaptiveLimit, Priority, FailoverRamp
  *                  │                │
  *                  └─► OVERLOADED ◄─┘ no time is left
  * </pre>
  *
- * <p>The most precious priority is first; within one, clients take turns. A request begins on the
- * thread that made its place free. Any thread; a lock guards the queues for about a microsecond.
+ * <p>Higher priorities go first; within a priority, clients take turns. A request starts on the
+ * thread that freed its slot. Thread-safe; the lock is held for about a microsecond.
  */
 public final class DatabaseWork implements Room {
 
-  /** Refused this long before nobody waits any more, so that the client hears of it. */
+  /**
+   * Queued requests are refused this long before they expire, so the refusal reaches the client.
+   */
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
-  /** One in so many places of the queue is closed to clients that fill the others. */
+  /** The fraction of the queue reserved for clients with few requests. */
   private static final int RESERVED_ONE_IN = 8;
 
   private static final Priority[] PRIORITIES = Priority.values();
@@ -59,13 +61,13 @@ public final class DatabaseWork implements Room {
   private final BackOff backOff;
   private final Means means;
 
-  /** Whether this thread gives places away. */
+  /** Whether the current thread is inside {@link #beginAll}. */
   private final ThreadLocal<Boolean> beginning = ThreadLocal.withInitial(() -> false);
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object lock = new Object();
 
-  /** Of each priority, by the requests that it waits for: its own and the more precious ones. */
+  /** One per priority, tracking the queues of that priority and all higher ones. */
   private final List<ControlledDelay> delays = new ArrayList<>();
 
   private final Ramp ramp = new Ramp(Priority.OTHER_REGION.part());
@@ -75,18 +77,17 @@ public final class DatabaseWork implements Room {
   private int waiting;
 
   /**
-   * Time and chance, and who is told.
+   * Clock, randomness and listener.
    *
-   * @param random for any thread
+   * @param random must be thread-safe
    */
   public record Means(Ticker ticker, RandomGenerator random, AdmissionEvents events) {}
 
   /**
-   * A room before {@code next}.
+   * Creates the stage.
    *
-   * @param region the number of this region: reads of sessions that have seen another one ask that,
-   *     too, and are not measured
-   * @param timeout after which the database is not waited for: the measure of what is slow
+   * @param region the local region's number, to keep cross-region reads out of latency samples
+   * @param timeout the database's request timeout, from which the target latency is derived
    */
   public DatabaseWork(
       Room next, int region, AdmissionLimits limits, Duration timeout, Means means) {
@@ -105,45 +106,43 @@ public final class DatabaseWork implements Room {
     }
   }
 
-  /** Requests that may be at the database now. */
+  /** The current concurrency limit. */
   public int limit() {
     return limit.now();
   }
 
-  /** Requests at the database now. */
+  /** Requests in flight at the database. */
   public int count() {
     synchronized (lock) {
       return underWay;
     }
   }
 
-  /** Of these, of this priority. */
   public int count(Priority priority) {
     synchronized (lock) {
       return byPriority[priority.ordinal()];
     }
   }
 
-  /** Requests that wait for their turn. */
+  /** Queued requests. */
   public int waiting() {
     synchronized (lock) {
       return waiting;
     }
   }
 
-  /** Of these, of this priority. */
   public int waiting(Priority priority) {
     synchronized (lock) {
       return queues.get(priority.ordinal()).size();
     }
   }
 
-  /** The part of the latest requests that was refused, 0 to 1, over about half a second. */
+  /** The fraction of requests refused over about the last half second. */
   public double pressure() {
     return backOff.pressure();
   }
 
-  /** The part of the limit that requests of other regions may take now, above 0 and up to 1. */
+  /** The fraction of the limit currently open to requests from remote regions. */
   public double ramp() {
     return ramp.share();
   }
@@ -161,8 +160,8 @@ public final class DatabaseWork implements Room {
   }
 
   /**
-   * Refuses requests that have waited until no time is left, and begins others in places that time
-   * alone has made free. To be called every few milliseconds by one thread; does not block.
+   * Refuses expired requests and fills slots that have opened over time. One thread calls this
+   * every few milliseconds. Does not block.
    */
   public void keepTime() {
     List<QueuedRequest<?>> late = new ArrayList<>(0);
@@ -178,7 +177,7 @@ public final class DatabaseWork implements Room {
     beginAll();
   }
 
-  /** Whether the request is in its queue now; else it would wait for too long. */
+  /** Returns false if the request would wait too long. */
   private boolean enter(QueuedRequest<?> queued) {
     synchronized (lock) {
       long now = means.ticker().nanos();
@@ -203,9 +202,7 @@ public final class DatabaseWork implements Room {
     }
   }
 
-  /**
-   * The last part of the queue is for requests whose turn is near: their clients ask for little.
-   */
+  /** The reserve is for requests near the front, which come from clients with few requests. */
   private boolean hasRoom(int ahead) {
     int reserved = mostWaiting / RESERVED_ONE_IN;
     return waiting < (ahead < reserved ? mostWaiting : mostWaiting - reserved);
@@ -219,8 +216,8 @@ public final class DatabaseWork implements Room {
   }
 
   /**
-   * Begins requests while places are free. If one ends at once, what its end sets off may come back
-   * here: the loop that is under way on this thread then goes on, so that the stack stays flat.
+   * Starts requests while slots are free. A request that completes synchronously may re-enter this
+   * method. The outer loop then continues the work, which keeps the stack flat.
    */
   private void beginAll() {
     if (beginning.get()) {
@@ -240,7 +237,7 @@ public final class DatabaseWork implements Room {
     }
   }
 
-  /** Takes the request whose turn it is; null if there is none, or no place for it. */
+  /** Dequeues the next request; null if none is ready or no slot is free. */
   private @Nullable QueuedRequest<?> first() {
     synchronized (lock) {
       long now = means.ticker().nanos();
@@ -320,7 +317,9 @@ public final class DatabaseWork implements Room {
     }
   }
 
-  /** Whether a request takes long only if the database is busy: not by its size or way. */
+  /**
+   * Whether the request's latency reflects database load rather than its size or remote regions.
+   */
   private boolean isMeasured(Request<?> request, Call call) {
     return !(request instanceof Channels
             || request instanceof AppendAll
@@ -357,7 +356,7 @@ public final class DatabaseWork implements Room {
             backOff.hint()));
   }
 
-  /** Why a request of this priority waits. */
+  /** Why requests of this priority are queueing. */
   private Reason reason(Priority priority) {
     synchronized (lock) {
       int most = limit.now();

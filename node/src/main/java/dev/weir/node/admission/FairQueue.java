@@ -8,26 +8,26 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * Requests of one priority that wait for the database. Next is the client that had the least, in
- * requests and bytes; its own requests keep their order. So a client that asks for much waits for
- * itself, and the others do not. The idea is start-time fair queueing.
+ * A start-time fair queue for requests of one priority. The client that has received the least
+ * service, in requests and bytes, goes next. Each client's requests keep their order. A heavy
+ * client therefore delays only itself.
  *
  * <p>Guarded by the lock of {@link DatabaseWork}.
  */
 final class FairQueue {
 
-  /** Clients without a request, of which it is remembered how large their answers are. */
+  /** Idle clients whose mean answer size is remembered. */
   private static final int MOST_IDLE = 1_024;
 
-  /** Bytes of messages that may wait; smaller requests may in any case. */
+  /** Limit on queued message bytes. Small requests are exempt. */
   private static final long MOST_BYTES = 32 << 20;
 
   private static final long SMALL_BYTES = 16 << 10;
 
-  /** Each client with a request that waits or is at the database. */
+  /** Clients with a request queued or in flight. */
   private final Map<Object, ClientQueue> clients = new LinkedHashMap<>();
 
-  /** The latest others, the latest last. */
+  /** Recently active clients, oldest first. */
   private final Map<Object, ClientQueue> idle =
       new LinkedHashMap<>() {
         @Override
@@ -36,13 +36,13 @@ final class FairQueue {
         }
       };
 
-  /** The clients with a request that may begin, the next one first. */
+  /** Clients with a request that may start, in service order. */
   private final NavigableSet<ClientQueue> ready =
       new TreeSet<>(
           Comparator.comparingDouble((ClientQueue client) -> client.had)
               .thenComparingLong(client -> client.number));
 
-  /** What the client that was served last had had: a newcomer begins there. */
+  /** Virtual time of the client served last. New clients start here. */
   private double level;
 
   private final WorkLimit limit;
@@ -50,22 +50,20 @@ final class FairQueue {
   private int size;
   private long bytes;
 
-  /** An empty queue before a database that is given so many requests at once. */
   FairQueue(WorkLimit limit) {
     this.limit = limit;
   }
 
-  /** Requests that wait. */
   int size() {
     return size;
   }
 
-  /** Whether a request could begin. */
+  /** Whether a request may start. */
   boolean isReady() {
     return !ready.isEmpty();
   }
 
-  /** Adds a request; returns how many have their turn before it, at most. */
+  /** Adds a request and returns an upper bound on the number of requests ahead of it. */
   int add(QueuedRequest<?> request) {
     ClientQueue client = clients.computeIfAbsent(request.client, this::wake);
     if (client.waiting.isEmpty()) {
@@ -78,7 +76,6 @@ final class FairQueue {
     return Math.min(size - 1, client.waiting.size() * Math.max(1, ready.size()) - 1);
   }
 
-  /** Whether there is memory for a request that was added. */
   boolean bears(QueuedRequest<?> added) {
     return added.bytes <= SMALL_BYTES || bytes <= MOST_BYTES;
   }
@@ -94,7 +91,7 @@ final class FairQueue {
     }
   }
 
-  /** Takes the request out that was added last. */
+  /** Undoes the latest {@link #add}. */
   void takeBack(QueuedRequest<?> request) {
     ClientQueue client = clients.get(request.client);
     if (client != null && client.waiting.removeLastOccurrence(request)) {
@@ -114,7 +111,7 @@ final class FairQueue {
     }
   }
 
-  /** The next request, which begins; only if there {@linkplain #isReady is} one. */
+  /** Dequeues the next request. Requires {@link #isReady}. */
   QueuedRequest<?> next() {
     ClientQueue client = ready.removeFirst();
     level = client.had;
@@ -125,7 +122,7 @@ final class FairQueue {
     return request;
   }
 
-  /** A request has ended, of so many bytes with its answer; 0 if that is not known. */
+  /** Records a finished request; {@code bytes} includes the answer and is 0 if unknown. */
   void ended(QueuedRequest<?> request, long bytes) {
     ClientQueue client = clients.get(request.client);
     if (client != null) {
@@ -135,7 +132,7 @@ final class FairQueue {
     }
   }
 
-  /** Takes out the requests that have less time left than this. */
+  /** Moves requests with less than {@code leastNanos} left to {@code late}. */
   void takeLate(long nowNanos, long leastNanos, List<QueuedRequest<?>> late) {
     int before = late.size();
     for (ClientQueue client : List.copyOf(clients.values())) {

@@ -13,12 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds the work of a node: requests that were sent to the database or to another node and are not
- * answered yet. Whoever only waits for another's read is no work and is bounded elsewhere.
+ * Limits unanswered requests to the database and to other nodes. Waiters cost no work and have
+ * their own limits.
  */
 public final class InFlight implements Room {
 
-  /** How long an overloaded node asks to be left alone. */
+  /** The retry-after time of a refusal. */
   static final Duration BACK_OFF = Duration.ofMillis(100);
 
   private final Room next;
@@ -26,13 +26,12 @@ public final class InFlight implements Room {
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger onTheWayBack = new AtomicInteger();
 
-  /** A room before {@code next} that takes so many requests at once. */
   public InFlight(Room next, int most) {
     this.next = next;
     this.most = most;
   }
 
-  /** Requests under way now. */
+  /** Requests in flight. */
   public int count() {
     return inFlight.get();
   }
@@ -55,10 +54,10 @@ public final class InFlight implements Room {
   }
 
   /**
-   * The way back to {@code door}, a room before this one, for a request that is counted here and
-   * cannot be served further on. From there it may come here again, or wait for another's read. So
-   * its first pass does not count meanwhile. The limit is exact but for those that end at the same
-   * moment. As many again may be on their way back, so that no request goes in circles for ever.
+   * Returns a handler that sends an already counted request back to an earlier stage. The request
+   * may then be counted again or join a flight, so its first count is suspended. The limit is exact
+   * except for requests that finish simultaneously. Re-entered requests have an equal limit of
+   * their own, which ends routing loops.
    */
   public Room backTo(Room door) {
     return new Room() {

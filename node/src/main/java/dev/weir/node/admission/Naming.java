@@ -10,14 +10,15 @@ import java.time.Instant;
 import java.util.function.LongFunction;
 
 /**
- * Names messages for clients without a worker's number, after everything that the client has seen.
+ * Generates message ids for clients without a worker lease. Each id sorts after everything the
+ * client has seen.
  *
- * <p>A client that has read a message from the future gets names from a clock apart, so that the
- * names of all others keep to the time.
+ * <p>A client that has read a message from the future gets ids from a separate clock. The ids of
+ * other clients thus stay close to wall time.
  */
 public final class Naming implements LongFunction<MessageId> {
 
-  /** Further ahead of the node's wall time begins the future. */
+  /** A client further ahead of wall time than this uses the separate clock. */
   private static final long NEAR_MICROS = 1_000_000;
 
   private static final long MICROS_PER_MILLI = 1_000;
@@ -29,11 +30,11 @@ public final class Naming implements LongFunction<MessageId> {
   private final Duration drift;
 
   /**
-   * Names by {@code namer}.
+   * Creates the service.
    *
-   * @param clock the namer's, and nobody else's
-   * @param namer has no lease yet
-   * @param drift how far ahead of this node's wall time a client's clock may be
+   * @param clock used by the generator alone
+   * @param namer must not have a lease yet
+   * @param drift how far a client's clock may be ahead of this node's wall time
    */
   public Naming(HybridClock clock, MessageNamer namer, Duration drift) {
     this.clock = clock;
@@ -45,10 +46,10 @@ public final class Naming implements LongFunction<MessageId> {
   }
 
   /**
-   * A name that sorts after {@code seenMicros}.
+   * Generates an id that sorts after {@code seenMicros}.
    *
    * @throws WeirException {@code TIMESTAMP_IN_FUTURE}; {@code UNAVAILABLE} while the node has no
-   *     lease of a number
+   *     worker lease
    */
   @Override
   public MessageId apply(long seenMicros) {
@@ -59,7 +60,8 @@ public final class Naming implements LongFunction<MessageId> {
           "the client's clock is %d ms ahead of this node's, %d ms are allowed"
               .formatted(aheadMicros / 1_000, drift.toMillis()));
     }
-    // A whole millisecond may be the time of an id that was read: any name in it may sort before.
+    // A whole millisecond may come from an id that was read. A new id in the same millisecond could
+    // sort before it.
     long after =
         seenMicros % MICROS_PER_MILLI == 0 ? seenMicros + MICROS_PER_MILLI - 1 : seenMicros;
     boolean near = aheadMicros <= NEAR_MICROS;

@@ -18,15 +18,15 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 
 /**
- * How precious a request is when not all can be served, the most precious first. Whoever is less
- * precious may fill the node only in part, and so is shed before the others notice.
+ * A request's priority under overload, highest first. Lower priorities may use only part of the
+ * concurrency limit, so they are shed first.
  */
 public enum Priority {
-  /** Writes of this region's clients, and their reads that must show what was written. */
+  /** Writes, SESSION reads and STRONG reads of the local region's clients. */
   HOME(1.0),
-  /** The same of clients whose own region cannot serve them. */
+  /** The same requests when a remote region sends them. */
   OTHER_REGION(0.8),
-  /** Whatever can as well be asked later, or may be answered with less. */
+  /** Bulk requests, imports and EVENTUAL reads. */
   DEFERRABLE(0.6);
 
   private final double part;
@@ -35,7 +35,6 @@ public enum Priority {
     this.part = part;
   }
 
-  /** A request's priority. */
   static Priority of(Request<?> request, Call call) {
     return switch (request) {
       case Channels _,
@@ -57,12 +56,12 @@ public enum Priority {
     return regional ? OTHER_REGION : HOME;
   }
 
-  /** The part of a limit up to which requests of this priority are taken, above 0 and up to 1. */
+  /** Requests of this priority start only while less than this fraction of the limit is in use. */
   double part() {
     return part;
   }
 
-  /** The same of a limit as a number, 1 or more. */
+  /** {@link #part} of {@code limit}, at least 1. */
   int partOf(int limit) {
     return Math.max(1, (int) (part * limit));
   }

@@ -8,9 +8,9 @@ import dev.weir.node.budget.QueuedCaller;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A request on its way to the database, and its outcome.
+ * A request in admission control, and the future of its response.
  *
- * @param <A> what was asked for
+ * @param <A> the answer type
  */
 final class QueuedRequest<A extends Answer> extends CompletableFuture<Served<A>> {
 
@@ -19,13 +19,13 @@ final class QueuedRequest<A extends Answer> extends CompletableFuture<Served<A>>
   final Priority priority;
   final Object client;
 
-  /** Of its messages, about. */
+  /** Estimated size. */
   final long bytes;
 
-  /** Whether its turn came too late. Set once, before another thread sees it. */
+  /** Whether it was dequeued too late. Set once, before another thread sees it. */
   boolean late;
 
-  /** Requests at the database when it began, with itself. Set once, before it begins. */
+  /** Requests in flight when this one started, itself included. Set once, before it starts. */
   int underWay;
 
   QueuedRequest(Request<A> request, Call call) {
@@ -36,7 +36,7 @@ final class QueuedRequest<A extends Answer> extends CompletableFuture<Served<A>>
     this.bytes = Bytes.of(request);
   }
 
-  /** The time until nobody waits for the answer any more. */
+  /** The time until the last caller stops waiting. */
   long leftNanos(long nowNanos) {
     return call.caller().isGone() ? 0 : QueuedCaller.leavesAtNanos(call) - nowNanos;
   }

@@ -3,14 +3,12 @@ package dev.weir.node.admission;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets work that came suddenly in by steps: a region that fails over sends all of its clients at
- * once, to nodes and a database whose caches know none of their channels. The share that such work
- * may take begins small and doubles after each second that needed more than half of it, so that a
- * trickle does not open the gate for the flood behind it; it halves after half a minute that needed
- * less than a quarter, and begins anew after half a minute without any. The idea is TCP's slow
- * start, with the validation of RFC 7661.
+ * Admits traffic from remote regions gradually, because a failover sends it all at once to cold
+ * caches. It follows TCP slow start with the window validation of RFC 7661.
  *
- * <p>Time is an argument. Any thread.
+ * <p>The allowed share of the limit starts small. It doubles after each second that used more than
+ * half of it, so light traffic does not raise it. It halves after 30 seconds that used less than a
+ * quarter, and resets after 30 idle seconds. Thread-safe.
  */
 final class Ramp {
 
@@ -20,7 +18,7 @@ final class Ramp {
 
   private final double lastShare;
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object lock = new Object();
 
   private double share = FIRST_SHARE;
@@ -31,16 +29,16 @@ final class Ramp {
   private double stepPeak;
   private double calmPeak;
 
-  /** A ramp up to a share of the limit, {@value #FIRST_SHARE} to 1. */
+  /** Creates a ramp that ends at {@code lastShare}, from {@value #FIRST_SHARE} to 1. */
   Ramp(double lastShare) {
     this.lastShare = lastShare;
   }
 
   /**
-   * Whether one more may enter.
+   * Whether another request from a remote region may start.
    *
-   * @param inFlight of such work, without this one
-   * @param limit of all work
+   * @param inFlight such requests already in flight
+   * @param limit the overall concurrency limit
    */
   boolean admits(long nowNanos, int inFlight, int limit) {
     synchronized (lock) {
@@ -52,7 +50,7 @@ final class Ramp {
     }
   }
 
-  /** The share of the limit that such work may take now. */
+  /** The currently allowed share of the limit. */
   double share() {
     synchronized (lock) {
       return share;

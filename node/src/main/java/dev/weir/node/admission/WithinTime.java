@@ -3,43 +3,42 @@ package dev.weir.node.admission;
 import java.time.Duration;
 
 /**
- * How many requests are answered within a time on average, by Little's law. Falls at once when they
- * take longer, and rises by steps while they do not and it is needed. For one thread at a time.
+ * The concurrency at which mean latency stays within a target, by Little's law. The bound falls at
+ * once when latency exceeds the target. Otherwise it rises in steps while it is in use. Not
+ * thread-safe.
  *
- * <p>If the fewest requests take longer, too, then their number is not the cause, and the limit
- * rises for as long as more requests do not make answers later.
+ * <p>If latency exceeds the target even at minimum concurrency, load is not the cause. The bound
+ * then rises as long as latency does not.
  */
 final class WithinTime {
 
   private static final int FIRST = 64;
   private static final double RISE = 1.05;
 
-  /** While answers take less than half of the time. */
+  /** Applies while latency is below half the target. */
   private static final double FAST_RISE = 1.5;
 
-  /** Later by a tenth is later. */
+  /** Latency counts as increased beyond this factor. */
   private static final double TOLERANCE = 1.1;
 
-  /** Answers to earlier, more numerous requests are over after so many looks. */
+  /** After this many windows, requests from a time of higher concurrency have finished. */
   private static final int SETTLED = 10;
 
-  /** The weight of the latest look in the mean. */
   private static final double LATEST = 0.3;
 
   private final int least;
   private final int most;
   private final double nanos;
 
-  /** Looks in a row at the fewest requests. */
+  /** Consecutive windows at minimum concurrency. */
   private int looks;
 
-  /** How long the fewest requests take, if that is known, and longer than wanted; else 0. */
+  /** Latency at minimum concurrency if known and above the target; otherwise 0. */
   private double fewestNanos;
 
   private double smoothNanos;
   private double limit;
 
-  /** A limit from {@code least} to {@code most}, which begins at {@value #FIRST}. */
   WithinTime(int least, int most, Duration time) {
     this.least = least;
     this.most = most;
@@ -51,7 +50,7 @@ final class WithinTime {
     return (int) limit;
   }
 
-  /** Requests took so long on average while at most so many were under way. */
+  /** Updates the bound from one window's mean latency and peak concurrency. */
   void learn(double meanNanos, int inFlight) {
     smoothNanos += LATEST * (meanNanos - smoothNanos);
     looks = inFlight <= least ? looks + 1 : 0;

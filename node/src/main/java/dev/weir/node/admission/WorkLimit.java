@@ -1,24 +1,22 @@
 package dev.weir.node.admission;
 
-/** How much work may be under way at once. Any thread; does not block. */
+/** A limit on concurrent database requests. Thread-safe and non-blocking. */
 sealed interface WorkLimit permits WorkLimit.Fixed, AdaptiveLimit {
 
-  /** Requests at once, 1 or more. */
+  /** The current limit, at least 1. */
   int now();
 
   /**
-   * Work was answered.
+   * Records a success.
    *
-   * @param nowNanos when
-   * @param tookNanos since it began
-   * @param inFlight under way when it began, with itself
+   * @param inFlight requests in flight when this one started, itself included
    */
   void answered(long nowNanos, long tookNanos, int inFlight);
 
-  /** Work came to no answer after so long. */
+  /** Records a request that timed out or found the database unavailable. */
   void unanswered(long nowNanos, long tookNanos, int inFlight);
 
-  /** A limit that learns nothing. */
+  /** A constant limit. */
   record Fixed(int now) implements WorkLimit {
 
     @Override

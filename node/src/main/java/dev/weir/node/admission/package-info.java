@@ -1,9 +1,8 @@
 /**
- * Who may come in: deadlines, sizes, how many requests at once, and who first when not all can.
+ * Request validation, concurrency limits and load shedding.
  *
- * <p>Start at {@link dev.weir.node.admission.Admission}, for overload at {@link
- * dev.weir.node.admission.DatabaseWork}. The only package that knows Netflix' concurrency-limits.
- * No threads, no I/O; any thread may call.
+ * <p>Start at {@link dev.weir.node.admission.DatabaseWork}. Only this package uses Netflix's
+ * concurrency-limits. It has no threads or I/O; any thread may call.
  */
 @NullMarked
 package dev.weir.node.admission;

@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in what regions know of each other: tells its region of this node, and, as the
- * region's site master, the other regions of its region; keeps what they tell.
+ * Exchanges status between regions. Every node reports to its own region. The site master also
+ * sends the region's digest to all regions.
  *
- * <p>{@link #start} and {@link #close} are for one thread; everything else is for any, and does not
- * block. A bridge that cannot be joined is tried again: the node serves without it.
+ * <p>Call {@link #start} and {@link #close} from one thread; the rest is thread-safe and does not
+ * block. If joining fails, the node serves without the bridge and keeps trying.
  */
 public final class Bridge implements AutoCloseable {
 
@@ -50,7 +50,7 @@ public final class Bridge implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("weir-bridge").factory());
 
-  /** Touched by the thread alone, as is what follows. */
+  /** Confined to {@code thread}, as are the next two fields. */
   private @Nullable RelayedChannel channel;
 
   private long sequence;
@@ -76,14 +76,14 @@ public final class Bridge implements AutoCloseable {
     this.metrics = new BridgeMetrics(registry, this::neighbours);
   }
 
-  /** Where a bridge gets its times. */
+  /** The bridge's time sources. */
   public record Clocks(Ticker ticker, InstantSource wall) {}
 
   /**
-   * Starts to join the bridge, in the background.
+   * Starts joining the bridge in the background.
    *
-   * @param home what the node tells of itself
-   * @param orders told to other regions, and learnt from them
+   * @param home supplies this node's report
+   * @param orders exchanged with the remote regions
    * @throws WeirException {@code PORT_TAKEN}
    */
   public static Bridge start(
@@ -101,7 +101,7 @@ public final class Bridge implements AutoCloseable {
     return bridge;
   }
 
-  /** A task that fails once must not end for ever. */
+  /** Repeats a task, even after it throws. */
   private void every(Duration interval, Runnable task) {
     var _ =
         thread.scheduleWithFixedDelay(
@@ -157,7 +157,7 @@ public final class Bridge implements AutoCloseable {
         + TimeUnit.NANOSECONDS.toMicros(now.getNano());
   }
 
-  /** On JGroups' threads. */
+  /** Runs on JGroups' threads. */
   private void receive(byte[] bytes) {
     long nowNanos = ticker.nanos();
     if (BridgeBytes.isReport(bytes)) {
@@ -177,7 +177,7 @@ public final class Bridge implements AutoCloseable {
     }
   }
 
-  /** Tells the log of regions that fall silent or speak again. */
+  /** Updates the expected reads, and logs regions that become stale or fresh. */
   private void look() {
     Neighbours now = neighbours();
     awaited = now.hot();
@@ -190,20 +190,20 @@ public final class Bridge implements AutoCloseable {
     }
   }
 
-  /** What is known of the other regions now. */
+  /** Returns a snapshot of the remote regions. */
   public Neighbours neighbours() {
     return watch.now(ticker.nanos());
   }
 
   /**
-   * How often clients in regions that have fallen silent read a channel, a second; they may come
-   * here next. 0 for almost every channel. Quick: asked for each answer.
+   * Returns a channel's reads per second in stale regions, whose clients may fail over to this one.
+   * Almost always 0. Called for every answer, so it must be fast.
    */
   public long awaited(ChannelId channelOfThem) {
     return awaited.getOrDefault(channelOfThem, 0L);
   }
 
-  /** This region as its site master would tell of it now; the same at every node. */
+  /** Returns the local region's status, as the site master would publish it. */
   public Neighbour here() {
     return new Neighbour(
         config.home(),
@@ -213,12 +213,12 @@ public final class Bridge implements AutoCloseable {
         Optional.empty());
   }
 
-  /** Who speaks for this region; empty until the first digest of its own. */
+  /** Returns the local region's site master; empty until its first digest arrives. */
   public Optional<NodeId> siteMaster() {
     return watch.siteMaster();
   }
 
-  /** Leaves; blocks for some seconds at most. */
+  /** Leaves the bridge. Blocks for up to 3 s. */
   @Override
   public void close() {
     thread.execute(() -> {

@@ -20,13 +20,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How reports and digests look on their way: a byte for the version, one for what it is, the
- * fields. A version may grow at its end: older nodes read what they know. What this version cannot
- * read is nothing, whoever sent it.
+ * Encodes reports and digests: a version byte, a type byte, then the fields. New fields go at the
+ * end, where older nodes ignore them. Malformed input decodes to an empty result.
  */
 final class BridgeBytes {
 
-  /** The most bytes of a message; more are not looked at. */
+  /** Larger messages are dropped. */
   static final int MAX_BYTES = 512 << 10;
 
   private static final int VERSION = 1;
@@ -77,7 +76,7 @@ final class BridgeBytes {
         });
   }
 
-  /** A report, if that is what it is. */
+  /** Decodes a report; empty if the bytes are anything else. */
   static Optional<Report> report(byte[] bytes) {
     return read(
         bytes,
@@ -85,7 +84,7 @@ final class BridgeBytes {
         in -> new Report(stamp(in), node(in), all(in, Digest.MAX_HOT, BridgeBytes::hot)));
   }
 
-  /** A digest, if that is what it is. */
+  /** Decodes a digest; empty if the bytes are anything else. */
   static Optional<Digest> digest(byte[] bytes) {
     return read(
         bytes,
@@ -103,7 +102,7 @@ final class BridgeBytes {
                 Orders.of(all(in, Orders.MAX, BridgeBytes::order))));
   }
 
-  /** Whether it claims to be a report; the rest may be anything. */
+  /** Checks the type byte only. */
   static boolean isReport(byte[] bytes) {
     return bytes.length > 1 && bytes[1] == REPORT;
   }
@@ -120,7 +119,7 @@ final class BridgeBytes {
     }
   }
 
-  /** What is written to the bytes of a message. */
+  /** Writes the fields of a message. */
   @FunctionalInterface
   private interface Content {
     void write(DataOutputStream out) throws IOException;

@@ -10,17 +10,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How a node takes part in the bridge between regions. Four ports are used: that of {@code listen}
- * for the nodes of the region, the one {@value #RELAY_OFFSET} above it for other regions while this
- * node is its region's site master, and on those 100 above each of them nodes watch whether others
- * live.
+ * Configures the bridge between regions. The bridge uses four ports. Peers connect to {@code
+ * listen}. Remote site masters connect {@value #RELAY_OFFSET} ports above it. Failure detection
+ * uses the port 100 above each of these.
  *
- * @param home this node's region, one of {@code regions}
- * @param number of the home region, as in message ids
- * @param listen where this node is reached by the others, as in {@code regions}
- * @param regions all regions, this one with them
- * @param tls proves to each other who they are, and encrypts; without it only for closed networks
- * @param failureTimeout without a sign of life until a node of the region is suspected
+ * @param home this node's region; one of {@code regions}
+ * @param number the local region's number in message ids
+ * @param listen this node's address, as listed in {@code regions}
+ * @param regions all regions, including the local one
+ * @param tls mutual TLS; empty is for closed networks only
+ * @param failureTimeout the silence after which a peer is suspected
  */
 public record BridgeConfig(
     Region home,
@@ -30,20 +29,23 @@ public record BridgeConfig(
     Optional<ClusterConfig.Tls> tls,
     Duration failureTimeout) {
 
-  /** How far above a node's port the one lies at which other regions' site masters reach it. */
+  /** The offset from {@code listen} to the port for remote site masters. */
   public static final int RELAY_OFFSET = 1_000;
 
-  /** The highest port at which a node can listen, for the sake of those above it. */
+  /** The highest {@code listen} port that leaves room for the other three. */
   public static final int MAX_PORT = 65_535 - RELAY_OFFSET - ClusterConfig.WATCH_OFFSET;
 
-  /** How long a region may be silent on a line across the world until JGroups takes it for gone. */
+  /**
+   * The silence after which JGroups suspects a remote site master. Allows for intercontinental
+   * links.
+   */
   private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(6);
 
   /**
-   * One region.
+   * One region on the bridge.
    *
-   * @param number as in message ids, if it is known before its first digest
-   * @param nodes where its nodes listen for the bridge, all or some of them
+   * @param number its number in message ids, if configured
+   * @param nodes the bridge addresses of some or all of its nodes
    */
   public record Peer(OptionalInt number, List<NodeAddress> nodes) {
 
@@ -86,7 +88,7 @@ public record BridgeConfig(
     return new NodeAddress(address.host(), address.port() + RELAY_OFFSET);
   }
 
-  /** The ports that the node must be able to listen at. */
+  /** Returns the four ports that the node binds. */
   List<Integer> ports() {
     int port = listen.port();
     int watch = ClusterConfig.WATCH_OFFSET;

@@ -1,26 +1,25 @@
 package dev.weir.node.bridge;
 
 /**
- * How many requests a second nodes can carry, out of what they do now.
+ * Estimates a region's capacity from its current load.
  *
- * <p>By Little's law requests in flight are the rate times the latency. So with the latency as it
- * is, a node that answers {@code r} requests a second with {@code f} of them in flight answers
- * {@code r × limit / f} when as many are in flight as may be. Latency grows before that: nothing
- * beyond ten times the present rate is believed. A node that does next to nothing proves nothing;
- * it is believed to carry {@value #FLOOR} requests a second.
+ * <p>By Little's law, requests in flight equal rate times latency. At constant latency, a node with
+ * rate {@code r} and {@code f} requests in flight reaches {@code r × limit / f}. Latency does grow,
+ * so the estimate is capped at ten times the current rate. An idle node gives no evidence and
+ * counts as {@value #FLOOR} requests per second.
  *
- * @param carries requests a second that the nodes can carry together
- * @param load requests a second that they have now
+ * @param carries the capacity in requests per second
+ * @param load the current requests per second
  */
 public record Capacity(long carries, long load) {
 
-  /** What each node is believed to carry, whatever it does now. */
+  /** The lowest estimate per node, in requests per second. */
   public static final long FLOOR = 1_000;
 
-  /** How many times its present rate a node is believed to carry at most. */
+  /** The highest estimate, as a multiple of the node's current rate. */
   public static final long MOST = 10;
 
-  /** Of a region's nodes: those that are ready and not about to go. */
+  /** Sums up the nodes that are ready and not draining. */
   public static Capacity of(Digest digest) {
     long carries = 0;
     for (NodeReport node : digest.nodes()) {
@@ -36,7 +35,7 @@ public record Capacity(long carries, long load) {
     return Math.max(FLOOR, (long) believed);
   }
 
-  /** Requests a second that could come in addition. */
+  /** Returns the unused capacity in requests per second. */
   public long spare() {
     return Math.max(0, carries - load);
   }

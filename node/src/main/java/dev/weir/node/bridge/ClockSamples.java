@@ -6,13 +6,10 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.Optional;
 
-/**
- * The last samples of how far a region's clock is ahead; the one with the least error is believed.
- * Not for several threads.
- */
+/** The recent samples of one region's clock offset. Not thread-safe. */
 final class ClockSamples {
 
-  /** Of a sample a second: clocks drift apart by less than a millisecond in that time. */
+  /** At one sample a second, clocks drift less than a millisecond within this window. */
   private static final int KEPT = 16;
 
   private final Region region;
@@ -23,16 +20,16 @@ final class ClockSamples {
   }
 
   /**
-   * Adds one, from an echo of a digest of ours.
+   * Adds a sample.
    *
-   * @param echo in a digest of the region
-   * @param theirSentMicros when that digest was sent, by the region's clock
-   * @param nowMicros when it arrived, by ours
+   * @param echo the remote region's echo of a digest from this node
+   * @param theirSentMicros when the echo was sent, by the remote clock
+   * @param nowMicros when it arrived, by the local clock
    */
   void add(Echo echo, long theirSentMicros, long nowMicros) {
     long roundTripMicros = nowMicros - echo.sentMicros() - echo.heldMicros();
     if (roundTripMicros < 0) {
-      // Our own clock was set back in between.
+      // The local clock was set back in between.
       return;
     }
     long there = theirSentMicros - echo.heldMicros() - echo.sentMicros();
@@ -44,7 +41,7 @@ final class ClockSamples {
     }
   }
 
-  /** The best estimate; empty before there was an echo. */
+  /** Returns the sample with the smallest error; empty before the first echo. */
   Optional<ClockOffset> best() {
     return samples.stream().min(Comparator.comparingLong(ClockOffset::errorMicros));
   }

@@ -1,15 +1,14 @@
 package dev.weir.node.bridge;
 
 /**
- * How a node finds its region's database.
+ * The health of a region's database, as one node sees it.
  *
- * @param well whether it serves
- * @param detail what an operator wants to know of it, such as a breaker's state; cut to {@value
- *     #MAX_DETAIL} characters
+ * @param detail text for operators, such as the breaker's state; cut to {@value #MAX_DETAIL}
+ *     characters
  */
 public record DatabaseHealth(boolean well, String detail) {
 
-  /** The most characters of detail. */
+  /** The maximum length of {@code detail}. */
   public static final int MAX_DETAIL = 120;
 
   public DatabaseHealth {

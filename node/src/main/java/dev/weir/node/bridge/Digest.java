@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a region tells the others of itself, each second.
+ * The status that a region sends to all regions once a second.
  *
- * @param number of the region, as in message ids
- * @param epoch of the table that the site master serves by
- * @param nodes those that told the site master of themselves lately, at most {@value #MAX_NODES}
- * @param hot the channels that are read most in the region, at most {@value #MAX_HOT}
- * @param echoes that other regions' digests arrived
- * @param clocks how far other regions' clocks are ahead of the site master's
- * @param orders that the region knows, of all regions
+ * @param number the region's number in message ids
+ * @param epoch the epoch of the site master's range table
+ * @param nodes the nodes that reported recently; at most {@value #MAX_NODES}
+ * @param hot the region's most-read channels; at most {@value #MAX_HOT}
+ * @param echoes acknowledge the other regions' latest digests
+ * @param clocks the other regions' clock offsets from the site master
+ * @param orders all overrides that the region knows
  */
 public record Digest(
     Region region,
@@ -28,13 +28,13 @@ public record Digest(
     List<ClockOffset> clocks,
     Orders orders) {
 
-  /** The most nodes that it names. */
+  /** The most nodes in a digest. */
   public static final int MAX_NODES = 1_000;
 
-  /** The most channels that it names. */
+  /** The most hot channels in a digest. */
   public static final int MAX_HOT = 32;
 
-  /** The most regions that there can be: as many as there are numbers in message ids. */
+  /** The most regions; limited by the region bits of a message id. */
   public static final int MAX_REGIONS = Orders.MAX;
 
   public Digest {
@@ -44,7 +44,7 @@ public record Digest(
     clocks = List.copyOf(clocks);
   }
 
-  /** What the region's nodes do together. */
+  /** Returns the total load of the region's nodes. */
   public Load load() {
     long requests = 0;
     long inFlight = 0;
@@ -57,14 +57,14 @@ public record Digest(
     return new Load(requests, inFlight, limit);
   }
 
-  /** Nodes that should get requests. */
+  /** Returns the number of ready nodes. */
   public long ready() {
     return nodes.stream().filter(NodeReport::ready).count();
   }
 
   /**
-   * How the region finds its database: well if most of its nodes find it so, in the words of the
-   * first that does, else of the first that does not.
+   * The database is healthy if a majority of nodes says so. The detail comes from the first node
+   * that agrees with the result.
    */
   public DatabaseHealth database() {
     long well = nodes.stream().filter(node -> node.database().well()).count();

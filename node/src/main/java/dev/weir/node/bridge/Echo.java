@@ -3,10 +3,10 @@ package dev.weir.node.bridge;
 import dev.weir.topology.NodeId;
 
 /**
- * That a digest arrived, told back to its sender: what it takes to compare two clocks.
+ * Acknowledges a digest, so that its sender can compute the clock offset.
  *
- * @param sender of the digest
- * @param sentMicros when it was sent, by its sender's clock
- * @param heldMicros how long ago it had arrived when the echo was sent
+ * @param sender the digest's sender
+ * @param sentMicros when the digest was sent, by its sender's clock
+ * @param heldMicros the time between receiving the digest and sending this echo
  */
 public record Echo(NodeId sender, long sentMicros, long heldMicros) {}

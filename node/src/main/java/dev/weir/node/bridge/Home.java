@@ -4,15 +4,18 @@ import dev.weir.topology.Epoch;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node tells of itself and its region. Asked each second by the bridge's thread. */
+/**
+ * Supplies what the bridge publishes about this node. The bridge's thread calls it once a second;
+ * no method may block.
+ */
 public interface Home {
 
-  /** This node, as it is now; must not block. */
+  /** Returns this node's current state. */
   NodeReport report();
 
-  /** The channels that clients read most at this node, the first first; must not block. */
+  /** Returns this node's most-read channels, hottest first. */
   List<HotRate> hot();
 
-  /** Of the table that this node serves by; empty before there is one. */
+  /** Returns the range table's epoch; empty before the first table. */
   Optional<Epoch> epoch();
 }

@@ -3,8 +3,8 @@ package dev.weir.node.bridge;
 import dev.weir.topology.ChannelId;
 
 /**
- * A channel that is read often in a region: its number, never what is in it.
+ * The read rate of a hot channel.
  *
- * @param readsPerSecond by clients, at least
+ * @param readsPerSecond reads from clients; a lower bound
  */
 public record HotRate(ChannelId channel, long readsPerSecond) {}

@@ -1,11 +1,11 @@
 package dev.weir.node.bridge;
 
 /**
- * What a node has to do.
+ * The load of a node, or the sum over a region.
  *
- * @param requestsPerSecond in the last second
- * @param inFlight requests that it works at now
- * @param limit the most that it would work at, at once
+ * @param requestsPerSecond the rate in the last second
+ * @param inFlight requests in progress
+ * @param limit the concurrency limit
  */
 public record Load(long requestsPerSecond, long inFlight, long limit) {
 

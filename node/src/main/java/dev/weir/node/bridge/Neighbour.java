@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What is known of another region.
+ * The last known status of a remote region.
  *
- * @param number as in message ids, if it is known
- * @param digest the newest; empty before the first
- * @param age since it arrived; zero before the first
- * @param clock how far its clock is ahead, if that is known
+ * @param number its number in message ids, if known
+ * @param digest the latest digest; empty before the first
+ * @param age the time since that digest arrived; zero before the first
+ * @param clock its clock offset, if known
  */
 public record Neighbour(
     Region region,
@@ -20,20 +20,20 @@ public record Neighbour(
     Duration age,
     Optional<ClockOffset> clock) {
 
-  /** How old the newest digest of a region may be until it tells of the past: two may be lost. */
+  /** The age up to which a digest is fresh. Tolerates two lost digests. */
   public static final Duration FRESH = Duration.ofSeconds(3);
 
-  /** How far what is known can be trusted. */
+  /** How current the status is. */
   public enum State {
-    /** It tells of the present. */
+    /** A digest arrived recently. */
     FRESH,
-    /** It tells of the past: the region, or the way to it, may be gone. */
+    /** Digests have stopped: the region or the link to it may be down. */
     STALE,
-    /** Nothing was heard of the region since this node started. */
+    /** No digest has arrived since this node started. */
     UNKNOWN
   }
 
-  /** How far what is known can be trusted. */
+  /** Returns how current the status is. */
   public State state() {
     if (digest.isEmpty()) {
       return State.UNKNOWN;
@@ -41,7 +41,7 @@ public record Neighbour(
     return age.compareTo(FRESH) <= 0 ? State.FRESH : State.STALE;
   }
 
-  /** Whether what is known tells of the present. */
+  /** Whether a digest arrived recently. */
   public boolean isFresh() {
     return state() == State.FRESH;
   }

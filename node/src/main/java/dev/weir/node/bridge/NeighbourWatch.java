@@ -12,20 +12,20 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the newest digest of each region, and compares clocks. Time is an argument; any thread.
+ * Keeps each region's latest digest and clock offset. Thread-safe.
  *
- * <p>Clocks are compared by whoever sent the digest that is echoed: the site master. The others
- * take over what their site master says in its own digest.
+ * <p>Only the site master measures offsets, because only its digests are echoed. The other nodes
+ * read the offsets from its digest.
  */
 final class NeighbourWatch {
 
-  /** A digest, and when it came. */
+  /** A digest with its arrival time. */
   private record Heard(Digest digest, long atNanos) {}
 
   private final BridgeConfig config;
   private final NodeId self;
 
-  /** Guarded by this, as is what follows. */
+  /** Guarded by this, as is {@code samples}. */
   private final Map<Region, Heard> heard = new TreeMap<>();
 
   private final Map<Region, ClockSamples> samples = new TreeMap<>();
@@ -36,9 +36,9 @@ final class NeighbourWatch {
   }
 
   /**
-   * Takes over a digest, unless a later one of the same sender has arrived.
+   * Stores a digest, unless a later one from the same sender has arrived.
    *
-   * @return whether it is of a region that the configuration names
+   * @return false if the digest's region is not configured
    */
   synchronized boolean hear(Digest digest, long nowNanos, long nowMicros) {
     if (!config.regions().containsKey(digest.region())) {
@@ -58,7 +58,7 @@ final class NeighbourWatch {
     return true;
   }
 
-  /** What is known now. */
+  /** Returns a snapshot of the remote regions. */
   synchronized Neighbours now(long nowNanos) {
     List<Neighbour> neighbours = new ArrayList<>();
     config
@@ -85,7 +85,7 @@ final class NeighbourWatch {
         clock(region));
   }
 
-  /** By own samples, if this node has any; else by those of the site master. */
+  /** Prefers this node's own samples to the site master's. */
   private Optional<ClockOffset> clock(Region region) {
     ClockSamples own = samples.get(region);
     Optional<ClockOffset> best = own == null ? Optional.empty() : own.best();
@@ -96,12 +96,12 @@ final class NeighbourWatch {
             .findFirst());
   }
 
-  /** What this node has found of other regions' clocks itself. */
+  /** Returns the offsets that this node measured itself. */
   synchronized List<ClockOffset> clocks() {
     return samples.values().stream().flatMap(each -> each.best().stream()).toList();
   }
 
-  /** That other regions' digests arrived. */
+  /** Returns an echo of each remote region's latest digest. */
   synchronized List<Echo> echoes(long nowNanos) {
     return heard.values().stream()
         .filter(each -> !each.digest().region().equals(config.home()))
@@ -113,7 +113,7 @@ final class NeighbourWatch {
         .toList();
   }
 
-  /** Who speaks for this region, by the last digest of its own that came. */
+  /** Returns the sender of the local region's latest digest. */
   synchronized Optional<NodeId> siteMaster() {
     return Optional.ofNullable(heard.get(config.home()))
         .map(each -> each.digest().stamp().sender());

@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What one node knows of the other regions, at one moment. */
+/** An immutable snapshot of the remote regions' statuses. */
 public final class Neighbours {
 
-  /** How long the channels of a region that fell silent are awaited here. */
+  /** How long the node expects the readers of a stale region. */
   static final Duration AWAITED = Duration.ofMinutes(5);
 
-  /** A node without a bridge knows nothing. */
+  /** The snapshot of a node without a bridge. */
   public static final Neighbours NONE = new Neighbours(List.of());
 
   private final Map<Region, Neighbour> regions = new TreeMap<>();
@@ -25,20 +25,19 @@ public final class Neighbours {
     neighbours.forEach(neighbour -> regions.put(neighbour.region(), neighbour));
   }
 
-  /** Every other region that the configuration names, by name. */
+  /** Returns all configured remote regions, sorted by name. */
   public List<Neighbour> all() {
     return List.copyOf(regions.values());
   }
 
-  /** A region, unless the configuration does not name it. */
+  /** Returns a region's status; empty if the region is not configured. */
   public Optional<Neighbour> of(Region region) {
     return Optional.ofNullable(regions.get(region));
   }
 
   /**
-   * The channels that were hot in regions that have fallen silent, with their reads per second
-   * there: their readers may come here next. Those of several regions add up; what was heard more
-   * than five minutes ago counts no more.
+   * Returns the reads per second of hot channels, summed over the stale regions. Their readers may
+   * fail over to this region. Digests older than five minutes are ignored.
    */
   public Map<ChannelId, Long> hot() {
     Map<ChannelId, Long> awaited = new HashMap<>();

@@ -4,13 +4,13 @@ import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 
 /**
- * A node, as it tells the other regions of itself.
+ * A node's state, as published on the bridge.
  *
  * @param address where clients reach it
  * @param ready whether it should get requests
- * @param draining whether it gives its ranges away, or has done so
- * @param owned ranges that it owns
- * @param database how it finds its region's database
+ * @param draining whether it is draining or drained
+ * @param owned the number of ranges that it owns
+ * @param database the health of its region's database
  */
 public record NodeReport(
     NodeId node,

@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Whether the other regions can carry one more: looked at before a region is evacuated.
+ * Checks before an evacuation whether the other regions can take the load. Rates are in requests
+ * per second.
  *
- * @param leaving whose requests are to go elsewhere
- * @param load of that region in requests a second, by its newest digest
- * @param needed what the others must have to spare: a fifth more than that
- * @param spare what those of them have together that may take requests
- * @param survivors the other regions, and what is wrong with those that may take none
- * @param refusal why not; empty if they can
+ * @param leaving the region to evacuate
+ * @param load its rate, from its latest digest
+ * @param needed {@code load} plus 20 %
+ * @param spare the total unused capacity of the eligible regions
+ * @param survivors all other regions
+ * @param refusal why the check failed; empty if it passed
  */
 public record Preflight(
     Region leaving,
@@ -28,10 +29,10 @@ public record Preflight(
     Optional<String> refusal) {
 
   /**
-   * Another region.
+   * A region that would stay in service.
    *
-   * @param capacity zeros if nothing is known of it
-   * @param problem why it may take no requests; empty if it may
+   * @param capacity zero if unknown
+   * @param problem why it is not eligible; empty if it is
    */
   public record Survivor(Region region, Capacity capacity, Optional<String> problem) {
 
@@ -45,7 +46,7 @@ public record Preflight(
     }
   }
 
-  /** What is needed beyond the load that is known: it varies, and so do estimates. */
+  /** Allows for varying load and inexact estimates. */
   private static final double MARGIN = 1.2;
 
   public Preflight {
@@ -53,10 +54,10 @@ public record Preflight(
   }
 
   /**
-   * Looks at all regions but one.
+   * Runs the check.
    *
-   * @param regions every region that is known, this node's own with the others
-   * @param orders in force: a region that is evacuated or lost takes no more
+   * @param regions all known regions, including the local one
+   * @param orders an evacuated or lost region is not eligible
    */
   public static Preflight of(Region leaving, List<Neighbour> regions, Orders orders, Instant now) {
     Optional<Digest> known =
@@ -116,7 +117,7 @@ public record Preflight(
         : Optional.of("the others have too little to spare for its load and a fifth more");
   }
 
-  /** The numbers, in a line. */
+  /** Returns the figures in one line. */
   public String explained() {
     return String.format(
         Locale.ROOT,

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A JGroups channel of a region's nodes, which RELAY3 connects with those of other regions. What
- * JGroups calls a site is a region.
+ * A JGroups channel of one region's nodes, connected to the other regions by RELAY3. A JGroups site
+ * is a region.
  */
 final class RelayedChannel implements AutoCloseable {
 
@@ -42,11 +42,11 @@ final class RelayedChannel implements AutoCloseable {
   }
 
   /**
-   * Joins; blocks, for two seconds if no other node of the region is there. Regions meet later, in
-   * the background.
+   * Joins the local region's channel. Blocks, for two seconds if no peer is up. The regions connect
+   * later, in the background.
    *
-   * @param received gets each message's bytes, on JGroups' threads; must not block
-   * @throws Exception if the region's nodes cannot be joined
+   * @param received gets each message on JGroups' threads; must not block
+   * @throws Exception if joining fails
    */
   static RelayedChannel connect(BridgeConfig config, NodeId node, Consumer<byte[]> received)
       throws Exception {
@@ -84,7 +84,7 @@ final class RelayedChannel implements AutoCloseable {
   }
 
   /**
-   * Finds out whether the ports can be listened at, before JGroups does so in the background.
+   * Checks that the ports are free, because JGroups binds them later, in the background.
    *
    * @throws WeirException {@code PORT_TAKEN}
    */
@@ -104,14 +104,13 @@ final class RelayedChannel implements AutoCloseable {
     }
   }
 
-  /** Whether this node keeps up the connection to the other regions. */
+  /** Whether this node maintains the connection to the remote regions. */
   boolean isSiteMaster() {
     return relay.isSiteMaster();
   }
 
   /**
-   * Sends to every node of this region; what is lost on the way is not sent again later than the
-   * next one.
+   * Sends to every node of the local region.
    *
    * @throws Exception if the channel is closed or closing
    */
@@ -128,7 +127,7 @@ final class RelayedChannel implements AutoCloseable {
     channel.send(message(bytes));
   }
 
-  /** Out of the order of others: only the newest counts. */
+  /** Sent out of band: order is irrelevant, because only the latest message counts. */
   private static Message message(byte[] bytes) {
     return new BytesMessage(null, bytes).setFlag(Message.Flag.OOB);
   }
@@ -138,7 +137,7 @@ final class RelayedChannel implements AutoCloseable {
     channel.close();
   }
 
-  /** Hands on what arrives. */
+  /** Passes each message's bytes to a consumer. */
   private record Messages(Consumer<byte[]> received) implements Receiver {
 
     @Override
@@ -157,7 +156,7 @@ final class RelayedChannel implements AutoCloseable {
     }
   }
 
-  /** Tells the log what JGroups believes of regions. */
+  /** Logs the regions that JGroups reports as up or down. */
   private static final class Routes implements RouteStatusListener {
 
     @Override

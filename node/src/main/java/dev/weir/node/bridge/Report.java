@@ -3,9 +3,9 @@ package dev.weir.node.bridge;
 import java.util.List;
 
 /**
- * What each node tells those of its region, each second.
+ * The message that each node sends to its region once a second.
  *
- * @param hot the channels that are read most at this node, at most {@value Digest#MAX_HOT}
+ * @param hot the node's most-read channels; at most {@value Digest#MAX_HOT}
  */
 record Report(Stamp stamp, NodeReport node, List<HotRate> hot) {
 

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The last report of each node of this region. Time is an argument; any thread. */
+/** Keeps the latest report of each node in the local region. Thread-safe. */
 final class Reports {
 
-  /** Who was silent for longer is not told of any more. */
+  /** Older reports are left out of the digest. */
   private static final Duration LASTING = Duration.ofSeconds(5);
 
-  /** A report, and when it came. */
+  /** A report with its arrival time. */
   private record Heard(Report report, long atNanos) {}
 
   /** Guarded by this. */
   private final Map<NodeId, Heard> heard = new TreeMap<>();
 
-  /** Takes over a report, unless a later one of the same node has arrived. */
+  /** Stores a report, unless a later one from the same node has arrived. */
   synchronized void hear(Report report, long nowNanos) {
     NodeId node = report.node().node();
     Heard before = heard.get(node);
@@ -34,12 +34,12 @@ final class Reports {
     }
   }
 
-  /** The nodes, by name. */
+  /** Returns the nodes, sorted by name. */
   synchronized List<NodeReport> nodes(long nowNanos) {
     return current(nowNanos).stream().map(Report::node).toList();
   }
 
-  /** The channels that are read most, what all nodes counted of each added up. */
+  /** Returns the most-read channels, with rates summed over all nodes. */
   synchronized List<HotRate> hot(long nowNanos) {
     Map<ChannelId, Long> sums = new HashMap<>();
     for (Report report : current(nowNanos)) {

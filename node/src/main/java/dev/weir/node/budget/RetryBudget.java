@@ -4,13 +4,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How much may be tried again: a tenth of what is tried at all, and some tries on credit. So a
- * database that fails everybody gets no more than a tenth more to do, however many ask. The idea is
- * that of Finagle's retry budgets. Any thread; never blocks.
+ * Limits retries and hedges to a tenth of first attempts plus a fixed credit, like Finagle's retry
+ * budget. A failing database thus gets at most 10 % extra load. Thread-safe and non-blocking.
  */
 public final class RetryBudget {
 
-  /** A first try earns one of these, a repetition costs {@value #COST}. */
+  /** A first attempt deposits 1; a retry costs {@value #COST}. */
   private static final int COST = 10;
 
   private static final int MAX_CREDIT = 1_000_000;
@@ -21,10 +20,9 @@ public final class RetryBudget {
   private final LongAdder spent = new LongAdder();
 
   /**
-   * A budget whose credit is whole.
+   * Creates a full budget.
    *
-   * @param credit tries that may be repeated at once, before first tries have earned any; 0 to
-   *     1,000,000, and 0 is for nobody who may ever repeat any
+   * @param credit the largest burst of retries, 0 to 1,000,000; 0 disables retries
    */
   public RetryBudget(int credit) {
     if (credit < 0 || credit > MAX_CREDIT) {
@@ -34,7 +32,7 @@ public final class RetryBudget {
     balance = new AtomicInteger(most);
   }
 
-  /** Something was tried for the first time. */
+  /** Records a first attempt. */
   public void tried() {
     tried.increment();
     int before = balance.get();
@@ -43,7 +41,7 @@ public final class RetryBudget {
     }
   }
 
-  /** Whether something may be tried again; that is paid for then. */
+  /** Pays for one retry; false if the budget is exhausted. */
   public boolean spend() {
     boolean paid = balance.getAndUpdate(before -> before >= COST ? before - COST : before) >= COST;
     if (paid) {
@@ -52,17 +50,17 @@ public final class RetryBudget {
     return paid;
   }
 
-  /** How often something was tried for the first time, ever. */
+  /** Total first attempts. */
   public long firstTries() {
     return tried.sum();
   }
 
-  /** How often something was tried again, ever. */
+  /** Total retries. */
   public long spent() {
     return spent.sum();
   }
 
-  /** How many tries may be repeated now. */
+  /** Retries currently available. */
   public int left() {
     return balance.get() / COST;
   }

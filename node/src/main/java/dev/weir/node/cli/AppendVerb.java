@@ -77,7 +77,7 @@ final class AppendVerb implements Verb {
         throw WeirException.invalid(
             "message %s was deleted and stays so; leave --id out for a new one".formatted(message));
       }
-      // Printed first: a busy node lets the name wait.
+      // Print first, because a busy node delays storing the name.
       print(shell.output(), id, message);
       lookups.rememberName(channel);
     }

@@ -3,10 +3,10 @@ package dev.weir.node.cli;
 import java.util.regex.Pattern;
 
 /**
- * Lets numbers below zero be arguments: {@code weir get 42 -123}. The parser would take them for
- * misspelt options, so they are marked with a character that no argument can hold, and every
- * converter takes the mark away. Unknown options are still found, and text behind {@code --} is
- * free.
+ * Allows negative numbers as arguments: {@code weir get 42 -123}.
+ *
+ * <p>The parser would read them as unknown options. So they get a prefix that no argument can
+ * contain, and every converter removes it.
  */
 final class Arguments {
 
@@ -25,7 +25,7 @@ final class Arguments {
     return marked;
   }
 
-  /** An argument as the user gave it, or a text without its marks. */
+  /** Removes the prefix from an argument, or from a message that quotes arguments. */
   static String unmark(String text) {
     return text.indexOf(MARK) < 0 ? text : text.replace(String.valueOf(MARK), "");
   }

@@ -85,7 +85,7 @@ final class ChannelsVerb implements Verb {
       output.json(json);
       return;
     }
-    // Scripts take each line for a number.
+    // Scripts parse each line as a number.
     boolean showsNames = withNames || shell.printsToTerminal();
     for (ChannelId id : channels) {
       String name = showsNames ? names.get(id) : null;

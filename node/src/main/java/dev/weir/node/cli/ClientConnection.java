@@ -11,12 +11,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** A connection by Weir's own client, in one session. */
+/** A {@link Connection} backed by one session of a {@link WeirClient}. */
 record ClientConnection(WeirClient client, Session session) implements Connection {
 
   private static final String NAME = "weir-cli";
 
-  /** The first connection of a process takes some 200 ms, on a busy machine 700: code is loaded. */
+  /**
+   * Class loading makes a process's first connection take about 200 ms, or 700 ms on a busy
+   * machine.
+   */
   private static final Duration LEAST = Duration.ofSeconds(1);
 
   static Connection connect(

@@ -19,7 +19,7 @@ import picocli.CommandLine.Help.Ansi.Text;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Makes the parser of all verbs, with the same look of help everywhere. */
+/** Builds the picocli parser for all commands, with uniform help. */
 final class CommandTree {
 
   private static final int WIDTH = 96;
@@ -99,7 +99,7 @@ final class CommandTree {
     return codes;
   }
 
-  /** The commands by section. Sub-commands of sub-commands are listed as usual. */
+  /** Lists the top-level commands by section. */
   private static String overview(Help help, Collection<Verb> verbs) {
     Map<Verb.Section, List<CommandLine>> sections = new EnumMap<>(Verb.Section.class);
     for (CommandLine command : help.commandSpec().subcommands().values()) {

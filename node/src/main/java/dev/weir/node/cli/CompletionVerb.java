@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Prints a shell's completion script: a template with the table of {@link Completions}. */
+/** Prints a shell's completion script: a template filled with the {@link Completions}. */
 @Command(
     name = "completion",
     header = "Prints the completion script for bash, zsh or fish.",

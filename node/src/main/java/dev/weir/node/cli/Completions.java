@@ -12,8 +12,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * What may be typed where, read from the command tree. The scripts hold this table, so the Tab key
- * starts no JVM.
+ * The completion candidates for each position, derived from the command tree. The scripts embed
+ * this table, so the Tab key starts no JVM.
  *
  * <p>The key {@code weir history} has the command's arguments, {@code weir history -} its options,
  * and {@code weir history --level} that option's values.

@@ -15,7 +15,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir config}: what may be configured, and whether a file is right. */
+/** {@code weir config}: prints the configuration keys, and checks files. */
 @Command(
     name = "config",
     header = "Shows and checks configurations of nodes.",
@@ -33,7 +33,7 @@ final class ConfigVerb implements Verb {
     throw WeirException.invalid("say weir config example, or weir config check FILE");
   }
 
-  /** Every key, with what it means. */
+  /** Prints every key with its description. */
   @Command(
       name = "example",
       header = "Prints a configuration with every key, its default and what it may be.",
@@ -50,7 +50,7 @@ final class ConfigVerb implements Verb {
     }
   }
 
-  /** All mistakes at once. */
+  /** Reports all errors of a file at once. */
   @Command(
       name = "check",
       header = "Checks a configuration, with the environment, and lists all mistakes.",

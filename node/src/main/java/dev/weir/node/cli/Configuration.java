@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say how a node is configured: {@code @Mixin} it. */
+/** Mixin with the options that configure a node. */
 final class Configuration {
 
   @Option(

@@ -9,25 +9,24 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.ingest.AnswerWait;
 import java.util.concurrent.CompletionStage;
 
-/** A connected client, as verbs use it. */
+/** The connected client that commands use. */
 public interface Connection extends AutoCloseable {
 
-  /** Where to ask; what is asked here reads what was written here. */
+  /** Returns the handler for requests. Reads through it see the writes through it. */
   Room messages();
 
-  /** A call with the timeout that the user gave, from now. */
+  /** Returns call options whose deadline is the user's timeout from now. */
   Call call();
 
-  /** A name for a new message. */
   CompletionStage<MessageId> nameMessage();
 
-  /** The time of an edit or a deletion, in microseconds. */
+  /** Returns a timestamp for an edit or a deletion. */
   long nextMicros();
 
   /**
-   * Asks and waits.
+   * Sends a request and waits for the answer.
    *
-   * @throws WeirException the failure
+   * @throws WeirException if the request fails
    */
   default <A extends Answer> A ask(Request<A> request) {
     return AnswerWait.await(request.ask(messages(), call()));

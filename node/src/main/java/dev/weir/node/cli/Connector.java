@@ -11,12 +11,11 @@ import java.util.List;
 public interface Connector {
 
   /**
-   * Connects to the first of the contacts that answers. Blocks.
+   * Connects to the first contact that answers. Blocking.
    *
-   * @param timeout of each request; connecting takes as long at most, but no less than 1 s and no
-   *     more than 5 s
-   * @param security how the two ends prove who they are
-   * @throws WeirException if none answers
+   * @param timeout limits each request; clamped to 1–5 s, it also limits connecting
+   * @param security TLS settings and credentials
+   * @throws WeirException if no contact answers
    */
   Connection connect(List<NodeAddress> contacts, Duration timeout, ClientConfig.Security security);
 }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     })
 final class DeleteVerb implements Verb {
 
-  /** So far ahead of this machine's clock a bound may be. */
+  /** How far a bound may be ahead of this machine's clock. */
   private static final long NEAR_MICROS = 1_000_000;
 
   @Mixin private Nodes nodes = new Nodes();
@@ -74,7 +74,7 @@ final class DeleteVerb implements Verb {
     try (Connection connection = nodes.connect(shell)) {
       Lookups lookups = new Lookups(connection);
       boolean isMissing = lookups.isMissing(channelId(), id);
-      // Sent in any case: the message may be on its way from another region.
+      // Delete even a missing message: it may still be replicating from a remote region.
       var _ = connection.ask(new Delete(channelId(), id, timeAfter(id, connection)));
       tell(
           shell.output(),

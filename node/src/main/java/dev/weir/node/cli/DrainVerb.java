@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Lets a node give its ranges away. */
+/** Moves a node's ranges to its peers. */
 @Command(
     name = "drain",
     header = "Lets a node give its ranges away, so that it may be stopped.",
@@ -91,7 +91,7 @@ final class DrainVerb implements Verb {
     return view.members().stream().filter(each -> each.node().equals(node)).findFirst();
   }
 
-  /** Asks the node how far it is until it is there. */
+  /** Polls the node until it is drained or, with {@code --undo}, serves again. */
   private NodeView await(Shell shell, RegionAdmin region, MemberView member) {
     LiveLine line = new LiveLine(shell.output());
     long patienceEnds = shell.ticker().nanos() + patience.toNanos();

@@ -5,7 +5,7 @@ import java.time.format.DateTimeParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads durations as people write them: {@code 500ms}, {@code 90s}, {@code 1d12h}. */
+/** Parses durations such as {@code 500ms}, {@code 90s} and {@code 1d12h}. */
 final class Durations {
 
   private static final Pattern PART = Pattern.compile("\\s*(\\d{1,9})\\s*(ms|[smhdw])");
@@ -13,9 +13,9 @@ final class Durations {
   private Durations() {}
 
   /**
-   * Reads numbers with their units: ms, s, m, h, d, w.
+   * Parses numbers with the units ms, s, m, h, d and w.
    *
-   * @throws DateTimeParseException if it is anything else
+   * @throws DateTimeParseException for any other text
    */
   static Duration parse(String text) {
     Duration sum = Duration.ZERO;

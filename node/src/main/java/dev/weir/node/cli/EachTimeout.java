@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option of how long to wait for each answer: {@code @Mixin} it. */
+/** Mixin with {@code --timeout}. */
 final class EachTimeout {
 
   private static final Duration DEFAULT = Duration.ofSeconds(5);
@@ -17,7 +17,7 @@ final class EachTimeout {
       description = "How long to wait for each answer, such as 500ms or 30s (default: 5s).")
   private @Nullable Duration timeout;
 
-  /** How long; refuses what no request may take. */
+  /** Returns the timeout, after checking its range. */
   Duration checked() {
     Duration each = timeout != null ? timeout : DEFAULT;
     if (!each.isPositive() || each.compareTo(Deadline.MAX) > 0) {

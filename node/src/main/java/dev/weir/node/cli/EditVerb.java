@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Replaces what a message says. */
+/** Replaces a message's text. */
 @Command(
     name = "edit",
     header = "Changes what a message says.",

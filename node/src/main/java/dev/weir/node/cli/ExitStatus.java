@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 
-/** What the process ends with: stable, for scripts. */
+/** The exit statuses of {@code weir}. Scripts rely on them. */
 public final class ExitStatus {
 
   /** Done. */
@@ -11,7 +11,7 @@ public final class ExitStatus {
   /** Failed, or something was not found; for an import, some lines were rejected. */
   public static final int FAILED = 1;
 
-  /** The command line holds a mistake. */
+  /** The command line is invalid. */
   public static final int USAGE = 2;
 
   /** No node could serve this; the same command may succeed later. */
@@ -19,7 +19,7 @@ public final class ExitStatus {
 
   private ExitStatus() {}
 
-  /** The status that a failure ends with. */
+  /** Maps an error to its exit status. */
   public static int of(ErrorCode code) {
     if (code == ErrorCode.INVALID_ARGUMENT) {
       return USAGE;

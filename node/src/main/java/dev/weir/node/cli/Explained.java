@@ -5,12 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** How an explanation's steps look, to people and to programs. */
+/** Formats the steps of {@code --explain} as text and as JSON. */
 final class Explained {
 
   private Explained() {}
 
-  /** Such as {@code eu-1: asked the database, LOCAL_QUORUM}. */
   static String line(Explanation.Step step) {
     StringBuilder line = new StringBuilder(step.node().toString());
     step.owner().ifPresent(owner -> line.append(" (owner ").append(owner));

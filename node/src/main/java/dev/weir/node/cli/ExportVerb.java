@@ -48,7 +48,10 @@ import picocli.CommandLine.Parameters;
     })
 final class ExportVerb implements Verb {
 
-  /** A nightly job must not complete the last night's export unasked. */
+  /**
+   * An older export needs {@code --resume}, so that a nightly job never continues the previous
+   * night's.
+   */
   private static final Duration MAX_AGE = Duration.ofHours(12);
 
   private static final String STANDARD_OUTPUT = "-";

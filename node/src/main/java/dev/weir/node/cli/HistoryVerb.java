@@ -129,7 +129,7 @@ final class HistoryVerb implements Verb {
     return ExitStatus.OK;
   }
 
-  /** The bounds that were given, by the word of their option. */
+  /** Returns the given bounds by option name. */
   private Map<String, TimeOrId> bounds() {
     Map<String, TimeOrId> bounds = new LinkedHashMap<>();
     Optional.ofNullable(after).ifPresent(bound -> bounds.put("after", bound));
@@ -139,7 +139,10 @@ final class HistoryVerb implements Verb {
     return bounds;
   }
 
-  /** Says what was understood. Programs that poll are spared the further reads. */
+  /**
+   * Prints how channel and bounds were parsed. Skipped for JSON, so that polling costs no extra
+   * reads.
+   */
   private void explainEmpty(Connection connection, Output output) {
     if (output.isJson()) {
       return;
@@ -167,7 +170,7 @@ final class HistoryVerb implements Verb {
     return around != null ? around.around() : Slice.newest();
   }
 
-  /** As many messages as were asked for: nodes may end a page early. */
+  /** Reads until {@code limit} is reached, because a node may end a page early. */
   private Page page(Reader reader, ChannelId id, Slice first) {
     boolean upwards = first instanceof Slice.After;
     int asked = Math.min(limit, History.MAX_LIMIT);
@@ -186,7 +189,7 @@ final class HistoryVerb implements Verb {
     return page;
   }
 
-  /** What continues a page since an id leads on below it, which was not asked for. */
+  /** Cuts a follow-up page at the bound of {@code --since}, which its cursor does not carry. */
   private static Page bounded(Page page, Slice first) {
     if (!(first instanceof Slice.Since(MessageId bound))) {
       return page;

@@ -25,7 +25,7 @@ final class HistoryWalk {
   }
 
   /**
-   * Prints what is from {@code from} on and before {@code to}; the beginning and the end if empty.
+   * Prints the messages between two optional bounds.
    *
    * @return the number of messages
    */

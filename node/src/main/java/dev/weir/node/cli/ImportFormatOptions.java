@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say how {@code weir import} reads its source. */
+/** Mixin with the options for parsing the source of {@code weir import}. */
 final class ImportFormatOptions {
 
   @Option(

@@ -18,7 +18,7 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
-/** Tells how an import goes, and what it did. */
+/** Prints an import's progress and result. */
 final class ImportReport implements ImportListener, AutoCloseable {
 
   private static final int SHOWN_REJECTIONS = 20;
@@ -97,7 +97,6 @@ final class ImportReport implements ImportListener, AutoCloseable {
     }
   }
 
-  /** Prints what was done. */
   void tell(ImportSummary summary) {
     close();
     remarks(summary.remarks(), output::note);
@@ -119,7 +118,6 @@ final class ImportReport implements ImportListener, AutoCloseable {
     }
   }
 
-  /** Prints what a dry run found. */
   void tell(DryRun.Result result) {
     close();
     if (output.isJson()) {

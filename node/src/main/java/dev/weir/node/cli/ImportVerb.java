@@ -164,7 +164,7 @@ final class ImportVerb implements Verb {
     }
   }
 
-  /** Lets the import come to an end, but not for ever: a user waits. */
+  /** Abandons an import that does not stop within {@link #STOP_PATIENCE}. */
   private static void abandonLater(Importer importer, CountDownLatch ended) {
     try {
       if (!ended.await(STOP_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {

@@ -7,12 +7,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a verb end well when the process is asked to stop (Ctrl-C, SIGTERM). Verbs without a wish
- * end at once.
+ * Lets a command stop gracefully on Ctrl-C or SIGTERM. Without a registered handler the process
+ * exits at once.
  */
 public final class Interrupts {
 
-  /** What to do, and how long a verb may take to end then. */
+  /** Stops a command, which then has the grace period to return. */
   private record Wish(Runnable stop, Duration patience) {}
 
   private final Deque<Wish> wishes = new ConcurrentLinkedDeque<>();
@@ -23,19 +23,19 @@ public final class Interrupts {
 
   Interrupts() {}
 
-  /** What is to happen when the process is asked to stop, until the registration is closed. */
+  /** Runs {@code stop} on a signal, until the registration is closed. */
   Registration register(Runnable stop) {
     return register(stop, Duration.ZERO);
   }
 
-  /** The same for a verb that may take so long to end, however short others' patience is. */
+  /** Registers a handler that needs more than the default grace period. */
   Registration register(Runnable stop, Duration patience) {
     Wish wish = new Wish(stop, patience);
     wishes.add(wish);
     return new Registration(wish);
   }
 
-  /** The process is asked to stop: tells all verbs, and waits for their end. */
+  /** Runs all handlers, and waits for the command until the longest grace period ends. */
   void stop(Duration patience) {
     interrupted = true;
     if (wishes.isEmpty()) {
@@ -45,25 +45,25 @@ public final class Interrupts {
     wishes.forEach(wish -> wish.stop().run());
     try {
       if (!ended.await(Math.max(nanos, patience.toNanos()), TimeUnit.NANOSECONDS)) {
-        return; // Whoever is still busy is cut off: the user asked for the end.
+        return; // The process exits with the command still running.
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** The verb is done and its output written. */
+  /** Records that the command has returned and its output is written. */
   void ended() {
     wishes.clear();
     ended.countDown();
   }
 
-  /** Whether a signal came, and the process ends with the verb's status all the same. */
+  /** Whether a signal arrived and the process must still exit with the command's status. */
   boolean overridesSignalStatus() {
     return interrupted && keepsStatus;
   }
 
-  /** Ends a wish. */
+  /** Removes a handler when closed. */
   public final class Registration implements AutoCloseable {
     private final Wish wish;
 
@@ -71,7 +71,7 @@ public final class Interrupts {
       this.wish = wish;
     }
 
-    /** After a signal the process ends with the verb's status, in place of 130 or 143. */
+    /** Makes the process exit with the command's status after a signal, instead of 130 or 143. */
     public Registration keepingStatus() {
       keepsStatus = true;
       return this;

@@ -1,8 +1,8 @@
 package dev.weir.node.cli;
 
 /**
- * A line of progress on standard error that is written anew each second on a terminal; elsewhere, a
- * line now and then.
+ * A progress line on standard error. A terminal redraws it in place; a pipe or file gets every
+ * fifth update.
  */
 public final class LiveLine {
 
@@ -15,7 +15,6 @@ public final class LiveLine {
     this.output = output;
   }
 
-  /** Shows how far it is. */
   public void show(String text) {
     if (output.isWatched()) {
       output.err().print("\r\u001b[K" + Plain.text(text));
@@ -25,7 +24,7 @@ public final class LiveLine {
     }
   }
 
-  /** Leaves the last state standing. */
+  /** Ends the line, so that the last update stays visible. */
   public void end() {
     if (output.isWatched()) {
       output.note("");

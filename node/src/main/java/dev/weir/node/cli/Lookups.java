@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Requests that only improve what a command says. Their failure never fails the command. */
+/** Requests that only improve a command's output. Their failure never fails the command. */
 record Lookups(Connection connection) {
 
   /** The answer, unless the request fails or the answer is degraded. */
@@ -63,7 +63,10 @@ record Lookups(Connection connection) {
     return tryAsk(new Get(channel, id)).filter(found -> found.message().isEmpty()).isPresent();
   }
 
-  /** The note for a message that does not exist. Programs are spared the search for a name. */
+  /**
+   * Returns the note for a missing message. JSON output skips the search for a similar channel
+   * name.
+   */
   String noSuchMessage(NumberOrName channel, MessageId id, Output output) {
     boolean mayBeMisspelt =
         !output.isJson()
@@ -73,7 +76,7 @@ record Lookups(Connection connection) {
         .formatted(channel, id, mayBeMisspelt ? suggestion(channel) : "");
   }
 
-  /** The note for a channel without any message: how it was read, and what may be meant. */
+  /** Returns a note if the channel is empty: how the argument was parsed, and a similar name. */
   Optional<String> explainIfEmpty(NumberOrName channel) {
     if (!isEmpty(new ChannelId(channel.id()), Slice.newest())) {
       return Optional.empty();

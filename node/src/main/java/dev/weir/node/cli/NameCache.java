@@ -26,7 +26,7 @@ final class NameCache {
       try (Connection connection = connector.get()) {
         names.putAll(new Lookups(connection).names(added));
       } catch (WeirException _) {
-        // Operators need not reach the ports for clients: the numbers are shown alone.
+        // An operator may have no access to the client ports. The list then shows numbers only.
       }
     }
     return Map.copyOf(names);

@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code weir node}: a node of this process, until it is asked to stop. */
+/** {@code weir node}: runs a node in this process until a signal stops it. */
 @Command(
     name = "node",
     header = "Runs one node.",
@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
     })
 final class NodeVerb implements Verb {
 
-  /** A node answers what is in flight for drain.timeout, 10 minutes at most. */
+  /** Exceeds the maximum of {@code drain.timeout}, 10 minutes. */
   private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
 
   private static final Logger log = LoggerFactory.getLogger(NodeVerb.class);
@@ -92,8 +92,9 @@ final class NodeVerb implements Verb {
   }
 
   /**
-   * Databases and nodes return at other addresses under the same name. Java remembers an address
-   * for 30 s, and for 10 s that there was none. To be called before the first name is looked up.
+   * Shortens the JVM's DNS caching, by default 30 s for addresses and 10 s for failures. Restarted
+   * hosts change their address, and new nodes start before DNS knows them. Call before the first
+   * lookup.
    */
   private static void forgetNamesSoon() {
     Security.setProperty("networkaddress.cache.ttl", NAMES_SECONDS);
@@ -115,7 +116,9 @@ final class NodeVerb implements Verb {
     }
   }
 
-  /** Whoever started the node may have stopped reading, or have no room: the node serves on. */
+  /**
+   * Prints the ready line. The node keeps serving if standard output is closed or its disk is full.
+   */
   private static void announce(Output output, NodeConfig config, Node node) {
     print(output, config, node);
     try {
@@ -155,7 +158,7 @@ final class NodeVerb implements Verb {
     try {
       var _ = shell.in().transferTo(OutputStream.nullOutputStream());
     } catch (IOException _) {
-      // Whatever broke it, no more will come.
+      // A read error counts as the end of the input.
     } finally {
       stop.countDown();
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of every verb that talks to nodes: {@code @Mixin} it. */
+/** Mixin with the options for connecting to the nodes' client ports. */
 public final class Nodes {
 
   private static final String ENVIRONMENT = "WEIR_CONTACT";
@@ -24,12 +24,12 @@ public final class Nodes {
 
   @Mixin private Secured secured = new Secured();
 
-  /** Connects. Blocks. */
+  /** Blocks until a node is connected. */
   public Connection connect(Shell shell) {
     return shell.connector().connect(contacts(shell), timeout(), secured.chosen(shell));
   }
 
-  /** The nodes that the user named. */
+  /** Returns the addresses from the option, the environment or the default. */
   public List<NodeAddress> contacts(Shell shell) {
     String given =
         contact != null ? contact : shell.environment().getOrDefault(ENVIRONMENT, DEFAULT);
@@ -41,7 +41,7 @@ public final class Nodes {
     return timeout.checked();
   }
 
-  /** The options as they were given, to repeat them in advice; begins with a space, or is empty. */
+  /** Returns the given options for use in a suggested command, each with a leading space. */
   String asGiven() {
     return (contact == null ? "" : " --contact " + contact) + secured.asGiven();
   }

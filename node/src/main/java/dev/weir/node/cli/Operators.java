@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options of every verb that talks to nodes' ports for operators: {@code @Mixin} it. */
+/** Mixin with the options for connecting to the nodes' admin ports. */
 public final class Operators {
 
   private static final String ENVIRONMENT = "WEIR_ADMIN";
@@ -26,7 +26,7 @@ public final class Operators {
 
   @Mixin private Secured secured = new Secured();
 
-  /** A way to ask nodes; nothing is asked yet. */
+  /** Creates a client without connecting. */
   RegionAdmin open(Shell shell) {
     return new RegionAdmin(
         new AdminClient(timeout.checked(), secured.chosen(shell)), contacts(shell));
@@ -37,12 +37,12 @@ public final class Operators {
     return Addresses.parse("admin", given);
   }
 
-  /** The options as they were given, to repeat them in advice; begins with a space, or is empty. */
+  /** Returns the given options for use in a suggested command, each with a leading space. */
   String asGiven() {
     return (admin == null ? "" : " --admin " + admin) + secured.asGiven();
   }
 
-  /** Connects to the members' ports for clients, with the operator's credentials. Blocks. */
+  /** Connects to the members' client ports with the operator's credentials. Blocking. */
   Connection connect(Shell shell, List<MemberView> members, Duration within) {
     List<NodeAddress> addresses =
         members.stream()

@@ -14,9 +14,10 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where a verb's words go. With {@code -o json}, standard output holds JSON alone, one value a
- * line, the result last; otherwise text. What is not the result goes to standard error. Control
- * characters are escaped here, so one call prints one line.
+ * Prints a command's results to standard output, and its notes to standard error.
+ *
+ * <p>With {@code -o json}, standard output holds only JSON: one value a line, the result last.
+ * Control characters are escaped here, so one call prints one line.
  */
 public final class Output {
 
@@ -26,7 +27,9 @@ public final class Output {
     JSON
   }
 
-  /** Standard output was closed by its reader, such as {@code head}: no mistake, nothing to say. */
+  /**
+   * The reader of standard output, such as {@code head}, has closed it. The command ends silently.
+   */
   static final class Closed extends RuntimeException {
     Closed() {
       super("standard output is closed", null, false, false);
@@ -49,7 +52,6 @@ public final class Output {
     return format == Format.JSON;
   }
 
-  /** Colours for standard output, if it is a terminal that wants them. */
   public Style style() {
     return style;
   }
@@ -61,7 +63,7 @@ public final class Output {
     }
   }
 
-  /** Prints text as it is, whatever the format: help. */
+  /** Prints text unescaped, in either format. */
   void text(String text) {
     streams.out().print(text);
   }
@@ -76,7 +78,7 @@ public final class Output {
     print(ControlCharacters.escapeJson(Json.MAPPER.writeValueAsString(value)));
   }
 
-  /** Makes room for a picture that replaces the one before; nothing with {@code -o json}. */
+  /** Clears the terminal, or else prints a blank line; nothing with {@code -o json}. */
   void redraw() {
     if (isJson()) {
       return;
@@ -88,7 +90,7 @@ public final class Output {
     }
   }
 
-  /** Says something that is not the result, on standard error. */
+  /** Prints a line on standard error. */
   public void note(String text) {
     streams.err().println(style.render(text));
   }
@@ -98,17 +100,16 @@ public final class Output {
     return streams.err();
   }
 
-  /** Whether notes are seen by somebody now: standard error is a terminal. */
   public boolean isWatched() {
     return streams.isTerminal(2);
   }
 
-  /** Passes on what was printed; ends the verb if nobody reads it any more, or it is lost. */
+  /** Flushes standard output. Throws if it is closed or cannot be written. */
   public void flush() {
     streams.out().pass();
   }
 
-  /** Tells a failure: for people on standard error, for programs as the last line of output. */
+  /** Reports a failure on standard error and, with {@code -o json}, as the last line of output. */
   void failure(String code, int number, String message, String advice) {
     failure(code, number, List.of(message), advice);
   }
@@ -127,11 +128,11 @@ public final class Output {
     }
   }
 
-  /** Tells the failure of a command, such as {@code weir history}. */
+  /** Reports the failure of a command, such as {@code weir history}. */
   void failure(WeirException failure, String command) {
     ErrorCode code = failure.code();
     String message = failure.getMessage();
-    // The client's messages name the file alone.
+    // The client's messages name the file but not the reason.
     if (failure.getCause() instanceof FileSystemException cause
         && !message.contains(FileErrors.reason(cause))) {
       message += ": " + FileErrors.reason(cause);
@@ -149,7 +150,7 @@ public final class Output {
     }
   }
 
-  /** Made when it is first needed: it takes a noticeable part of a short command's time. */
+  /** Creates the mapper lazily, because that takes a noticeable part of a short command's time. */
   private static final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
   }

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.node.text.ControlCharacters;
 
 /**
- * Text as a terminal shows it. {@link Output} applies it; tables need it to measure their cells.
+ * Makes text safe for a terminal. {@link Output} applies it; tables need it to measure their cells.
  */
 final class Plain {
 

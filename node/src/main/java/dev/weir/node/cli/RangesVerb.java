@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir ranges}: who owns what. */
+/** {@code weir ranges}: shows the range table. */
 @Command(
     name = "ranges",
     header = "Shows which node owns which ranges of channels.",
@@ -38,7 +38,7 @@ final class RangesVerb implements Verb {
     return ranges.epoch().map(EpochView::toString).orElse("");
   }
 
-  /** Who owns a channel. */
+  /** Shows the owner of a channel. */
   @Command(
       name = "owner",
       header = "Shows which node owns a channel.",
@@ -76,9 +76,9 @@ final class RangesVerb implements Verb {
   }
 
   /**
-   * Neighbouring ranges that the same nodes own and stand by for.
+   * Adjacent ranges with the same owner and standby.
    *
-   * @param to the last one
+   * @param to inclusive
    */
   private record Stretch(int from, int to, String owner, Optional<String> standby) {
 
@@ -100,7 +100,7 @@ final class RangesVerb implements Verb {
     }
   }
 
-  /** All ranges. */
+  /** Lists ranges. */
   @Command(
       name = "ls",
       header = "Lists ranges with their owners and standbys.",

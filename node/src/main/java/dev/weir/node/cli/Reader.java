@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads at one level, and keeps what receipts say until the answer has been shown. */
+/**
+ * Reads at one level, and collects explanations and degradation notices to print after the result.
+ */
 final class Reader {
 
-  /** Of more requests than anybody reads about, the first ones are explained. */
+  /** Further steps are dropped. */
   private static final int MAX_STEPS = 100;
 
   private final Connection connection;
@@ -35,9 +37,9 @@ final class Reader {
   }
 
   /**
-   * Asks and waits.
+   * Sends a request and waits for the answer.
    *
-   * @throws WeirException the failure
+   * @throws WeirException if the request fails
    */
   <A extends Answer> A ask(Request<A> request) {
     Call call = connection.call().at(level);
@@ -48,7 +50,7 @@ final class Reader {
     return served.answer();
   }
 
-  /** Says, beside the result, what there is to say; with {@code -o json} it is in the document. */
+  /** Prints the collected notes; nothing with {@code -o json}. */
   void say(Output output) {
     if (output.isJson()) {
       return;
@@ -60,7 +62,7 @@ final class Reader {
     degradedByRegion.values().forEach(each -> output.note("weir: degraded: the answer " + each));
   }
 
-  /** Adds to the document what {@link #say} tells people. */
+  /** Adds the collected notes to a JSON result. */
   void addTo(Map<String, Object> json) {
     if (explain) {
       json.put("explain", steps.stream().map(Explained::json).toList());
@@ -74,7 +76,7 @@ final class Reader {
     explanation.steps().stream().limit(MAX_STEPS - steps.size()).forEach(steps::add);
   }
 
-  /** Of several answers, how far the worst may lack a region's writes. */
+  /** Keeps the worst notice for each region. */
   private void keep(Degraded degraded) {
     degradedByRegion.merge(
         degraded.region(),

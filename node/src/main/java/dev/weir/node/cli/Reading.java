@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.messages.ReadLevel;
 import picocli.CommandLine.Option;
 
-/** The options of every verb that reads messages: {@code @Mixin} it. */
+/** Mixin with {@code --level} and {@code --explain}. */
 final class Reading {
 
   @Option(

@@ -21,21 +21,21 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * The nodes of a region as operators reach them: any one of the contacts tells of the others, each
- * of which is then asked itself. Methods block.
+ * A client for the admin ports of a whole region. The first contact that answers lists the members,
+ * which are then queried directly. Methods block.
  */
 final class RegionAdmin implements AutoCloseable {
 
-  /** A member that hangs must not hold up what the others say. */
+  /** Short, so that one hanging member delays the report little. */
   private static final Duration EACH = Duration.ofSeconds(2);
 
   private final AdminClient client;
   private final List<NodeAddress> contacts;
 
   /**
-   * What a member said, or why it said nothing.
+   * A member's answer, or the reason why there is none.
    *
-   * @param answer empty if it is out of reach
+   * @param answer empty if the request failed
    * @param problem empty if there is an answer
    */
   record Reply<T>(Optional<T> answer, String problem) {}
@@ -45,13 +45,12 @@ final class RegionAdmin implements AutoCloseable {
     this.contacts = contacts;
   }
 
-  /** The region, as the first of the contacts that answers sees it. */
   NodeView status() {
     return ofAny("/status", NodeView.class);
   }
 
   /**
-   * All regions, as the first of the contacts that answers knows them.
+   * Returns one node's view of all regions.
    *
    * @throws WeirException {@code UNKNOWN_OPERATION} if that node is of an older version
    */
@@ -59,13 +58,13 @@ final class RegionAdmin implements AutoCloseable {
     return ofAny("/regions", RegionsView.class);
   }
 
-  /** Has the first of the contacts that can be reached give an order for a region. */
+  /** Posts a region override to the first contact that answers. */
   OrderedView order(String path) {
     return firstThatAnswers(contact -> client.post(contact, path, OrderedView.class));
   }
 
   /**
-   * Who owns what, as the first of the contacts that answers serves by it.
+   * Returns one node's range table.
    *
    * @throws WeirException {@code UNAVAILABLE} if it has no table yet
    */
@@ -82,7 +81,7 @@ final class RegionAdmin implements AutoCloseable {
     return firstThatAnswers(contact -> client.get(contact, path, type));
   }
 
-  /** What was refused by one is refused by all: only those who cannot answer are passed over. */
+  /** Tries the contacts in order. A refusal that every node would repeat is thrown at once. */
   private <T> T firstThatAnswers(Function<NodeAddress, T> question) {
     List<WeirException> failures = new ArrayList<>();
     for (NodeAddress contact : contacts) {
@@ -106,13 +105,13 @@ final class RegionAdmin implements AutoCloseable {
         first);
   }
 
-  /** What every member says of itself, by its name; {@code seen} is what one has said already. */
+  /** Returns each member's own status by name, reusing {@code seen} for its sender. */
   Map<String, Reply<NodeView>> statuses(NodeView seen) {
     return each(
         seen.members(), member -> member.node().equals(seen.node()) ? seen : statusOf(member));
   }
 
-  /** What each of these members is asked for most, by its name. */
+  /** Returns each member's most read channels, by member name. */
   Map<String, Reply<List<HotChannel>>> tops(List<MemberView> members, int limit) {
     String path = "/top?limit=" + limit;
     return each(
@@ -120,10 +119,10 @@ final class RegionAdmin implements AutoCloseable {
   }
 
   /**
-   * What a member says of itself now.
+   * Fetches a member's own status.
    *
-   * @throws WeirException {@code NOT_CONNECTED}, also if another node answers: where each tells
-   *     operators to come to a loopback address, that is the one of this machine
+   * @throws WeirException {@code NOT_CONNECTED}, also if another node answers. That happens when a
+   *     member on another machine advertises a loopback address.
    */
   NodeView statusOf(MemberView member) {
     NodeView view = client.get(address(member), "/status", NodeView.class, EACH);
@@ -136,7 +135,7 @@ final class RegionAdmin implements AutoCloseable {
     return view;
   }
 
-  /** Asks a member to give its ranges away, or to take some again. */
+  /** Drains a member or undoes that, after checking that its address leads to it. */
   NodeView drain(MemberView member, boolean away) {
     statusOf(member);
     return client.post(address(member), away ? "/drain" : "/drain?undo", NodeView.class);
@@ -154,7 +153,7 @@ final class RegionAdmin implements AutoCloseable {
     }
   }
 
-  /** Asks all at once. */
+  /** Queries all members in parallel. */
   private static <T> Map<String, Reply<T>> each(
       List<MemberView> members, Function<MemberView, T> question) {
     Map<String, Reply<T>> replies = new LinkedHashMap<>();

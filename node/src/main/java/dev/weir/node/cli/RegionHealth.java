@@ -16,7 +16,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** A region as one of its nodes sees it, with what each member says of itself. */
+/**
+ * The output of {@code weir status}: one node's view of its region, and each member's own status.
+ */
 final class RegionHealth implements Watching.Picture {
 
   private static final String READY = "ready";
@@ -27,11 +29,11 @@ final class RegionHealth implements Watching.Picture {
   private final List<RegionView> neighbours;
 
   /**
-   * A region.
+   * Creates the report.
    *
-   * @param seen what the node says that was asked first
-   * @param said what each member says, by name
-   * @param neighbours what the node knows of other regions
+   * @param seen the view of the contacted node
+   * @param said each member's own status, by name
+   * @param neighbours the contacted node's view of the remote regions
    */
   RegionHealth(NodeView seen, Map<String, Reply<NodeView>> said, List<RegionView> neighbours) {
     this.seen = seen;
@@ -39,7 +41,7 @@ final class RegionHealth implements Watching.Picture {
     this.neighbours = List.copyOf(neighbours);
   }
 
-  /** What a member is about to do, in a word. */
+  /** Returns the word for the STATE column. */
   static String state(MemberView member) {
     if (!member.present()) {
       return GONE;
@@ -52,7 +54,7 @@ final class RegionHealth implements Watching.Picture {
     };
   }
 
-  /** Whether every member that is there is ready and has its database, and none is cut off. */
+  /** Whether every present member is ready, has a healthy database and is not degraded. */
   boolean isHealthy() {
     return seen.ready()
         && !seen.degraded()
@@ -91,7 +93,7 @@ final class RegionHealth implements Watching.Picture {
                 .collect(Collectors.joining(", "));
   }
 
-  /** A member knows best itself whether it coordinates. */
+  /** Prefers the member's own view. */
   private boolean isCoordinator(MemberView member) {
     return view(member)
         .flatMap(view ->
@@ -100,7 +102,6 @@ final class RegionHealth implements Watching.Picture {
         .coordinator();
   }
 
-  /** What an operator should not overlook. */
   private List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     Map<String, NodeView> views = new LinkedHashMap<>(Map.of(seen.node(), seen));
@@ -128,7 +129,7 @@ final class RegionHealth implements Watching.Picture {
     return warnings;
   }
 
-  /** Who says what, unless all say the same. */
+  /** Lists the nodes by their value of a property; empty if all agree. */
   private static Optional<String> disagreement(
       Map<String, NodeView> views, Function<NodeView, String> question) {
     Map<String, List<String>> sayings = new TreeMap<>();

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** How regions look, to people and to programs. */
+/** Formats regions and their overrides as tables and as JSON. */
 final class RegionTable {
 
   private static final String NOTHING = "-";
@@ -18,7 +18,7 @@ final class RegionTable {
 
   private RegionTable() {}
 
-  /** What another region is like, in a row of the status. */
+  /** Prints the table of remote regions for {@code weir status}. */
   static void printNeighbours(Output output, List<RegionView> regions) {
     TextTable table =
         TextTable.of(
@@ -36,7 +36,7 @@ final class RegionTable {
     table.print(output);
   }
 
-  /** What was ordered of every region, and what it does. */
+  /** Prints each region's load and override for {@code weir region status}. */
   static void printOrders(Output output, RegionsView view) {
     TextTable table =
         TextTable.of(
@@ -65,7 +65,7 @@ final class RegionTable {
     table.print(output);
   }
 
-  /** What an operator should not overlook. */
+  /** Returns a line for each active or expired override. */
   static List<String> warnings(RegionsView view) {
     return view.regions().stream()
         .flatMap(region -> region.order().stream().map(order -> warning(region, order)))
@@ -116,7 +116,7 @@ final class RegionTable {
         .orElse(NOTHING);
   }
 
-  /** What is left of an order's time. */
+  /** Formats a duration with its two largest units. */
   static String left(long millis) {
     Duration left = Duration.ofMillis(millis);
     if (left.toHours() > 0) {

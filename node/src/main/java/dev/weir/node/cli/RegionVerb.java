@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code weir region}: what regions know of each other, and orders of whole regions. */
+/** {@code weir region}: shows all regions, and sets overrides. */
 @Command(
     name = "region",
     header = "Shows all regions; sends a region's requests to the others, and back.",
@@ -45,7 +45,7 @@ final class RegionVerb implements Verb {
         "say weir region status, evacuate, restore, declare-lost or declare-back");
   }
 
-  /** A name that can be part of an address. */
+  /** Validates the name, which becomes part of a URL. */
   private static String checked(String region) {
     try {
       return new Region(region).name();
@@ -54,7 +54,7 @@ final class RegionVerb implements Verb {
     }
   }
 
-  /** Asks a node for an order, and tells what became of it. */
+  /** Sends an override to a node and prints the result. */
   private static int order(
       Shell shell, Operators operators, String region, String verb, String said) {
     String by = shell.environment().getOrDefault("USER", "");
@@ -219,7 +219,7 @@ final class RegionVerb implements Verb {
     }
   }
 
-  /** Takes an evacuation back. */
+  /** Ends an evacuation. */
   @Command(
       name = "restore",
       header = "Ends the evacuation of a region.",
@@ -241,7 +241,7 @@ final class RegionVerb implements Verb {
     }
   }
 
-  /** Counts a region as lost. */
+  /** Declares a region lost. */
   @Command(
       name = "declare-lost",
       header = "Counts a region as lost: the others wait for it no more.",
@@ -279,7 +279,7 @@ final class RegionVerb implements Verb {
     }
   }
 
-  /** Counts a region as there again. */
+  /** Undoes {@code declare-lost}. */
   @Command(
       name = "declare-back",
       header = "Counts a region that was declared lost as there again.",

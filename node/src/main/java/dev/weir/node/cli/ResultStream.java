@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard output, in UTF-8. Unlike other print streams it says why it could not be written: a pipe
- * whose reader has left is no mistake, a full disk is.
+ * Standard output in UTF-8. Unlike a plain {@link PrintStream}, it distinguishes a closed pipe,
+ * which is normal, from an error such as a full disk.
  */
 final class ResultStream extends PrintStream {
 
@@ -26,7 +26,7 @@ final class ResultStream extends PrintStream {
   private static final int PIPE = 0010000;
   private static final int SOCKET = 0140000;
 
-  /** Remembers the first failure, which print streams forget. */
+  /** Records the first failure, which {@link PrintStream} would swallow. */
   private static final class Sink extends OutputStream {
 
     private final OutputStream target;
@@ -58,7 +58,7 @@ final class ResultStream extends PrintStream {
   /**
    * Writes to {@code target}.
    *
-   * @param isPipe whether a failure means that the reader has left
+   * @param isPipe whether a failure means that the reader has closed the stream
    */
   ResultStream(OutputStream target, BooleanSupplier isPipe) {
     this(new Sink(target), isPipe);
@@ -70,7 +70,6 @@ final class ResultStream extends PrintStream {
     this.isPipe = isPipe;
   }
 
-  /** The standard output of this process. */
   static ResultStream ofProcess() {
     return new ResultStream(
         new FileOutputStream(FileDescriptor.out), ResultStream::isStandardOutputAPipe);
@@ -86,10 +85,10 @@ final class ResultStream extends PrintStream {
   }
 
   /**
-   * Passes on what was printed.
+   * Flushes the stream.
    *
-   * @throws Output.Closed if nobody reads it any more
-   * @throws WeirException FILE_UNREADABLE if it could not be written
+   * @throws Output.Closed if the reader has closed it
+   * @throws WeirException {@code FILE_UNREADABLE} if a write failed
    */
   void pass() {
     if (!checkError()) {

@@ -4,7 +4,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The command itself, with the options that every verb has. */
+/** The top-level command, with the options that all commands inherit. */
 @Command(
     name = "weir",
     header = "Weir: chat messages in front of ScyllaDB and Cassandra, in every region.",
@@ -49,7 +49,7 @@ final class Root {
     return debug;
   }
 
-  /** Read by the parser alone. */
+  /** Only the parser needs this flag. */
   boolean isHelpWanted() {
     return help;
   }

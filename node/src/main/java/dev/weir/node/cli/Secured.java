@@ -11,10 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * The options of how nodes, and the user, prove who they are: {@code @Mixin} it. Each can be in the
- * environment; help shows those that most need.
- */
+/** Mixin with the TLS and access token options. Each defaults to an environment variable. */
 public final class Secured {
 
   private static final String AUTHORITIES = "WEIR_TLS_CA";
@@ -48,7 +45,7 @@ public final class Secured {
       description = "Your access token (default: $WEIR_TOKEN_FILE).")
   private @Nullable Path token;
 
-  /** How the ends prove who they are; checks what belongs together, and reads nothing. */
+  /** Checks the combination of options and returns the client's settings. Reads no file. */
   public ClientConfig.Security chosen(Shell shell) {
     Optional<Path> trusted = path(shell, authorities, AUTHORITIES);
     Optional<Path> shown = path(shell, certificate, CERTIFICATE);
@@ -80,7 +77,7 @@ public final class Secured {
         .or(() -> Optional.ofNullable(shell.environment().get(variable)).map(Path::of));
   }
 
-  /** The options as they were given, to repeat them in advice; begins with a space, or is empty. */
+  /** Returns the given options for use in a suggested command, each with a leading space. */
   public String asGiven() {
     return said("--tls-ca", authorities)
         + said("--tls-certificate", certificate)

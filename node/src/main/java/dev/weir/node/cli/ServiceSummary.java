@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The first lines of {@code weir status}: the region's own database, latency and errors. A line
- * that no member has figures for is omitted.
+ * The first lines of {@code weir status}: the local database, latency and errors. A line is omitted
+ * if no member has figures for it.
  *
- * @param members those that answered
+ * @param members the members that answered
  */
 record ServiceSummary(List<NodeView> members) {
 

@@ -12,7 +12,7 @@ import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Map;
 
-/** Everything of the process that a verb may touch. */
+/** A command's access to its process: streams, environment, clocks and signals. */
 public final class Shell {
 
   private static final String HOME = "weir.home";
@@ -25,7 +25,6 @@ public final class Shell {
     this.output = output;
   }
 
-  /** Where results and notes go. */
   public Output output() {
     return output;
   }
@@ -51,25 +50,22 @@ public final class Shell {
     return surroundings.connector();
   }
 
-  /** The folder that Weir was started from: of its source, or its installation. */
+  /** Returns the root of Weir's checkout or installation. */
   public Path home() {
     return Path.of(System.getProperty(HOME, ".")).toAbsolutePath().normalize();
   }
 
-  /**
-   * Runs {@code stop} when the user presses Ctrl-C or the process is terminated. The process then
-   * waits for the verb to return.
-   */
+  /** Runs {@code stop} on Ctrl-C or SIGTERM. The process then waits for the command to return. */
   public Interrupts.Registration onInterrupt(Runnable stop) {
     return surroundings.interrupts().register(stop);
   }
 
-  /** The same for a verb that takes longer to end well than others: it is not cut off before. */
+  /** Like {@link #onInterrupt(Runnable)}, with a longer grace period. */
   public Interrupts.Registration onInterrupt(Runnable stop, Duration patience) {
     return surroundings.interrupts().register(stop, patience);
   }
 
-  /** Whether a person sits before it, who can be asked. */
+  /** Whether standard input and standard error are terminals, so that the user can be prompted. */
   public boolean isInteractive() {
     return surroundings.streams().isTerminal(0) && surroundings.streams().isTerminal(2);
   }

@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import java.util.regex.Pattern;
 
-/** Quotes words so that a command that is advised can be pasted into a shell. */
+/** Quotes words so that a suggested command can be pasted into a shell. */
 final class ShellWord {
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");

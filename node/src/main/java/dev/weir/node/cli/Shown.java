@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** How messages look, to people and to programs. */
+/** Formats messages as text and as JSON. */
 final class Shown {
 
   private static final DateTimeFormatter TIME =
@@ -21,12 +21,12 @@ final class Shown {
 
   private Shown() {}
 
-  /** A time as every option takes it, in UTC. */
+  /** Formats a time in UTC, in a form that the options accept. */
   static String time(Instant time) {
     return TIME.format(time);
   }
 
-  /** Who wrote the message: a name, if one is known. */
+  /** Returns the author's name if it is known, else the number. */
   static String author(Message message) {
     return Author.nameIn(message.body().payload()).orElseGet(() -> Long.toString(message.author()));
   }
@@ -55,7 +55,7 @@ final class Shown {
   }
 
   /**
-   * A message for programs; a line of it can be imported again. Ids are strings, because JavaScript
+   * Returns the JSON form, which {@code weir import} accepts. Ids are strings, because JavaScript
    * and jq round large numbers.
    */
   static Map<String, Object> json(ChannelId channel, Message message) {

@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Shows how a region is. */
+/** Shows a region's health. */
 @Command(
     name = "status",
     header = "Shows a region: its members, what they own, how they are.",
@@ -41,7 +41,7 @@ final class StatusVerb implements Verb {
 
   @Mixin private Watching watching = new Watching();
 
-  /** What the node knows of other regions; nothing if it is of an older version. */
+  /** Returns an empty list if the node is too old to know the route. */
   private static List<RegionView> neighbours(RegionAdmin region) {
     try {
       return region.regions().others();

@@ -14,14 +14,16 @@ import java.util.Set;
  */
 public record Streams(InputStream in, ResultStream out, PrintStream err, Set<Integer> terminals) {
 
-  /** Set by the launcher, because Java cannot tell: such as {@code 012}. */
+  /**
+   * Lists the streams that are terminals, such as {@code 012}. The launcher sets it, because Java
+   * cannot detect them.
+   */
   private static final String TERMINALS = "weir.terminals";
 
   public Streams {
     terminals = Set.copyOf(terminals);
   }
 
-  /** The streams of this process. */
   static Streams ofProcess() {
     Set<Integer> terminals =
         Set.copyOf(System.getProperty(TERMINALS, "").chars().mapToObj(c -> c - '0').toList());

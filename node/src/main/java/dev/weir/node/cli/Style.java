@@ -3,21 +3,21 @@ package dev.weir.node.cli;
 import java.util.SplittableRandom;
 
 /**
- * Colours of text, or none.
+ * Applies ANSI colours to text.
  *
- * @param isColoured whether the reader is a terminal that wants colours
+ * @param isColoured false leaves text unchanged
  */
 public record Style(boolean isColoured) {
 
-  /** Stands for the start of a colour until {@link #render}. It is random, so no data holds it. */
+  /**
+   * Replaces the escape sequence until {@link #render}. It is random, so that no data contains it.
+   */
   private static final String MARK = "<" + new SplittableRandom().nextLong() + ">";
 
-  /** For what matters most. */
   public String bold(String text) {
     return with("1m", text);
   }
 
-  /** For what matters least. */
   public String dim(String text) {
     return with("2m", text);
   }

@@ -6,9 +6,9 @@ import java.time.InstantSource;
 import java.util.Map;
 
 /**
- * What the process runs in.
+ * The parts of the process that tests replace.
  *
- * @param clock tells what {@code 2h ago} means
+ * @param clock resolves relative times such as {@code 2h ago}
  */
 record Surroundings(
     Streams streams,

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of text in columns as wide as they need to be. */
+/** A table of text with aligned columns. */
 public final class TextTable {
 
   private static final String GAP = "  ";

@@ -15,14 +15,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A place in a channel's history, as a user names it: a message's id, or a time.
+ * A position in a channel's history, given as a message id or a time.
  *
- * @param id the message, or the lowest id of that time
+ * @param id the message id, or the lowest id of that time
  * @param isTime whether a time was given
  */
 record TimeOrId(MessageId id, boolean isTime) {
 
-  /** What {@link #parse} takes, for option descriptions. */
+  /** The forms that {@link #parse} accepts, for help texts. */
   static final String FORMS =
       "a message's id, a time (2014-12-25, 2014-12-25T09:14Z, UTC if it says no zone), or an age"
           + " (2h ago, 3d12h ago)";
@@ -37,9 +37,9 @@ record TimeOrId(MessageId id, boolean isTime) {
   private static final Pattern ZONE = Pattern.compile(".*T.*(Z|[+-]\\d{2}(:?\\d{2})?)");
 
   /**
-   * Reads an id or a time.
+   * Parses an id or a time.
    *
-   * @throws IllegalArgumentException if it is neither, with the forms that are
+   * @throws IllegalArgumentException if the text is neither
    */
   static TimeOrId parse(String text, InstantSource clock) {
     String trimmed = text.strip();
@@ -54,9 +54,9 @@ record TimeOrId(MessageId id, boolean isTime) {
   }
 
   /**
-   * Reads a message's id.
+   * Parses a message id.
    *
-   * @throws IllegalArgumentException if no message can have it
+   * @throws IllegalArgumentException if it is not a valid id
    */
   static MessageId id(String text) {
     try {
@@ -65,18 +65,21 @@ record TimeOrId(MessageId id, boolean isTime) {
         return id;
       }
     } catch (NumberFormatException _) {
-      // Told below.
+      // Reported below.
     }
     throw new IllegalArgumentException(
         "'%s' is not a message's id: a 64-bit number, %s or higher".formatted(text, MessageId.MIN));
   }
 
-  /** What was understood, for people. */
+  /** Describes how the argument was parsed. */
   String meaning() {
     return isTime ? Shown.time(id.time()) : "id %s (%s)".formatted(id, Shown.time(id.time()));
   }
 
-  /** A note if the id looks like a time. It stays an id: those of January 2015 are as small. */
+  /**
+   * Returns a warning if the id looks like a time. It stays an id, because ids of January 2015 are
+   * that small.
+   */
   Optional<String> doubt() {
     if (isTime) {
       return Optional.empty();
@@ -94,17 +97,16 @@ record TimeOrId(MessageId id, boolean isTime) {
         : Optional.empty();
   }
 
-  /** What is older: before the message, or before that time. */
   Slice before() {
     return Slice.before(id);
   }
 
-  /** What is newer: after the message, or from that time on. */
+  /** Selects the earliest messages after the id, or from the time on. */
   Slice after() {
     return Slice.after(above());
   }
 
-  /** The latest of what is newer, likewise. */
+  /** Selects the latest messages after the id, or from the time on. */
   Slice since() {
     return Slice.since(above());
   }

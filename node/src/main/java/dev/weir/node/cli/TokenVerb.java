@@ -19,7 +19,7 @@ import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code weir token}: access tokens, for who has no service that issues them. */
+/** {@code weir token}: issues access tokens where no token service exists. */
 @Command(
     name = "token",
     header = "Issues access tokens.",
@@ -34,7 +34,7 @@ final class TokenVerb implements Verb {
     throw WeirException.invalid("say weir token issue --key FILE --subject NAME");
   }
 
-  /** One more token. */
+  /** Signs and prints a token. */
   @Command(
       name = "issue",
       header = "Issues an access token, and prints it.",

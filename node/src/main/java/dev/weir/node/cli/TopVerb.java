@@ -67,7 +67,7 @@ final class TopVerb implements Verb {
           () -> {
             List<MemberView> present =
                 region.status().members().stream().filter(MemberView::present).toList();
-            // What is low on each node's list may be high on that of all.
+            // Fetch full lists: a channel that ranks low on each node may rank high in the sum.
             Map<String, Reply<List<HotChannel>>> tops = region.tops(present, AdminServer.MAX_TOP);
             List<HotChannel> hottest =
                 merged(tops).values().stream().sorted(HOTTEST_FIRST).limit(limit).toList();

@@ -3,23 +3,22 @@ package dev.weir.node.cli;
 import dev.weir.messages.WeirException;
 
 /**
- * A command of {@code weir}: a class with picocli's {@code @Command} annotation, whose fields are
- * its options and arguments.
+ * A command or subcommand of {@code weir}: a class with picocli's {@code @Command} annotation,
+ * whose fields are its options and arguments.
  *
- * <p>A module adds one with a public class that has a public constructor without parameters, named
- * in {@code META-INF/services/dev.weir.node.cli.Verb}. It needs a name, a header of one line, and
- * examples in its footer; {@code --help}, {@code --output} and {@code --debug} are there by
- * themselves, {@code --contact} and {@code --timeout} with {@code @Mixin Nodes}. Sub-commands are
- * verbs too.
+ * <p>Another module adds one by naming a public class with a public no-argument constructor in
+ * {@code META-INF/services/dev.weir.node.cli.CliCommand}. The command needs a name, a one-line
+ * header, and examples in its footer. It inherits {@code --help}, {@code --output} and {@code
+ * --debug}. The mixin {@link Nodes} adds the connection options.
  */
 public interface Verb {
 
   /**
-   * Does what the command is for.
+   * Runs the command.
    *
    * @return an {@link ExitStatus}
-   * @throws WeirException a failure that the user is told, with what to do
-   * @throws Exception any other failure: told as a defect
+   * @throws WeirException reported to the user with its code and advice
+   * @throws Exception reported as an internal error
    */
   int run(Shell shell) throws Exception;
 

@@ -36,7 +36,7 @@ final class VersionVerb implements Verb {
     return ExitStatus.OK;
   }
 
-  /** Maven puts it into the jar. */
+  /** Reads the version that Maven puts into the jar. */
   private static String version() throws IOException {
     try (InputStream pom = VersionVerb.class.getResourceAsStream(POM)) {
       Properties properties = new Properties();

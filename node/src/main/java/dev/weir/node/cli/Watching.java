@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** The option of verbs that can show something again and again: {@code @Mixin} it. */
+/** Mixin with {@code --watch}, which repeats a command every second. */
 public final class Watching {
 
   private static final long EVERY_MILLIS = 1_000;
@@ -17,12 +17,12 @@ public final class Watching {
           "Show it anew every second, until Ctrl-C; with -o json, one object a line each time.")
   private boolean watch;
 
-  /** Something to show, that was asked for before. */
+  /** A fetched result, ready to print. */
   @FunctionalInterface
   interface Picture {
 
     /**
-     * Prints it.
+     * Prints the result.
      *
      * @return an {@link ExitStatus}
      */
@@ -30,10 +30,10 @@ public final class Watching {
   }
 
   /**
-   * Looks and shows, once or until the user has seen enough. What fails later than at first may
-   * work again the next time: it is said, and the watch goes on.
+   * Fetches and prints once or, with {@code --watch}, until Ctrl-C. Only a failure of the first
+   * fetch is thrown; later ones are printed.
    *
-   * @return the status of the last picture
+   * @return the exit status of the last round
    */
   int run(Shell shell, Supplier<Picture> look) throws InterruptedException {
     Output output = shell.output();

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** The {@code weir} command: finds the verb, runs it, and tells how it ended. */
+/** The main class: parses the command line, runs the command, and reports failures. */
 public final class Weir {
 
   private static final Duration INTERRUPT_PATIENCE = Duration.ofSeconds(30);
@@ -31,11 +31,11 @@ public final class Weir {
 
   /** Runs the command and ends the process with its status. */
   public static void main(String[] arguments) {
-    // Elsewhere numbers would be written with other digits, into addresses and files, too.
+    // Some locales would put non-ASCII digits into URLs and files.
     Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
     Thread main = Thread.currentThread();
     Thread.setDefaultUncaughtExceptionHandler((thread, e) -> {
-      if (thread.equals(main)) { // The process ends before the log's thread could write.
+      if (thread.equals(main)) { // The process would exit before the logging thread writes.
         System.err.print(ControlCharacters.stackTrace(e));
       } else {
         LoggerFactory.getLogger(Weir.class).error("thread {} failed", thread.getName(), e);
@@ -54,7 +54,7 @@ public final class Weir {
     System.exit(status);
   }
 
-  /** The verbs of this module, and those that other modules bring. */
+  /** Returns this module's commands, and those that other modules provide as services. */
   static List<Verb> allVerbs() {
     List<Verb> all =
         new ArrayList<>(
@@ -99,7 +99,7 @@ public final class Weir {
       status = run(parsed, output);
       output.flush();
     } catch (Output.Closed _) {
-      // The reader has enough; what the verb ended with stands.
+      // The reader closed the pipe, which is not an error.
     } catch (ParameterException e) {
       status = misused(e, new Output(streams, wantedFormat(arguments), style));
     } catch (WeirException e) {
@@ -118,7 +118,7 @@ public final class Weir {
           "Report it with what --debug shows.");
       status = ExitStatus.FAILED;
     }
-    // A failure keeps its status, whether or not somebody still reads what programs are told of it.
+    // Ignore write errors here, so that a failure keeps its exit status.
     streams.out().flush();
     streams.err().flush();
     return status;
@@ -173,7 +173,9 @@ public final class Weir {
     return deepest;
   }
 
-  /** The format that a command line asks for which has mistakes, perhaps before it does. */
+  /**
+   * Finds {@code -o json} in an invalid command line, where the parser may have stopped before it.
+   */
   private static Output.Format wantedFormat(String... arguments) {
     String all = String.join("\n", arguments).toLowerCase(Locale.ROOT);
     boolean isJson = ("\n" + all + "\n").matches("(?s).*\n(-o[\n=]?|--output[\n=])json\n.*");

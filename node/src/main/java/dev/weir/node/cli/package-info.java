@@ -1,9 +1,9 @@
 /**
- * The {@code weir} command.
+ * The {@code weir} command line.
  *
  * <p>Start at {@link dev.weir.node.cli.Weir}. Each command is a {@link dev.weir.node.cli.Verb};
- * those of other modules join by service loading. A verb gets a {@link dev.weir.node.cli.Shell}:
- * everything it may touch of the process. Verbs run on the main thread.
+ * other modules add theirs as services. Commands run on the main thread, and reach the process only
+ * through their {@link dev.weir.node.cli.Shell}.
  */
 @NullMarked
 package dev.weir.node.cli;

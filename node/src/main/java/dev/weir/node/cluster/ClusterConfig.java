@@ -8,18 +8,17 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * How the nodes of a cluster find and watch each other.
+ * Configures discovery, failure detection and TLS of a JGroups cluster.
  *
- * @param listen where this node is reached by the others; on the port 100 above it they watch
- *     whether it lives
- * @param discovery how it finds them
- * @param tls proves to each other who they are, and encrypts; without it only for closed networks
- * @param failureTimeout without a sign of life until a member is suspected, 1 to 60 s
+ * @param listen where the other members reach this node; failure detection uses the port 100 above
+ *     it
+ * @param tls mutual TLS; empty is for closed networks only
+ * @param failureTimeout the silence after which a member is suspected
  */
 public record ClusterConfig(
     NodeAddress listen, Discovery discovery, Optional<Tls> tls, Duration failureTimeout) {
 
-  /** How far above the cluster's port the one lies on which members watch each other's sockets. */
+  /** The offset from {@code listen} to the port for socket-based failure detection. */
   public static final int WATCH_OFFSET = 100;
 
   /** How nodes find each other. */
@@ -28,7 +27,7 @@ public record ClusterConfig(
     /** The node has no peers. */
     record None() implements Discovery {}
 
-    /** The nodes' addresses are known; those of all, or of some that are always there. */
+    /** A static list of all nodes, or of some that are always up. */
     record Fixed(List<NodeAddress> members) implements Discovery {
 
       public Fixed {
@@ -36,29 +35,29 @@ public record ClusterConfig(
       }
     }
 
-    /** Each node writes its address into a directory that all of them see. */
+    /** Each node writes its address into a shared directory. */
     record Directory(Path path) implements Discovery {}
 
-    /** A name has every node's address: a headless service of Kubernetes. */
+    /** A DNS name that resolves to all nodes, such as a Kubernetes headless service. */
     record Dns(String name) implements Discovery {}
   }
 
   /** Mutual TLS 1.3. */
   public sealed interface Tls {}
 
-  /** By what the node's other doors are protected with. */
+  /** Uses the certificates of {@code server.tls}. */
   public record Shared(SSLContext context) implements Tls {}
 
   /**
-   * By files for the cluster alone.
+   * Uses key stores of its own.
    *
-   * @param keystore PKCS#12, with this node's key and certificate
-   * @param truststore PKCS#12, with the certificates that nodes' certificates are signed by
-   * @param password of both
+   * @param keystore PKCS#12 file with this node's key and certificate
+   * @param truststore PKCS#12 file with the authorities of the nodes' certificates
+   * @param password the password of both files
    */
   public record Stores(Path keystore, Path truststore, String password) implements Tls {
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
       return "Stores[keystore=%s, truststore=%s]".formatted(keystore, truststore);

@@ -26,9 +26,9 @@ import org.jgroups.util.TLS;
 import org.jgroups.util.TLSClientAuth;
 
 /**
- * The protocols of a cluster, bottom to top, every time and limit set on purpose: JGroups' own
- * defaults find a dead member after 40 seconds, encrypt nothing, limit no frame, and open a
- * multicast port for diagnostics.
+ * Builds the JGroups protocol stack, bottom to top, with explicit timeouts and limits. JGroups'
+ * defaults take 40 seconds to detect a dead member, encrypt nothing, allow any frame size and open
+ * a multicast port for diagnostics.
  */
 public final class ClusterStack {
 
@@ -61,17 +61,16 @@ public final class ClusterStack {
   }
 
   /**
-   * A channel that is not connected yet. Blocks while the node's own host name is resolved.
+   * Creates an unconnected channel. Blocks while it resolves the node's own host name.
    *
-   * @throws Exception if that host is unknown, or JGroups refuses the stack
+   * @throws Exception if that host is unknown or JGroups rejects the stack
    */
   public static JChannel channel(ClusterConfig config) throws Exception {
     return channel(config, List.of());
   }
 
   /**
-   * The same with protocols of the caller's between those that multicast and those that speak to
-   * one member: the place of a relay.
+   * Creates an unconnected channel with {@code relays} between the multicast and unicast protocols.
    */
   public static JChannel channel(ClusterConfig config, List<Protocol> relays) throws Exception {
     // The system's resolver also knows the hosts file.
@@ -131,8 +130,8 @@ public final class ClusterStack {
     tcp.tcpNodelay(true);
     tcp.setMaxLength(MAX_FRAME_BYTES);
     tcp.useVirtualThreads(true);
-    // One thread for all would wait half a second for each try to reach a member that is cut off,
-    // and with it everything that is meant for others.
+    // A single sender thread would delay all traffic by 500 ms for each attempt to connect to an
+    // unreachable member.
     tcp.setBundler(new PerDestinationBundler().useSingleSenderThread(false));
     tcp.getThreadPool().setMinThreads(0).setMaxThreads(MAX_THREADS);
     config.tls().ifPresent(tls -> protect(tcp.tls(), tls));

@@ -18,11 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The IP addresses of members. Host names are resolved at each call, because a name can get its
- * address, or another one, long after the node's start. Any thread.
+ * Resolves the members' host names on every call, because an address can appear or change long
+ * after the start. Thread-safe.
  *
- * <p>Lookups run on threads of their own: a silent DNS server delays a call by {@link #PATIENCE} at
- * most. A name that cannot be resolved keeps the addresses that it had.
+ * <p>Lookups run on their own threads, so a silent DNS server delays a call by {@link #PATIENCE} at
+ * most. A name that fails to resolve keeps its last addresses.
  */
 final class HostNames {
 
@@ -33,7 +33,7 @@ final class HostNames {
     InetAddress[] resolve(String host) throws UnknownHostException;
   }
 
-  /** How long a call waits for lookups. The next call gets what they find later. */
+  /** How long a call waits for lookups. Later results go to the next call. */
   static final Duration PATIENCE = Duration.ofMillis(500);
 
   private static final Logger log = LoggerFactory.getLogger(HostNames.class);
@@ -78,10 +78,10 @@ final class HostNames {
     private final NodeAddress member;
     private volatile List<PhysicalAddress> known = List.of();
 
-    /** Whether the log has a warning about this name. Touched by one lookup at a time. */
+    /** Whether a warning about this name was logged. Accessed by one lookup at a time. */
     private boolean isMissing;
 
-    /** The lookup that runs, or the last one. Guarded by this. */
+    /** The running or last lookup. Guarded by this. */
     private @Nullable CompletableFuture<Void> lookup;
 
     Host(NodeAddress member) {

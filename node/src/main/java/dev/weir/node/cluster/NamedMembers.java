@@ -7,8 +7,8 @@ import org.jgroups.protocols.TCPPING;
 import org.jgroups.util.Responses;
 
 /**
- * JGroups' discovery by a fixed list, with the list's names resolved at each discovery. TCPPING
- * itself resolves them once, and never finds a member whose name was unknown at that moment.
+ * A TCPPING that resolves its host names at each discovery. TCPPING itself resolves them once, and
+ * never finds a member whose name was unknown at that moment.
  */
 final class NamedMembers extends TCPPING {
 
@@ -17,7 +17,7 @@ final class NamedMembers extends TCPPING {
   NamedMembers(HostNames names) {
     this.names = names;
     this.initial_hosts_set_programmatically = true;
-    // On the wire it is TCPPING, which members of other versions run.
+    // Keeps TCPPING's protocol id, so that members of other versions understand it.
     setId(ClassConfigurator.getProtocolId(TCPPING.class));
   }
 

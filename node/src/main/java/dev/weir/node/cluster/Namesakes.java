@@ -12,7 +12,7 @@ public final class Namesakes {
 
   private Namesakes() {}
 
-  /** Where another member listens that has the name of the channel's own; any thread. */
+  /** Returns the address of another member with this channel's name, if any. Thread-safe. */
   public static Optional<String> of(JChannel channel) {
     View view = channel.getView();
     if (view == null) {

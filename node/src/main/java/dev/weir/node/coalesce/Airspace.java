@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** All flights of a node, and the fences of its channels. Any thread. */
+/** A node's flights and observed session tokens, by channel. Thread-safe through lock striping. */
 final class Airspace {
 
   private static final int STRIPES = 64;
@@ -29,12 +29,11 @@ final class Airspace {
     Arrays.setAll(stripes, i -> new Stripe(region, settings, idle, events));
   }
 
-  /** Reads that wait. */
   int waiters() {
     return waiters.get();
   }
 
-  /** Whether there is nothing that time could end or begin. Quick. */
+  /** Whether there is nothing to expire or start. Takes no lock. */
   boolean isQuiet() {
     for (Stripe stripe : stripes) {
       if (!stripe.isQuiet()) {
@@ -44,7 +43,7 @@ final class Airspace {
     return true;
   }
 
-  /** Flights that somebody waits for. */
+  /** Flights that have waiters. */
   int flights() {
     int flights = 0;
     for (Stripe stripe : stripes) {
@@ -53,7 +52,7 @@ final class Airspace {
     return flights;
   }
 
-  /** How many boarded the flight that most have boarded. */
+  /** The largest number of reads that joined one running flight. */
   int fullest() {
     int most = 0;
     for (Stripe stripe : stripes) {
@@ -62,12 +61,11 @@ final class Airspace {
     return most;
   }
 
-  /** Channels of which it is remembered what was witnessed. */
+  /** Channels whose observed tokens are remembered. */
   int channels() {
     return Arrays.stream(stripes).mapToInt(stripe -> stripe.remembered().size()).sum();
   }
 
-  /** Lets a read join a flight, or begin one. */
   <A extends Answer> Boarding<A> board(
       ChannelId channel, Waiter<A> waiter, Request<A> request, Call call, Moment now) {
     if (waiters.incrementAndGet() > settings.waiters()) {
@@ -83,7 +81,7 @@ final class Airspace {
     return boarding;
   }
 
-  /** A read that was alone has ended. */
+  /** Records the token of a read that ran outside any flight. */
   void witness(ChannelId channel, Token token) {
     int _ =
         stripe(channel)
@@ -95,7 +93,7 @@ final class Airspace {
                 });
   }
 
-  /** A write came to its end; how many flights take no newcomers any more. */
+  /** Seals the channel's flights after a write, and returns how many were newly sealed. */
   int seal(ChannelId channel, Optional<Token> token) {
     return stripe(channel)
         .with(
@@ -106,7 +104,7 @@ final class Airspace {
             });
   }
 
-  /** Lets a follower wait for the next flight of followers; whether it may. */
+  /** Adds a tail read to the next batch; false if it must run separately. */
   <A extends Answer> boolean gather(
       ChannelId channel, Waiter<A> waiter, History wanted, Call call, Moment now) {
     boolean gathers =
@@ -115,12 +113,12 @@ final class Airspace {
     return gathers;
   }
 
-  /** As {@link ChannelFlights#takeOff}. */
+  /** Creates the flights of the channel's batches that are ready. */
   List<Flight<?>> takeOff(ChannelId channel, long nowNanos) {
     return stripe(channel).takeOff(channel, nowNanos);
   }
 
-  /** A page from {@code place} did not reach the present. */
+  /** Records that one page cannot reach from before this id to the newest message. */
   void learn(ChannelId channel, MessageId place) {
     int _ =
         stripe(channel)
@@ -132,10 +130,7 @@ final class Airspace {
                 });
   }
 
-  /**
-   * The flights of all channels whose time to leave has come: of those who gathered, and second
-   * ones.
-   */
+  /** Creates the flights that are due in all channels: ready batches and hedges. */
   List<Flight<?>> takeOff(long nowNanos, RetryBudget budget) {
     List<Flight<?>> leaving = new ArrayList<>(0);
     for (Stripe stripe : stripes) {
@@ -146,7 +141,7 @@ final class Airspace {
     return leaving;
   }
 
-  /** Whom a success is for, now that it was witnessed. */
+  /** Records the answer's token and returns the waiters to complete. */
   <A extends Answer> List<Waiter<A>> succeed(
       ChannelId channel, Flight<A> flight, Optional<Token> token) {
     return counted(
@@ -159,12 +154,12 @@ final class Airspace {
                 }));
   }
 
-  /** Whom a failure is for. */
+  /** Returns the waiters to fail. */
   <A extends Answer> List<Waiter<A>> fail(ChannelId channel, Flight<A> flight) {
     return counted(stripe(channel).with(channel, flights -> flights.fail(flight)));
   }
 
-  /** As {@link ChannelFlights#takeOver}, of all channels. */
+  /** Applies {@link ChannelFlights#takeOver} to all channels. */
   void takeOver(long nowNanos, List<Waiter<?>> over) {
     for (Stripe stripe : stripes) {
       if (!stripe.isQuiet()) {

@@ -16,36 +16,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much of each channel this region's copies are known to have caught up with. A read of every
- * replica repairs what it finds different before it answers: so whatever had happened before it
- * began, and belongs on its page, is here from then on.
+ * Tracks how much of each channel the local replicas have caught up on. A read of all replicas
+ * repairs differences before it answers. Afterwards the local region has every earlier write within
+ * the range of that page.
  *
  * <pre>
  *                       from                          now
  *   ─────────────────────┼─────────────────────────────►     ids of a channel
- *      may lack something │ has all that happened before {@code after}
+ *        may lack writes │ has all writes before {@code after}
  * </pre>
  *
- * <p>Nothing is guessed, and no clock takes part. A channel that is forgotten costs its next reader
- * a read of all regions. Any thread.
+ * <p>No clock or estimate is involved. Evicting a channel costs one more read of all regions.
+ * Thread-safe.
  */
 final class CaughtUp {
 
   private static final float LOAD_FACTOR = 0.75f;
 
   /**
-   * The latest part of a channel, whole.
+   * The newest part of a channel, known to be complete locally.
    *
-   * @param look the read that found it so
-   * @param from the lowest id of it
+   * @param look the read that repaired it
+   * @param from its lowest id
    */
   private record Part(Look look, MessageId from) {}
 
   /**
-   * A read of every replica.
+   * A read of all replicas.
    *
-   * @param number grows with each that begins
-   * @param after what had happened in other regions before it began
+   * @param number increases in start order
+   * @param after remote session tokens that precede its start
    */
   record Look(long number, Tokens after) {}
 
@@ -54,10 +54,10 @@ final class CaughtUp {
   private long looks;
 
   /**
-   * Nothing is known yet.
+   * Creates an empty tracker.
    *
-   * @param region the number of this one
-   * @param maxChannels of so many it is remembered
+   * @param region the local region's number
+   * @param maxChannels how many channels are remembered
    */
   CaughtUp(int region, int maxChannels) {
     this.region = region;
@@ -71,8 +71,8 @@ final class CaughtUp {
   }
 
   /**
-   * From which id on whoever has seen these finds all of it here; empty if nowhere, or if more than
-   * that was asked for.
+   * The lowest id from which local replicas cover {@code seen}. Empty if unknown, or if the request
+   * reaches further back.
    */
   Optional<MessageId> from(Request<?> request, Tokens seen) {
     Part part = part(request);
@@ -84,7 +84,7 @@ final class CaughtUp {
         : Optional.of(part.from);
   }
 
-  /** False if it is certain that the answer depends on lower ids. */
+  /** False if the answer certainly depends on ids below {@code from}. */
   private static boolean mayBeWithin(MessageId from, Request<?> request) {
     return switch (request) {
       case Get get -> get.id().compareTo(from) >= 0;
@@ -99,12 +99,12 @@ final class CaughtUp {
     };
   }
 
-  /** Whether an answer to a request that might be did not depend on lower ids. */
+  /** Whether the answer turned out not to depend on ids below {@code from}. */
   static boolean isWithin(MessageId from, Answer answer) {
     return !(answer instanceof Page page) || lowest(page).compareTo(from) >= 0;
   }
 
-  /** A read of every replica begins, for those who have seen these. */
+  /** Registers the start of a read of all replicas. */
   Look look(Request<?> request, Tokens seen) {
     Part part = part(request);
     Tokens after = part == null ? Tokens.NONE : part.look.after;
@@ -117,7 +117,7 @@ final class CaughtUp {
     }
   }
 
-  /** It was answered. What a later one has found meanwhile stands. */
+  /** Records the range that a read repaired, unless a later read has already been recorded. */
   void found(Look look, Request<?> request, Answer answer) {
     if (!(request instanceof History history && answer instanceof Page page)) {
       return;
@@ -141,7 +141,7 @@ final class CaughtUp {
     }
   }
 
-  /** Whether a page below {@code id} leads further back without a gap. */
+  /** Whether a page below {@code id} extends the known range without a gap. */
   private static boolean joinsOn(Part known, MessageId id, MessageId lowest) {
     return id.compareTo(known.from) >= 0 && lowest.compareTo(known.from) < 0;
   }
@@ -157,7 +157,7 @@ final class CaughtUp {
     return new Tokens(seen.outside(region), false);
   }
 
-  /** Nothing from there to the page's newest message is missing from it. */
+  /** The lowest id down to which the page is complete. */
   private static MessageId lowest(Page page) {
     return page.older().map(Slice.Before::id).orElse(MessageId.MIN);
   }

@@ -19,13 +19,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is in the air for one channel, and what this node has witnessed of it: the fence. A flight
- * claims what was witnessed when it began; a read joins it only if that covers what the reader has
- * seen. Guarded by the lock of its stripe.
+ * One channel's flights, batches and observed session tokens. A flight claims the tokens observed
+ * before it started. A read joins it only if those claims cover the read's tokens. Guarded by the
+ * stripe's lock.
  */
 final class ChannelFlights {
 
-  /** Flights that may take each other's place: who has seen another region flies apart. */
+  /** Identifies interchangeable flights. Cross-region reads get separate flights. */
   private record Kind(Request<?> request, boolean abroad) {
 
     static Kind of(Flight<?> flight) {
@@ -37,18 +37,18 @@ final class ChannelFlights {
   private final FlightSettings settings;
   private final FlightEvents events;
 
-  /** The latest flight of each kind; slower ones of the same kind hang behind it. */
+  /** The newest flight for each key. Older ones are linked from it. */
   private final Map<Kind, Flight<?>> latest = new LinkedHashMap<>();
 
   private final Gatherings gatherings;
 
-  /** Of flights that are served here. Each place is taken until the flight's query has ended. */
+  /** For flights served by this node. */
   private final Places here;
 
-  /** Of flights that went to another node. There they may wait for a place among those here. */
+  /** For flights forwarded to a peer. Separate, because they may wait for a local slot there. */
   private final Places elsewhere;
 
-  /** Drawn by whatever begins or gathers, so that nothing waits for what came later. */
+  /** Orders flights and batches, so that none waits for a later one. */
   private long turns;
 
   private int waiters;
@@ -62,12 +62,12 @@ final class ChannelFlights {
     this.elsewhere = new Places(settings);
   }
 
-  /** Flights that somebody waits for. */
+  /** Flights that have waiters. */
   int size() {
     return inTheAir().size();
   }
 
-  /** How many boarded the flight that most have boarded, slower ones included. */
+  /** The largest number of reads that joined one running flight. */
   int fullest() {
     return inTheAir().stream().mapToInt(Flight::boarded).max().orElse(0);
   }
@@ -76,12 +76,12 @@ final class ChannelFlights {
     return latest.isEmpty() && gatherings.isEmpty() && here.isIdle() && elsewhere.isIdle();
   }
 
-  /** From here on whatever begins comes after this point. */
+  /** Records a token that all later flights may claim. */
   void witness(Token token) {
     witness.add(token);
   }
 
-  /** A write came to its end: nobody who asks from here on joins what is in the air. */
+  /** Seals all running flights after a write, and returns how many were newly sealed. */
   int seal() {
     int sealed = 0;
     for (Flight<?> flight : inTheAir()) {
@@ -92,7 +92,6 @@ final class ChannelFlights {
     return sealed;
   }
 
-  /** Lets a read join a flight, or begin one. */
   <A extends Answer> Boarding<A> board(
       Waiter<A> waiter, Request<A> request, Call call, Moment now) {
     if (waiters >= settings.waitersPerChannel()) {
@@ -110,10 +109,7 @@ final class ChannelFlights {
         : new Boarding.Alone<>(witness.claims(call, now.abroad()));
   }
 
-  /**
-   * Lets a read wait for a place, if it is of a request that has flights already, or if there are
-   * not too many different ones.
-   */
+  /** Queues a read for a slot, unless it would add too many distinct requests. */
   private <A extends Answer> boolean awaitPlace(
       Waiter<A> waiter, Request<A> request, Call call, Moment now) {
     Places places = places(now.here());
@@ -145,7 +141,7 @@ final class ChannelFlights {
         && joinLarger(waiter, request, wanted, call, now);
   }
 
-  @SuppressWarnings("unchecked") // A history's flight brings pages.
+  @SuppressWarnings("unchecked") // The flight of a History request yields a Page.
   private <A extends Answer> boolean joinLarger(
       Waiter<A> waiter, Request<A> request, History wanted, Call call, Moment now) {
     Flight<A> found = null;
@@ -167,7 +163,9 @@ final class ChannelFlights {
     return true;
   }
 
-  /** A follower whom nobody in the air can take along waits for those to land. */
+  /**
+   * Batches a tail read that no running flight can serve, until the running tail reads complete.
+   */
   private <A extends Answer> boolean gatherBehindOthers(
       Waiter<A> waiter, Request<A> request, Call call, Moment now) {
     return now.shares()
@@ -177,11 +175,8 @@ final class ChannelFlights {
         && gather(waiter, wanted, call, now);
   }
 
-  /**
-   * Lets a follower wait for the next flight of followers; not one who comes from so far back that
-   * no page from there reaches the present.
-   */
-  @SuppressWarnings("unchecked") // A history is answered by a page.
+  /** Adds a tail read to the next batch, unless it is more than a page behind. */
+  @SuppressWarnings("unchecked") // A History request yields a Page.
   <A extends Answer> boolean gather(Waiter<A> waiter, History wanted, Call call, Moment now) {
     if (gatherings.isFarBack(wanted)) {
       return false;
@@ -198,8 +193,8 @@ final class ChannelFlights {
   }
 
   /**
-   * The flights whose time has come: of those who have gathered, if all followers who came before
-   * have landed, and of those who wait for a place.
+   * Creates flights for tail batches whose predecessors have completed, and for batches that get a
+   * slot.
    */
   List<Flight<?>> takeOff(long nowNanos) {
     List<Flight<?>> leaving = new ArrayList<>(0);
@@ -230,10 +225,7 @@ final class ChannelFlights {
     return flight;
   }
 
-  /**
-   * Second flights for those who wait for slow ones, if nobody else has begun one: at most one for
-   * each, and so many as the budget pays for.
-   */
+  /** Creates at most one hedge for each slow flight, as far as the budget allows. */
   List<Flight<?>> second(long nowNanos, RetryBudget budget) {
     List<Flight<?>> slow = new ArrayList<>(0);
     for (Flight<?> flight : latest.values()) {
@@ -257,7 +249,7 @@ final class ChannelFlights {
     return second;
   }
 
-  /** From further back than this no page reaches the present. */
+  /** Records that one page cannot reach from before this id to the newest message. */
   void learn(MessageId place) {
     gatherings.learn(place);
   }
@@ -286,7 +278,7 @@ final class ChannelFlights {
         : Optional.of(Refusal.NOT_COVERED);
   }
 
-  /** Begins a flight, beside a slower one of the same request if there is any. */
+  /** Creates a flight. An older flight of the same request keeps running. */
   private <A extends Answer> Flight<A> lead(
       Waiter<A> waiter, Request<A> request, Call call, Moment now) {
     Flight<A> flight = new Flight<>(request, call.level(), witness.claims(call, now.abroad()), now);
@@ -314,7 +306,9 @@ final class ChannelFlights {
     waiters++;
   }
 
-  /** A query has ended well: whom that is for, also those who wait for slower ones of its kind. */
+  /**
+   * Ends a successful flight. Returns its waiters and those of older flights that it can replace.
+   */
   <A extends Answer> List<Waiter<A>> succeed(Flight<A> flight) {
     places(flight.here).giveBack();
     if (flight.isEnded()) {
@@ -334,7 +328,7 @@ final class ChannelFlights {
     return told;
   }
 
-  /** A query has failed: whom that is for; nobody, if a younger one may still bring the same. */
+  /** Ends a failed flight. Returns its waiters, unless a newer flight adopts them. */
   <A extends Answer> List<Waiter<A>> fail(Flight<A> flight) {
     places(flight.here).giveBack();
     if (flight.isEnded()) {
@@ -350,7 +344,7 @@ final class ChannelFlights {
     return left;
   }
 
-  /** Takes those out for whom it is too late; flights that nobody waits for any more end. */
+  /** Removes expired waiters and abandons flights that have none left. */
   void takeOver(long nowNanos, List<Waiter<?>> over) {
     int before = over.size();
     for (Flight<?> flight : inTheAir()) {
@@ -390,7 +384,7 @@ final class ChannelFlights {
     return flight.end();
   }
 
-  @SuppressWarnings("unchecked") // A request's flight brings its answer.
+  @SuppressWarnings("unchecked") // Equal requests have the same answer type.
   private <A extends Answer> @Nullable Flight<A> flightOf(Kind kind) {
     return (Flight<A>) latest.get(kind);
   }

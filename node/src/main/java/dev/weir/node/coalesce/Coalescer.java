@@ -29,22 +29,21 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets reads that are under way at the same time share one query, in three steps.
+ * Lets concurrent reads share one query, called a flight.
  *
  * <ol>
- *   <li>A read joins a flight that brings what it wants and began after everything that its reader
- *       has seen. Else it begins one.
- *   <li>When the flight's answer is there, everybody who waits for it gets the same one, or his
- *       part.
- *   <li>When a write has come to its end, the channel's flights are closed to newcomers before its
- *       writer hears of it.
+ *   <li>A read joins a flight that fetches its data and started after everything its session has
+ *       seen. Otherwise it leads a new flight.
+ *   <li>When the flight completes, each waiter gets the answer or its part of it.
+ *   <li>When a write ends, the channel's flights are sealed before the writer gets the response.
+ *       Only EVENTUAL reads join a sealed flight.
  * </ol>
  *
- * <p>Nothing is kept once it was told: neither answers nor failures nor absences.
+ * <p>Nothing is cached: no answer, failure or absence outlives its flight.
  */
 public final class Coalescer implements Room {
 
-  /** How long a flight may take in all; its waiters leave by their own deadlines before. */
+  /** Waiters expire earlier, by their own deadlines. */
   private static final Duration LIFE = Deadline.MAX;
 
   private static final Role[] ROLES = Role.values();
@@ -59,11 +58,11 @@ public final class Coalescer implements Room {
   private final RetryBudget seconds;
 
   /**
-   * A room before {@code next}.
+   * Creates the stage.
    *
-   * @param region the number of this node's region
-   * @param seconds of second flights; earned here only by flights that another node serves, as
-   *     those that are served here earn it where the database is asked
+   * @param region the local region's number
+   * @param seconds pays for hedges. Only forwarded flights deposit here; local ones deposit in the
+   *     failover stage
    */
   public Coalescer(
       Room next,
@@ -98,12 +97,15 @@ public final class Coalescer implements Room {
     return board(new Waiter<>(call), request, call, now(channel.get(), call, true));
   }
 
-  /** Flights that somebody waits for. */
+  /** Flights that have waiters. */
   public int flights() {
     return airspace.flights();
   }
 
-  /** How many boarded the flight that most have boarded; looks at all, so not for every second. */
+  /**
+   * The largest number of reads that joined one running flight. Scans all flights, so call it
+   * rarely.
+   */
   public int fullest() {
     return airspace.fullest();
   }
@@ -113,15 +115,14 @@ public final class Coalescer implements Room {
     return airspace.waiters();
   }
 
-  /** Channels of which it is remembered what was seen. */
+  /** Channels whose observed tokens are remembered. */
   int channels() {
     return airspace.channels();
   }
 
   /**
-   * Ends the waiting of those whose time is over or who are gone, and flights that nobody waits for
-   * any more; begins second ones beside those that are slow. To be called every few milliseconds,
-   * by whoever keeps time; does not block.
+   * Expires waiters, abandons flights without waiters, and starts due batches and hedges. Call it
+   * every few milliseconds. Does not block.
    */
   public void takeOver() {
     if (airspace.isQuiet()) {
@@ -152,7 +153,7 @@ public final class Coalescer implements Room {
     return false;
   }
 
-  /** A read that shares nothing. What it brings counts as seen all the same. */
+  /** Runs a read outside any flight. Its token is still observed. */
   private <A extends Answer> CompletionStage<Served<A>> alone(
       Request<A> request, ChannelId channel, Call call) {
     return next.pass(request, call)
@@ -236,9 +237,9 @@ public final class Coalescer implements Room {
   }
 
   /**
-   * Followers who did not find their part on the page: it ended before it came to them, so they
-   * leave together in the next flight, which reads from the present backwards; or it did not go
-   * back as far as to them, so each reads for itself.
+   * Retries tail reads whose part was not on the page. If the page ended too early, they form the
+   * next batch, which reads backwards from the newest message. If it did not reach back far enough,
+   * each runs its own request.
    */
   private <A extends Answer> void again(
       List<Waiter<A>> unserved, Flight<A> flight, Served<A> served) {

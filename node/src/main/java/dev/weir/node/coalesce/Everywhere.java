@@ -1,17 +1,17 @@
 package dev.weir.node.coalesce;
 
-/** Whether there is any use in asking every region's replicas. Any thread; nothing here blocks. */
+/** Decides whether reading all regions' replicas is worth trying. Thread-safe and non-blocking. */
 public interface Everywhere {
 
-  /** Whether to ask them; if so, how that goes is to be told. */
+  /** Whether to try. If true, the caller must report the outcome. */
   boolean mayBeAsked();
 
-  /** Whether they were given up: whoever waits for them waits in vain. */
+  /** Whether the circuit breaker is open, so pending reads should stop waiting. */
   boolean areLeft();
 
-  /** All of them answered, after so long. */
+  /** Reports that all replicas answered. */
   void answered(long nanos);
 
-  /** One of them did not answer, for so long. */
+  /** Reports that a replica did not answer. */
   void failed(long nanos);
 }

@@ -4,25 +4,25 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 
 /**
- * What is known to have happened before a read begins: a small version vector of one channel. Too
- * little knowledge costs a query, never a promise, so where there is no room the oldest is
- * forgotten; never what a reader brought. Pure functions.
+ * Pure functions on one channel's session tokens, which form a small version vector. A missing
+ * token costs a query but never consistency, so a full vector drops its oldest token. A reader's
+ * own tokens are never dropped.
  */
 final class Fence {
 
   private Fence() {}
 
-  /** What was witnessed, and this. */
+  /** Adds a token, evicting the oldest if the vector is full. */
   static Tokens remember(Tokens witnessed, Token token) {
     Tokens next = witnessed.and(token);
     if (!next.more()) {
       return next;
     }
-    // By order of arrival: a token from a clock that is ahead would never be the oldest by date.
+    // Evict by arrival: a token from a clock that is ahead would never be the oldest by time.
     return new Tokens(witnessed.listed().subList(1, Tokens.MAX), false).and(token);
   }
 
-  /** What a read that begins now comes after: what its reader brings, and what was witnessed. */
+  /** The reader's tokens plus as many observed tokens as fit. */
   static Tokens claims(Tokens witnessed, Tokens brought) {
     Tokens claims = new Tokens(brought.listed(), false);
     for (Token token : witnessed.listed()) {

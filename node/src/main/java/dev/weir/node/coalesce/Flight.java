@@ -12,32 +12,34 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read under way, and everybody who waits for it. Its query begins after it was made, and so
- * after everything that it claims.
+ * One running query and its waiters. The query starts after the flight is created, and thus after
+ * all its claims.
  *
- * <p>To the rooms behind it is the caller: gone when nobody waits any more. All but that is guarded
- * by its channel's lock.
+ * <p>Later stages see the flight as their caller, which is gone once no waiter is left. The caller
+ * methods are thread-safe; everything else is guarded by the stripe's lock.
  */
 final class Flight<A extends Answer> implements QueuedCaller {
 
   final Request<A> request;
   final ReadLevel level;
 
-  /** Its answer is not older than these, and its query says so wherever it is sent. */
+  /** The answer is at least as new as these tokens. They travel with the query. */
   final Tokens claims;
 
-  /** Whether it is served by this node, whatever any table says. */
+  /** Whether this node serves it, regardless of the range table. */
   final boolean here;
 
-  /** Whether its claims are partly another region's. */
+  /** Whether its claims include a remote region's tokens. */
   final boolean abroad;
 
-  /** Whether another region began it. */
+  /** Whether a remote region sent the read that leads it. */
   final boolean regional;
 
   final long bornNanos;
 
-  /** Its place among the channel's flights and gatherings; those who gathered keep theirs. */
+  /**
+   * Its order among the channel's flights and batches. A batch passes its number on to its flight.
+   */
   long turn;
 
   private List<Waiter<A>> waiters = new ArrayList<>(1);
@@ -46,21 +48,21 @@ final class Flight<A extends Answer> implements QueuedCaller {
   private boolean ended;
   private volatile boolean gone;
 
-  /** Whoever asked first. */
+  /** The first waiter's client. */
   private volatile Object client = this;
 
-  /** Whether other nodes sent all who wait or have waited. */
+  /** Whether all waiters so far were forwarded by peers. */
   private volatile boolean forwarded = true;
 
-  /** The latest deadline of all who wait or have waited. */
+  /** The latest deadline of all waiters so far. */
   private volatile long leavesAtNanos;
 
-  /** Whether its query waits for its turn at the database. */
+  /** Whether the query is queued in admission control. */
   private volatile boolean waits;
 
   private volatile long begunNanos;
 
-  /** The slower ones of the same request, that it may serve if it is done before them. */
+  /** An older flight of the same request, whose waiters this one may serve by finishing first. */
   private @Nullable Flight<A> elder;
 
   private @Nullable Flight<A> younger;
@@ -77,12 +79,11 @@ final class Flight<A extends Answer> implements QueuedCaller {
     this.leavesAtNanos = bornNanos;
   }
 
-  /** How another one begins beside it. */
   Moment again(long nowNanos) {
     return new Moment(nowNanos, here, true, abroad, regional);
   }
 
-  /** Takes the place of a flight of the same request that is still under way. */
+  /** Links this flight in front of a running flight of the same request. */
   void follow(Flight<A> slower) {
     elder = slower;
     slower.younger = this;
@@ -117,28 +118,27 @@ final class Flight<A extends Answer> implements QueuedCaller {
     boarded++;
   }
 
-  /** All who gathered for it. */
   void board(List<Waiter<A>> gathered) {
     gathered.forEach(this::board);
   }
 
-  /** Those whose own flight has failed. */
+  /** Takes over the waiters of a failed flight. */
   void takeAlong(List<Waiter<A>> stranded) {
     stranded.forEach(waiter -> staysUntil(waiter.deadlineNanos));
     waiters.addAll(stranded);
   }
 
-  /** How many ever came to it; not those whom it takes along. */
+  /** How many reads have joined in total, excluding adopted ones. */
   int boarded() {
     return boarded;
   }
 
-  /** Whether somebody waits for it, and it is the only one of its request. */
+  /** Whether it has waiters and no older flight of the same request is running. */
   boolean mayHaveSecond() {
     return !waiters.isEmpty() && elder == null;
   }
 
-  /** Whether nobody waits for it, nor for a slower one that it may overtake. */
+  /** Whether neither this flight nor an older one has waiters. */
   boolean isOfNoUse() {
     if (!waiters.isEmpty()) {
       return false;
@@ -159,20 +159,20 @@ final class Flight<A extends Answer> implements QueuedCaller {
     return sealed;
   }
 
-  /** Takes no more followers; whether it did before. */
+  /** Seals the flight, and returns whether it was open. */
   boolean seal() {
     boolean was = !sealed && !ended;
     sealed = true;
     return was;
   }
 
-  /** Whether what it brings is as good as what {@code other} would. */
+  /** Whether this flight's answer is valid for the waiters of {@code other}. */
   boolean replaces(Flight<?> other) {
     return claims.covers(new Tokens(other.claims.listed(), false))
         && level.compareTo(other.level) >= 0;
   }
 
-  /** Ends it, and gives back who waited. */
+  /** Unlinks the flight and returns its waiters. */
   List<Waiter<A>> end() {
     ended = true;
     if (younger != null) {
@@ -186,12 +186,11 @@ final class Flight<A extends Answer> implements QueuedCaller {
     return all;
   }
 
-  /** Lets those go for whom it is too late. */
   void takeOver(long nowNanos, List<Waiter<?>> over) {
     waiters.removeIf(waiter -> waiter.isOver(nowNanos) && over.add(waiter));
   }
 
-  /** Nobody waits any more. */
+  /** Signals to later stages that no waiter is left. */
   void abandon() {
     gone = true;
   }
@@ -201,7 +200,7 @@ final class Flight<A extends Answer> implements QueuedCaller {
     return gone;
   }
 
-  /** Whether its query has taken longer than this; the time before its turn does not count. */
+  /** Whether the query has run longer than {@code limit}, excluding queueing time. */
   boolean isSlow(long nowNanos, Duration limit) {
     return !waits && nowNanos - begunNanos > limit.toNanos();
   }

@@ -2,10 +2,10 @@ package dev.weir.node.coalesce;
 
 import dev.weir.messages.Explanation.Role;
 
-/** Told what happens to flights, for metrics. Quick; any thread. */
+/** Listener for coalescing metrics. Called on any thread; must be fast. */
 public interface FlightEvents {
 
-  /** Tells nobody. */
+  /** Ignores all events. */
   FlightEvents NONE =
       new FlightEvents() {
         @Override
@@ -24,18 +24,18 @@ public interface FlightEvents {
         public void abandoned() {}
       };
 
-  /** So many reads ended, in success or not. */
+  /** Reads completed, successfully or not. */
   void answered(Role role, int reads);
 
-  /** A read did not join a flight that was under way. */
+  /** A read could not join a running flight. */
   void refused(Refusal reason);
 
-  /** A write closed so many flights to newcomers. */
+  /** A write sealed this many flights. */
   void sealed(int flights);
 
-  /** A second flight began beside a slow one, for those who wait for that. */
+  /** A slow flight was hedged. */
   void hedged();
 
-  /** A flight's last waiter left before its answer came. */
+  /** A flight lost its last waiter before it completed. */
   void abandoned();
 }

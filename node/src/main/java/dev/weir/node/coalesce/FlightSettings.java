@@ -5,23 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The limits of flights: {@code flights.*} in a node's configuration.
+ * Coalescing limits: {@code flights.*} in the node's configuration.
  *
- * @param joinCutOff {@code flights.join-cut-off}: a flight older than this takes no more followers,
- *     so one that is slow does not become everybody's; 1 ms to 30 s
- * @param waitersPerFlight {@code flights.waiters-per-flight}: so many readers board a flight in
- *     all; one more begins another, or gathers for one; 1 to 1,000,000. Whose flight has failed is
- *     taken along by a later one that is under way, beyond this limit: a flight may come to carry
- *     all who wait for its channel
- * @param waitersPerChannel {@code flights.waiters-per-channel}: one more is refused as overload; 1
- *     to 1,000,000
- * @param waiters {@code flights.waiters}: of all channels; one more is refused as overload; 1 to
- *     10,000,000. Each takes about 300 bytes
- * @param flightsPerChannel {@code flights.per-channel}: that others may join at once. One read more
- *     waits for the next; one of too many different ones flies alone. Each counts until its query
- *     has ended; 1 to 10,000
- * @param channels {@code flights.channels}: idle channels of which it is remembered what was last
- *     seen of them; forgetting one costs queries, never a promise; 64 to 10,000,000
+ * @param joinCutOff an older flight accepts no more waiters, so a slow query delays few reads; 1 ms
+ *     to 30 s
+ * @param waitersPerFlight reads that may join one flight; further reads use another; 1 to
+ *     1,000,000. Waiters adopted from failed flights are exempt, so one flight may end up with all
+ *     of its channel's waiters
+ * @param waitersPerChannel further reads are refused as overload; 1 to 1,000,000
+ * @param waiters the same limit across all channels; 1 to 10,000,000. A waiter takes about 300
+ *     bytes
+ * @param flightsPerChannel concurrent flights, each counted until its query ends; 1 to 10,000.
+ *     Further reads wait for a slot, or run unshared if there are too many distinct requests
+ * @param channels idle channels whose observed tokens are remembered; 64 to 10,000,000. Eviction
+ *     costs queries but never consistency
  */
 public record FlightSettings(
     Duration joinCutOff,
@@ -31,14 +28,12 @@ public record FlightSettings(
     int flightsPerChannel,
     int channels) {
 
-  /** The latest time at which a read may join another that is under way. */
   public static final Duration MAX_JOIN_CUT_OFF = Duration.ofSeconds(30);
 
-  /** The limits if nothing else is said. */
   public static final FlightSettings DEFAULT =
       new FlightSettings(Duration.ofMillis(250), 20_000, 50_000, 200_000, 256, 16_384);
 
-  /** Checks everything at once. */
+  /** Reports all invalid values together. */
   public FlightSettings {
     List<String> problems = new ArrayList<>();
     if (joinCutOff.compareTo(Duration.ofMillis(1)) < 0

@@ -10,18 +10,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Those who follow a channel, each from a place of his own: what of another follower's page is
- * theirs. A page after an id misses nothing between that and its newest message, one since an id
- * nothing between its oldest message and the present. Pure functions.
+ * Pure functions that cut one tail read's answer out of another's page. A tail read asks for the
+ * messages after or since a cursor.
+ *
+ * <p>An {@code After} page is complete from its cursor to its newest message. A {@code Since} page
+ * is complete from its oldest message to the present.
  */
 final class Followers {
 
-  /** Some messages of a page, and the lowest id that nothing is missing down to. */
+  /** An index range of a page, and the lowest id down to which it is complete. */
   private record Run(int from, int to, MessageId seen) {}
 
   private Followers() {}
 
-  /** Where a follower comes from; empty for those who follow nothing. */
+  /** Empty if the request is no tail read. */
   static Optional<MessageId> placeOf(History wanted) {
     return switch (wanted.slice()) {
       case Slice.After(MessageId id) -> Optional.of(id);
@@ -30,7 +32,7 @@ final class Followers {
     };
   }
 
-  /** The earliest messages above a place that is not below the page's. */
+  /** The oldest messages above a cursor, which must not be below the page's cursor. */
   static Optional<Part> after(History asked, Page page, MessageId place, int limit) {
     int above = countAbove(page.messages(), place);
     boolean held =
@@ -45,7 +47,7 @@ final class Followers {
     return Optional.of(part(page, place, new Run(Math.max(0, above - limit), above, seen)));
   }
 
-  /** The latest messages above a place that is not below the page's. */
+  /** The newest messages above a cursor, which must not be below the page's cursor. */
   static Optional<Part> since(History asked, Page page, MessageId place, int limit) {
     int above = countAbove(page.messages(), place);
     boolean held =
@@ -59,7 +61,7 @@ final class Followers {
     return Optional.of(part(page, place, new Run(0, Math.min(above, limit), seen)));
   }
 
-  /** Whether the page holds everything above its own place. */
+  /** Whether the page holds every message above its own cursor. */
   private static boolean isWhole(History asked, Page page) {
     return page.messages().size() < asked.limit() && !page.partial();
   }
@@ -79,7 +81,7 @@ final class Followers {
         false);
   }
 
-  /** How many messages at the beginning of a page, newest first, are above an id. */
+  /** Counts the messages above an id. The list is sorted newest first. */
   private static int countAbove(List<Message> messages, MessageId id) {
     int low = 0;
     int high = messages.size();

@@ -13,8 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Where those leave a flight who listen on one thread. They are told there one after another, in as
- * few tasks as leave others their turn, and share nothing with other threads but the answer.
+ * Completes the waiters of one flight that belong to one thread. It works in bounded tasks, so
+ * other work can run in between. Only the answer is shared with other threads.
  */
 final class Gate<A extends Answer> implements Runnable {
 
@@ -24,7 +24,7 @@ final class Gate<A extends Answer> implements Runnable {
   private final Landing<A> landing;
   private final Whole whole;
 
-  /** What most get. */
+  /** The response for waiters that need neither a part nor an explanation. */
   private final Shared<A> all;
 
   private final List<Waiter<A>> waiters = new ArrayList<>();
@@ -41,12 +41,12 @@ final class Gate<A extends Answer> implements Runnable {
     waiters.add(waiter);
   }
 
-  /** Lets them go; from here on all this is their thread's. */
+  /** Hands this object over to the waiters' thread. */
   void open() {
     try {
       thread.execute(this);
     } catch (RejectedExecutionException e) {
-      // Nobody listens there any more, but requests are counted all the same.
+      // The thread has stopped, but in-flight counts must still be released.
       tellUpTo(waiters.size());
     }
   }
@@ -69,7 +69,7 @@ final class Gate<A extends Answer> implements Runnable {
     }
   }
 
-  /** No defect that one of them meets leaves the others waiting. */
+  /** An exception for one waiter must not leave the others waiting. */
   private void tell(Waiter<A> waiter) {
     try {
       Shared<A> share = shareOf(waiter);

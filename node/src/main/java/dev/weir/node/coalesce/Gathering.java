@@ -8,20 +8,17 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 
 /**
- * Followers of a channel who came while others like them were in the air, each from a place of his
- * own: they leave together in the next flight, which goes back as far as the furthest needs. So
- * however many there are, one flight is in the air and one gathers, as log writers commit in
- * groups.
+ * Tail reads that arrived while another tail read was running. They share the next flight, which
+ * reaches back to their lowest cursor. As in group commit, one flight runs while one batch fills.
  */
 final class Gathering extends Group<Page> {
 
-  /** Its place among the channel's flights and gatherings: it waits for none that came later. */
+  /** Its order among the channel's flights and batches. It waits only for earlier ones. */
   final long turn;
 
   private MessageId lowest;
   private boolean allTheSame = true;
 
-  /** A gathering of those who want something like {@code first}. */
   Gathering(History first, Moment now, long turn) {
     super(first, now);
     this.turn = turn;

@@ -8,14 +8,14 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Followers of one channel who wait for the next flight of followers, and who need not try: those
- * from so far back that no page reaches the present. Guarded by the channel's lock.
+ * One channel's batches of tail reads. Reads that are more than a page behind are not batched.
+ * Guarded by the stripe's lock.
  */
 final class Gatherings {
 
   private final FlightSettings settings;
 
-  /** Of each side of the border one that is not full, at most. */
+  /** At most one local and one cross-region batch have space left. */
   private final List<Gathering> all = new ArrayList<>(0);
 
   private MessageId tooFarBack = MessageId.MIN;
@@ -28,17 +28,17 @@ final class Gatherings {
     return all.isEmpty();
   }
 
-  /** From further back than this no page reaches the present. */
+  /** Records that one page cannot reach from before this id to the newest message. */
   void learn(MessageId place) {
     tooFarBack = place.compareTo(tooFarBack) > 0 ? place : tooFarBack;
   }
 
-  /** Whether this is a follower from so far back that no page from there reaches the present. */
+  /** Whether this is a tail read known to be more than a page behind. */
   boolean isFarBack(History wanted) {
     return Followers.placeOf(wanted).filter(place -> place.compareTo(tooFarBack) < 0).isPresent();
   }
 
-  /** Whether a follower's page from far back is full before it comes to what is wanted. */
+  /** Whether the running read's page will be full before it covers the wanted range. */
   boolean endsTooEarly(History flying, History wanted) {
     return flying.slice() instanceof Slice.After
         && isFarBack(flying)
@@ -46,10 +46,10 @@ final class Gatherings {
   }
 
   /**
-   * Whether followers have flights to wait for: those whose turn is not after {@code last}. Later
-   * ones do not count, because while people page forward there is always one. Nor do those that do
-   * not reach the present. A read that is to be served here waits for none that went to another
-   * node: that one may wait there for one of ours.
+   * Whether a tail read with a sequence number up to {@code last} is running. Later flights are
+   * ignored, because clients that page forward always keep one running. Flights that are more than
+   * a page behind are ignored too. A local read never waits for a forwarded flight, because two
+   * nodes could then wait for each other.
    */
   boolean waitFor(Collection<Flight<?>> inTheAir, Moment now, long last) {
     for (Flight<?> flight : inTheAir) {
@@ -67,9 +67,9 @@ final class Gatherings {
   }
 
   /**
-   * Where a follower may gather.
+   * Returns a batch with space left, creating one if needed.
    *
-   * @param turn of a new gathering
+   * @param turn the sequence number for a new batch
    */
   Gathering open(History wanted, Moment now, long turn) {
     for (Gathering gathering : all) {
@@ -82,7 +82,7 @@ final class Gatherings {
     return first;
   }
 
-  /** Those of now, in the order of their turns. */
+  /** A snapshot in sequence order. */
   List<Gathering> list() {
     return List.copyOf(all);
   }
@@ -91,7 +91,6 @@ final class Gatherings {
     all.remove(gathering);
   }
 
-  /** Lets those go for whom it is too late. */
   void takeOver(long nowNanos, List<Waiter<?>> over) {
     all.forEach(gathering -> gathering.takeOver(nowNanos, over));
   }

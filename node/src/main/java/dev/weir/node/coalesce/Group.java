@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Readers who wait for a flight that has not begun, and leave in it together. It begins after all
- * that any of them has seen. Guarded by the channel's lock.
+ * Reads that will share a flight that has not started yet. The flight claims the tokens of all of
+ * them. Guarded by the stripe's lock.
  */
 class Group<A extends Answer> {
 
@@ -23,7 +23,6 @@ class Group<A extends Answer> {
   private Tokens tokens = Tokens.NONE;
   private ReadLevel level = ReadLevel.EVENTUAL;
 
-  /** A group of those who want something like {@code first}. */
   Group(Request<A> first, Moment now) {
     this.first = first;
     this.bornNanos = now.nanos();
@@ -47,17 +46,16 @@ class Group<A extends Answer> {
     return waiters.size();
   }
 
-  /** How they leave. */
   Moment departure(long nowNanos) {
     return new Moment(nowNanos, here, true, abroad, regional);
   }
 
-  /** What to ask for all of them. */
+  /** The request that serves the whole batch. */
   Request<A> request() {
     return first;
   }
 
-  /** What none of them may miss. */
+  /** The union of the waiters' session tokens. */
   Tokens tokens() {
     return tokens;
   }
@@ -66,12 +64,10 @@ class Group<A extends Answer> {
     return level;
   }
 
-  /** Those who came, but for those for whom it is too late. */
   List<Waiter<A>> waiters() {
     return waiters;
   }
 
-  /** Lets those go for whom it is too late. */
   void takeOver(long nowNanos, List<Waiter<?>> over) {
     waiters.removeIf(waiter -> waiter.isOver(nowNanos) && over.add(waiter));
   }

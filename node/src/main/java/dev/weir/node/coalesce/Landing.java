@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** A flight's answer meets those who waited for it: all get the same one, or their part of it. */
+/** Distributes a flight's answer: each waiter gets all of it or its part. */
 final class Landing<A extends Answer> {
 
   private final Flight<A> flight;
@@ -36,8 +36,7 @@ final class Landing<A extends Answer> {
   }
 
   /**
-   * Lets everybody be told, each on the thread that he listens on, and gives back those whose part
-   * the answer turned out not to hold.
+   * Completes each waiter on its own thread. Returns the waiters whose part is not in the answer.
    */
   List<Waiter<A>> tell(List<Waiter<A>> told) {
     List<Waiter<A>> unserved = new ArrayList<>(0);
@@ -61,7 +60,7 @@ final class Landing<A extends Answer> {
     return new Gate<>(thread, this, served.answer(), receipt);
   }
 
-  /** Whether the answer holds what one asked for; notes which part of it that is. */
+  /** Whether the answer covers the waiter's request. Stores the matching part in the waiter. */
   private boolean isServed(Waiter<A> waiter) {
     if (waiter.request instanceof History wanted
         && flight.request instanceof History asked
@@ -72,12 +71,11 @@ final class Landing<A extends Answer> {
     return true;
   }
 
-  /** What one is told of how his answer came about. */
   Receipt receiptOf(Waiter<A> waiter) {
     return waiter.explained ? receipt.with(explanation(waiter)) : receipt;
   }
 
-  /** What this node did, and then, if another one was asked, what that did. */
+  /** This node's step, followed by the step of the node that the flight was sent to, if any. */
   private Explanation explanation(Waiter<A> waiter) {
     List<Step> steps = new ArrayList<>();
     List<Step> behind = served.receipt().explanation().map(Explanation::steps).orElse(List.of());

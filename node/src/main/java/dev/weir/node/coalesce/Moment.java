@@ -1,19 +1,17 @@
 package dev.weir.node.coalesce;
 
 /**
- * When and how a read boards.
+ * The circumstances in which a read joins or leads a flight.
  *
- * @param nanos on the ticker
- * @param here whether it is to be served by this node, whatever any table says
- * @param shares whether it takes its part of a larger answer; else only an answer of its own
- *     request
- * @param abroad whether its reader has seen another region, so that this region's word alone will
- *     not do
- * @param regional whether another region sent it: what it begins is less precious here
+ * @param nanos the ticker's time
+ * @param here whether this node must serve the read, regardless of the range table
+ * @param shares whether the read accepts part of a larger answer
+ * @param abroad whether the session has seen a remote region, so local replicas may not suffice
+ * @param regional whether a remote region sent the read, which lowers its flight's priority
  */
 record Moment(long nanos, boolean here, boolean shares, boolean abroad, boolean regional) {
 
-  /** The same for a read that takes only an answer of its own request. */
+  /** A copy for a read that joins only flights of an identical request. */
   Moment alone() {
     return new Moment(nanos, here, false, abroad, regional);
   }

@@ -16,9 +16,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The last room, where answers come from: gives each the token of its point in time. A write's is
- * drawn once it is kept, a read's once it has ended: whatever begins after that sees at least as
- * much. The point at which a read began would not do: what it has seen may be newer than that.
+ * Calls the store and stamps each answer with a session token. The token is drawn when the read or
+ * write ends, so anything that starts later sees at least as much. A read's start time would be
+ * wrong, because the read may see newer writes.
  */
 public final class Origin implements Room {
 
@@ -30,13 +30,13 @@ public final class Origin implements Room {
   private final Whereabouts whereabouts;
 
   /**
-   * The room before a store.
+   * Creates the stage.
    *
-   * @param region the number of the store's region
-   * @param incarnation of this node, which no other has or had
-   * @param sequence never gives the same number twice or a smaller one; near to microseconds since
-   *     1970, which tell how old a token is where numbers do not help
-   * @param consistency what a read of a level asks of the database
+   * @param region the local region's number
+   * @param incarnation unique to this run of this node
+   * @param sequence strictly increasing and close to Unix microseconds, so it also gives a token's
+   *     age
+   * @param consistency names the database consistency level for a read level
    */
   public Origin(
       Messages store,

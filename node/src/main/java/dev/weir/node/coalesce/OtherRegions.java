@@ -25,16 +25,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads for those who have seen another region: what they saw may not have come here yet. Unless it
- * is known to be here, the read asks every region, for half of the time that is left, or for so
- * long as that may take at most. If that fails, or is known to be of no use, they get what is here,
- * and are told what it may lack.
+ * Serves reads of sessions that have seen a remote region, whose writes may not have replicated
+ * yet. Unless the local replicas are known to have caught up, the read goes to all replicas. It
+ * waits for half its remaining time, up to a limit. On failure, or while the breaker is open, it
+ * returns local data marked as degraded.
  *
- * <p>What is bounded is the waiting, not the read: that goes on for as long as any, so that whoever
- * counts the statements that wait for other regions learns when one has its answer, and does not
- * take regions that are far away for regions that are gone.
+ * <p>Only the wait is cut short; the query keeps its full deadline. The store's limit on
+ * cross-region statements thus sees it complete, and does not mistake a distant region for a dead
+ * one.
  *
- * <p>Any thread may pass; {@link #keepTime} is to be called every few milliseconds by one.
+ * <p>Thread-safe. One thread calls {@link #keepTime} every few milliseconds.
  */
 public final class OtherRegions implements Room {
 
@@ -45,7 +45,7 @@ public final class OtherRegions implements Room {
   private final Duration limit;
   private final Ticker ticker;
 
-  /** A read of all regions that somebody waits for; whoever removes it from the set ends it. */
+  /** A read of all replicas. The thread that removes it from the set completes it. */
   private static final class Wait<A extends Answer> extends CompletableFuture<Served<A>> {
     private final long begunNanos;
     private final long mostNanos;
@@ -60,12 +60,11 @@ public final class OtherRegions implements Room {
   private final Set<Wait<?>> waits = new LinkedHashSet<>();
 
   /**
-   * A room before {@code next}.
+   * Creates the stage.
    *
-   * @param region the number of this node's region
-   * @param everywhere whether a STRONG read asks other regions, too
-   * @param channels of so many it is remembered that what was seen elsewhere is here
-   * @param limit how long asking the others may take at most
+   * @param region the local region's number
+   * @param channels how many channels' replication progress is remembered
+   * @param limit the longest wait for all replicas
    */
   public OtherRegions(
       Room next, int region, Everywhere everywhere, int channels, Duration limit, Ticker ticker) {
@@ -90,7 +89,7 @@ public final class OtherRegions implements Room {
         .orElseGet(() -> everywhere(request, call, elsewhere));
   }
 
-  /** What was seen elsewhere is here, from that id on. */
+  /** Reads local replicas, which have caught up on ids from {@code from} upwards. */
   private <A extends Answer> CompletionStage<Served<A>> here(
       Request<A> request, Call call, List<Token> elsewhere, MessageId from) {
     return next.pass(request, call.after(call.tokens().within(region)))
@@ -129,7 +128,7 @@ public final class OtherRegions implements Room {
     return wait;
   }
 
-  /** Whether somebody else has ended it; nobody else will. */
+  /** Claims the right to complete the read; true if another thread claimed it first. */
   private boolean isOver(Wait<?> wait) {
     synchronized (waits) {
       return !waits.remove(wait);
@@ -149,8 +148,7 @@ public final class OtherRegions implements Room {
   }
 
   /**
-   * Ends the waiting of those who have waited for long enough; and of all, once others have waited
-   * in vain so often that nobody else is to. Does not block.
+   * Fails reads that have waited too long, or all of them if the breaker is open. Does not block.
    */
   public void keepTime() {
     List<Wait<?>> over = new ArrayList<>(0);

@@ -10,15 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which pages hold the answers of other reads: the latest 25 are among the latest 50, and whoever
- * follows a channel from some message on finds his part in what another follower gets, who comes
- * from further back. Pure functions.
+ * Pure functions that find one read's answer in another read's page. The newest 25 messages are
+ * among the newest 50. A tail read's messages may be on a page with an older cursor.
  */
 final class Overlap {
 
   private Overlap() {}
 
-  /** Whether a page may hold what is wanted; sometimes only the page itself can tell. */
+  /** Whether the page may cover the wanted read. For tail reads, only the answer can confirm it. */
   static boolean mayHold(History page, History wanted) {
     Optional<MessageId> from = Followers.placeOf(page);
     Optional<MessageId> place = Followers.placeOf(wanted);
@@ -30,7 +29,7 @@ final class Overlap {
         : page.slice().equals(wanted.slice()) && wanted.limit() <= page.limit();
   }
 
-  /** The part of a page that is wanted; empty if it does not hold all of that. */
+  /** The wanted part of a page; empty if the page does not cover all of it. */
   static Optional<Part> part(History asked, Page page, History wanted) {
     return switch (wanted.slice()) {
       case Slice.After(MessageId after) -> Followers.after(asked, page, after, wanted.limit());
@@ -40,7 +39,7 @@ final class Overlap {
     };
   }
 
-  /** The newest ones of a page. */
+  /** The newest {@code limit} messages of a page. */
   private static Part first(Page page, int limit) {
     List<Message> messages = page.messages();
     if (messages.size() <= limit) {

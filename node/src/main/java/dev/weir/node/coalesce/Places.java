@@ -10,10 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many queries run for a channel's flights, and the reads that wait because there are as many
- * as there may be. A query counts until it has ended, whether or not its readers have left. Reads
- * that ask the same leave together, when a query has ended or the first of them has waited for the
- * cut-off. Guarded by the channel's lock.
+ * Limits a channel's concurrent flights and queues the excess reads. A flight holds its slot until
+ * its query ends, even without waiters. Identical reads form a batch, which starts when a slot is
+ * free or the join cut-off has passed. Guarded by the stripe's lock.
  */
 final class Places {
 
@@ -25,7 +24,6 @@ final class Places {
     this.settings = settings;
   }
 
-  /** Whether another flight may begin. */
   boolean areLeft() {
     return taken < settings.flightsPerChannel();
   }
@@ -38,20 +36,19 @@ final class Places {
     taken--;
   }
 
-  /** Whether no query runs and nobody waits. */
   boolean isIdle() {
     return taken == 0 && groups.isEmpty();
   }
 
-  /** How many flights it takes to serve those who wait. */
+  /** The number of flights needed to serve the queued reads. */
   int wanted() {
     return groups.size();
   }
 
   /**
-   * Lets a read wait with those that ask the same, or as the first of them; whether it does.
+   * Adds a read to a batch of identical reads; false if there is none.
    *
-   * @param mayBeFirst whether there may be another flight to wait for
+   * @param mayBeFirst whether a new batch may be created
    */
   <A extends Answer> boolean await(
       Waiter<A> waiter, Request<A> request, Call call, Moment now, boolean mayBeFirst) {
@@ -69,7 +66,7 @@ final class Places {
     return true;
   }
 
-  @SuppressWarnings("unchecked") // Who asks the same gets the same.
+  @SuppressWarnings("unchecked") // Equal requests have the same answer type.
   private <A extends Answer> @Nullable Group<A> groupOf(Request<A> request, Moment now) {
     for (Group<?> group : groups) {
       if (group.abroad == now.abroad()
@@ -81,7 +78,7 @@ final class Places {
     return null;
   }
 
-  /** Takes out those who are to leave now. */
+  /** Removes and returns the batches that may start. */
   List<Group<?>> leave(long nowNanos) {
     List<Group<?>> leaving = new ArrayList<>(0);
     for (Iterator<Group<?>> all = groups.iterator(); all.hasNext(); ) {
@@ -97,7 +94,6 @@ final class Places {
     return leaving;
   }
 
-  /** Lets those go for whom it is too late. */
   void takeOver(long nowNanos, List<Waiter<?>> over) {
     groups.forEach(group -> group.takeOver(nowNanos, over));
   }

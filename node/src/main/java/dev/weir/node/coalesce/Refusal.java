@@ -1,17 +1,17 @@
 package dev.weir.node.coalesce;
 
-/** Why a read did not join a flight that asks for what it wants. */
+/** Why a read could not join a running flight of the same request. */
 public enum Refusal {
-  /** A write came to its end after the flight began. */
+  /** A write ended after the flight started. */
   SEALED,
-  /** The reader has seen what the flight may have missed. */
+  /** The session has seen something that the flight may miss. */
   NOT_COVERED,
   /** The flight is older than the cut-off. */
   TOO_OLD,
-  /** The flight asks for less certainty. */
+  /** The flight has a weaker read level. */
   WEAKER,
-  /** The flight went to another node, and the read was sent here to be served here. */
+  /** The flight was forwarded to a peer, but this node must serve the read. */
   ELSEWHERE,
-  /** The flight has as many waiters as it may. */
+  /** The flight has reached its waiter limit. */
   FULL
 }

@@ -10,10 +10,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * Some of a node's channels, behind one lock: those with flights, and of the others so many as were
- * used last.
- */
+/** The channels that share one lock: all busy ones and the most recently used idle ones. */
 final class Stripe {
 
   private final Map<ChannelId, ChannelFlights> busy = new HashMap<>();
@@ -22,7 +19,7 @@ final class Stripe {
   private final FlightSettings settings;
   private final FlightEvents events;
 
-  /** Read without the lock, by whoever would find nothing to do. */
+  /** Read without the lock, to skip idle stripes. */
   private volatile boolean quiet = true;
 
   Stripe(int region, FlightSettings settings, int mostIdle, FlightEvents events) {
@@ -38,7 +35,7 @@ final class Stripe {
         };
   }
 
-  /** Works with one channel; {@code work} calls nobody. */
+  /** Runs {@code work} under the lock. It must not call other stages or complete futures. */
   synchronized <R> R with(ChannelId channel, Function<ChannelFlights, R> work) {
     ChannelFlights flights = busy.get(channel);
     boolean wasBusy = flights != null;
@@ -67,24 +64,23 @@ final class Stripe {
     }
   }
 
-  /** Whether no channel has flights or followers who gather. */
+  /** Whether no channel has flights or batches. */
   boolean isQuiet() {
     return quiet;
   }
 
-  /** As {@link ChannelFlights#takeOver}, of all channels. */
   synchronized void takeOver(long nowNanos, List<Waiter<?>> over) {
     withBusy(flights -> flights.takeOver(nowNanos, over));
   }
 
-  /** As {@link ChannelFlights#takeOff}; nobody gathers where nothing is in the air. */
+  /** Skips idle channels, which have no batches. */
   synchronized List<Flight<?>> takeOff(ChannelId channel, long nowNanos) {
     return busy.containsKey(channel)
         ? with(channel, flights -> flights.takeOff(nowNanos))
         : List.of();
   }
 
-  /** The flights of all channels whose time to leave has come. */
+  /** Collects the due batches and hedges of all channels. */
   synchronized void takeOff(long nowNanos, RetryBudget budget, List<Flight<?>> leaving) {
     withBusy(flights -> {
       leaving.addAll(flights.takeOff(nowNanos));
@@ -105,7 +101,6 @@ final class Stripe {
     quiet = busy.isEmpty();
   }
 
-  /** Flights of all channels that somebody waits for. */
   synchronized int flights() {
     int flights = 0;
     for (ChannelFlights channel : busy.values()) {
@@ -114,7 +109,6 @@ final class Stripe {
     return flights;
   }
 
-  /** As {@link ChannelFlights#fullest}, of all channels. */
   synchronized int fullest() {
     int most = 0;
     for (ChannelFlights channel : busy.values()) {
@@ -123,7 +117,6 @@ final class Stripe {
     return most;
   }
 
-  /** Channels that are remembered. */
   synchronized List<ChannelId> remembered() {
     List<ChannelId> all = new ArrayList<>(busy.keySet());
     all.addAll(idle.keySet());

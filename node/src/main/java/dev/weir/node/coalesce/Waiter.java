@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who waits for a flight: the stage that was handed out, and no more than is needed to end
- * it, for there may be ten thousand.
+ * A read that waits for a flight, and the future of its response. It is kept small, because a
+ * flight may have ten thousand.
  */
 final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
 
@@ -21,22 +21,20 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
   final Caller caller;
   final boolean explained;
 
-  /** Whether another node sent it, which asks again itself if this one fails. */
+  /** Whether a peer forwarded the read and will retry it on failure. */
   final boolean forwarded;
 
-  /** Both changed by boarding, under the channel's lock. */
+  /** Set with {@code joinedNanos} on joining, under the stripe's lock. */
   Role role = Role.LED;
 
   long joinedNanos;
 
-  /**
-   * What it asked and how, for one that gets its part of a larger answer and may have to ask again.
-   */
+  /** Kept with {@code call} for reads that expect part of a larger answer and may need a retry. */
   @Nullable Request<A> request;
 
   @Nullable Call call;
 
-  /** What of the answer it gets; empty for all. */
+  /** Its part of the answer; empty for the whole answer. */
   Optional<Part> part = Optional.empty();
 
   Waiter(Call call) {
@@ -46,7 +44,7 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
     this.forwarded = call.forwarded();
   }
 
-  /** Whether there is no use in going on waiting. */
+  /** Whether the deadline has passed or the caller is gone. */
   boolean isOver(long nowNanos) {
     return deadlineNanos - nowNanos <= 0 || caller.isGone();
   }

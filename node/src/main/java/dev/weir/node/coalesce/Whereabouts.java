@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Where a node stands: which channels are its own, and what it says of itself in explanations.
+ * A node's view of which node owns each channel.
  *
- * @param table that the node serves by
+ * @param table the node's current range table
  */
 public record Whereabouts(NodeId self, Supplier<Optional<RangeTable>> table) {
 
-  /** Whether requests of a channel are served by this node: it owns it, or knows of no owner. */
+  /** Whether this node owns the channel or has no range table yet. */
   boolean isHere(ChannelId channel) {
     Optional<RangeTable> now = table.get();
     return now.isEmpty() || now.get().ownerOf(channel).node().equals(self);
   }
 
-  /** A step of a read that was alone here. */
+  /** The explanation step of a read that ran unshared on this node. */
   Step step(ChannelId channel, String consistency) {
     Optional<RangeTable> now = table.get();
     return new Step(

@@ -6,24 +6,24 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 
 /**
- * What this node has witnessed of one channel. A read that begins now comes after all of it.
- * Guarded by the lock of the channel's stripe.
+ * The session tokens that this node has observed for one channel. A read that starts later comes
+ * after all of them. Guarded by the stripe's lock.
  */
 final class Witness {
 
   private final int region;
 
-  /** Of this region. */
   private Tokens witnessed = Tokens.NONE;
 
-  /** Of other regions, brought by their readers. Claimed for those alone: it costs more. */
+  /**
+   * Tokens of remote regions. Only cross-region reads claim them, because such claims cost more.
+   */
   private Tokens brought = Tokens.NONE;
 
   Witness(int region) {
     this.region = region;
   }
 
-  /** From here on whatever begins comes after this point. */
   void add(Token token) {
     if (token.region() == region) {
       witnessed = Fence.remember(witnessed, token);
@@ -32,12 +32,12 @@ final class Witness {
     }
   }
 
-  /** What a read that begins now comes after; nothing is promised to EVENTUAL reads. */
+  /** The claims of a flight that starts for this call. EVENTUAL reads claim nothing. */
   Tokens claims(Call call, boolean abroad) {
     return call.level() == ReadLevel.EVENTUAL ? Tokens.NONE : claims(call.tokens(), abroad);
   }
 
-  /** What a read that begins now comes after, if its readers bring {@code own}. */
+  /** The claims of a flight whose waiters bring {@code own}. Also records those tokens. */
   Tokens claims(Tokens own, boolean abroad) {
     Tokens claims = Fence.claims(witnessed, own);
     if (abroad) {

@@ -7,7 +7,7 @@ import dev.weir.node.text.Multiline;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Everything that is wrong with a configuration, at once. */
+/** Reports all problems of a configuration at once. */
 public final class ConfigException extends WeirException implements Multiline {
 
   private final transient List<Problem> problems;

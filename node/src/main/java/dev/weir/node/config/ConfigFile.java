@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A configuration file that was read.
+ * The content of a configuration file.
  *
- * @param name what to call it in error messages
+ * @param name the name for error messages
  * @param text YAML
  */
 public record ConfigFile(String name, String text) {

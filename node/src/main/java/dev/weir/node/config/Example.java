@@ -5,14 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A configuration that shows every key: as YAML to start from, and as values for programs. */
+/** Prints all keys, as a YAML template or as data. */
 public final class Example {
 
   private static final int INDENT = 2;
 
   private Example() {}
 
-  /** YAML in which every key has its default, below a comment that explains it. */
+  /** Returns YAML with every key at its default, each below its help text. */
   public static List<String> lines(List<Key<?>> keys) {
     List<String> lines = new ArrayList<>();
     lines.add("# A node's configuration. Every key is optional; what stands here is the default.");
@@ -34,7 +34,7 @@ public final class Example {
     return lines;
   }
 
-  /** The same for programs: name, default, what is allowed, meaning, variable. */
+  /** Returns each key's name, default, allowed values, help text and environment variable. */
   public static List<Map<String, String>> values(List<Key<?>> keys) {
     List<Map<String, String>> values = new ArrayList<>();
     for (Key<?> key : keys) {

@@ -1,12 +1,12 @@
 package dev.weir.node.config;
 
 /**
- * One mistake in the configuration.
+ * One problem in the configuration.
  *
- * @param key the setting that is wrong, or that does not exist
- * @param value what was found; secrets are never read from settings, so it may be shown
- * @param source where the value comes from: a file, the environment, a flag
- * @param allowed what to write instead
+ * @param key the invalid or unknown key
+ * @param value the value found; safe to show, because no key holds a secret
+ * @param source the file, the environment or the flags
+ * @param allowed advice on what to write instead
  */
 public record Problem(String key, String value, String source, String allowed) {
 

@@ -16,12 +16,14 @@ import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 
-/** Finds sections and settings that stand twice in a YAML text: only the last one would count. */
+/**
+ * Finds sections and keys that occur twice in a YAML file. The parser would keep only the last one.
+ */
 final class RepeatedKeys {
 
   private final ConfigFile file;
 
-  /** An anchor may lead back to a section that it stands in. */
+  /** Guards against cycles through YAML anchors. */
   private final Set<Node> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private final List<Problem> problems = new ArrayList<>();
@@ -38,7 +40,7 @@ final class RepeatedKeys {
         found.look(document, "");
       }
     } catch (YAMLException _) {
-      // Whoever reads the text says what is wrong with it.
+      // Settings reports the syntax error.
     }
     return found.problems;
   }

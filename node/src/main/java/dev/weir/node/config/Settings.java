@@ -20,16 +20,14 @@ import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * The settings of one node, merged from a YAML file, the environment and flags: a flag wins over
- * the environment, which wins over the file. Reading a key never throws; {@link #check} does, with
- * every problem met.
+ * The values of the config keys. Flags override the environment, which overrides the YAML file.
+ * Reading a key never throws; {@link #check} reports all problems at the end.
  */
 public final class Settings {
 
-  /** What the environment variables of settings begin with. */
   static final String VARIABLE_PREFIX = "WEIR_";
 
-  /** Variables of the launcher and the command line, which are no settings. */
+  /** Variables that belong to the launcher and the command line. */
   private static final Set<String> OTHER_VARIABLES =
       Set.of(
           "WEIR_CONTACT",
@@ -43,22 +41,22 @@ public final class Settings {
           "WEIR_HOME");
 
   /**
-   * What Kubernetes tells each pod of a Service called weir, or weir-something: {@code
-   * WEIR_SERVICE_HOST}, {@code WEIR_PORT_7400_TCP_ADDR} and the like.
+   * Variables that Kubernetes injects for a Service named weir or weir-something, such as {@code
+   * WEIR_SERVICE_HOST} and {@code WEIR_PORT_7400_TCP_ADDR}.
    */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(
           "WEIR_(\\w+_)?(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
               + "|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
 
-  /** Under a misspelt name there may be a password. */
+  /** Replaces the value of an unknown key, which might be a password. */
   private static final String HIDDEN = "***";
 
   private static final String ENVIRONMENT = "environment";
   private static final String FLAGS = "flags";
 
   /**
-   * SnakeYAML would print a repeated key unescaped, past the log. {@link RepeatedKeys} reports it.
+   * Silenced, because SnakeYAML prints a duplicate key unescaped. {@link RepeatedKeys} reports it.
    */
   private static final Logger YAML_LOG = Logger.getLogger("org.yaml.snakeyaml");
 
@@ -80,10 +78,9 @@ public final class Settings {
   /**
    * Merges the sources.
    *
-   * @param keys every key that exists; others in the sources are problems
-   * @param file what the file is called, and its YAML text
-   * @param environment the process's variables; only those that begin with {@code WEIR_} count
-   * @param flags key to value
+   * @param keys all declared keys; any other key in a source is a problem
+   * @param environment only variables that start with {@code WEIR_} are read
+   * @param flags values by key name
    */
   public static Settings of(
       List<Key<?>> keys,
@@ -122,9 +119,8 @@ public final class Settings {
   }
 
   /**
-   * The value of a key, or its default if nobody sets it.
-   *
-   * <p>A mistake is kept for {@link #check}; the key's default stands in for it meanwhile.
+   * Returns a key's value, or its default if it is unset. An invalid value is recorded for {@link
+   * #check} and yields the default.
    */
   public <T> T get(Key<T> key) {
     Optional<String> text = raw(key.name());
@@ -139,16 +135,18 @@ public final class Settings {
     return key.read().apply(key.fallback());
   }
 
-  /** Notes a problem that involves more than one key. */
+  /**
+   * Records a problem that the key's own parser cannot see, such as a conflict with another key.
+   */
   public void reject(Key<?> key, String allowed) {
     String value = raw(key.name()).orElse(key.fallback());
     problems.add(new Problem(key.name(), value, sourceOf(key.name()), allowed));
   }
 
   /**
-   * Ends the reading.
+   * Call after reading all keys.
    *
-   * @throws ConfigException with every problem met, if there was any
+   * @throws ConfigException if any problem was recorded
    */
   public void check() {
     if (!problems.isEmpty()) {
@@ -160,7 +158,7 @@ public final class Settings {
     return Optional.ofNullable(config.getRawValue(name)).or(() -> listed(name));
   }
 
-  /** What a YAML list says, whose entries have keys of their own. */
+  /** Joins the entries of a YAML list with commas. */
   private Optional<String> listed(String name) {
     List<String> entries = config.getIndexedProperties(name);
     return entries.isEmpty()

@@ -17,8 +17,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Keeps the words yes, no, on and off of a YAML text. YAML 1.1 reads them as true and false, so a
- * node in Norway would be of region "false".
+ * Quotes yes, no, on and off in YAML. YAML 1.1 reads them as booleans, which would turn the region
+ * {@code no} into "false".
  */
 final class YamlWords {
 
@@ -27,7 +27,7 @@ final class YamlWords {
 
   private YamlWords() {}
 
-  /** The same text with quotes around these words; unchanged if it is not YAML. */
+  /** Returns the text with these words quoted, or unchanged if it is not valid YAML. */
   static String quoted(String yaml) {
     YamlWords found = new YamlWords();
     try {

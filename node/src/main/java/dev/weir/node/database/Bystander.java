@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A child process that does not hear the keyboard. Ctrl-C goes to every process of a terminal; a
- * child that ended by itself would fail the requests that its parent is still answering. The shell
- * ignores SIGINT before it becomes the child, and a JVM leaves a signal alone that it finds
- * ignored.
+ * Wraps a command so that the child process ignores SIGINT.
  *
- * <p>The child also gets none of the environment's JVM options. They are meant for the parent: a
- * second collector, or an agent on the same port, would stop the child.
+ * <p>Ctrl-C reaches every process of a terminal. A child that exited on it would fail the requests
+ * that its parent is still serving. So a shell ignores the signal and then execs the child; a JVM
+ * keeps an ignored signal ignored.
+ *
+ * <p>The shell also unsets the environment's JVM options, which are meant for the parent. A second
+ * collector, or an agent on the same port, would stop the child.
  */
 public final class Bystander {
 
@@ -19,7 +20,9 @@ public final class Bystander {
 
   private Bystander() {}
 
-  /** The command, deaf to SIGINT; its process id is the command's own. SIGTERM works as ever. */
+  /**
+   * Returns the wrapped command. Its process id is the command's own, and SIGTERM works as usual.
+   */
   public static List<String> of(List<String> command) {
     List<String> deaf = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh"));
     deaf.addAll(command);

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Renders one member's cassandra.yaml: who and where it is from the spec, sizes from the {@code
- * tuning.yaml} resource, and the spec's own entries over both. Pure text, no files written.
+ * Renders a member's cassandra.yaml. Identity and addresses come from the spec, and sizes from the
+ * resource {@code tuning.yaml}. The spec's own entries override both.
  */
 final class CassandraYaml {
   /** Distance between the tokens of the data centers: tokens must be distinct in the whole ring. */
@@ -45,7 +45,7 @@ final class CassandraYaml {
         .collect(joining());
   }
 
-  /** The text of a file that lies beside this class in the jar. */
+  /** Reads a resource of this package. */
   static String resource(String name) {
     try (InputStream file = CassandraYaml.class.getResourceAsStream(name)) {
       if (file == null) {
@@ -58,8 +58,8 @@ final class CassandraYaml {
   }
 
   /**
-   * Cuts the ring evenly among the members of each data center, so that ownership is the same on
-   * every machine; each data center's tokens lie a step beside the first one's.
+   * Divides the ring evenly among a data center's members, so that ownership is reproducible. Each
+   * data center is offset by {@link #DATA_CENTER_STEP}.
    */
   private static long initialToken(DatabaseSpec spec, Member member) {
     List<String> dataCenters = spec.members().stream().map(Member::dataCenter).distinct().toList();
@@ -87,7 +87,9 @@ final class CassandraYaml {
     }
   }
 
-  /** An empty value takes the entry out: some of Cassandra's exclude one another. */
+  /**
+   * An empty value removes the entry, because some of Cassandra's settings are mutually exclusive.
+   */
   private static void override(Map<String, String> entries, String key, String value) {
     if (value.isEmpty()) {
       entries.remove(key);

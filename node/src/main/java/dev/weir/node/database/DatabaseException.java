@@ -4,25 +4,22 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.text.Multiline;
 
-/**
- * The embedded database cannot do what was asked. The message says what is in the way and what to
- * do about it.
- */
+/** A failure of the embedded database. The message gives the cause and the remedy. */
 public final class DatabaseException extends WeirException implements Multiline {
 
-  /** What went wrong, for programs. */
+  /** The kind of failure. */
   public enum Reason {
-    /** Another process listens where a member wants to. Free the port or choose another address. */
+    /** Another process listens on a member's port. */
     PORT_TAKEN,
-    /** Another process works in a member's directory. Stop it or choose another directory. */
+    /** Another process uses a member's directory. */
     DIRECTORY_TAKEN,
     /** Cassandra's jars are not where the build puts them. Build first. */
     JARS_MISSING,
-    /** A member's process ended before the cluster was ready. Its log says why. */
+    /** A member exited before the cluster was ready. Its log has the cause. */
     DIED_AT_START,
-    /** The cluster was not ready within the start limit. A less busy machine may do. */
+    /** The cluster was not ready within the start limit. */
     START_TOO_SLOW,
-    /** A file or process could not be made. */
+    /** A file or process could not be created. */
     SYSTEM_REFUSED,
     /** The member is not running. */
     NOT_RUNNING,
@@ -42,7 +39,7 @@ public final class DatabaseException extends WeirException implements Multiline 
     this.reason = reason;
   }
 
-  /** What went wrong, more exactly than {@link #code()} says it. */
+  /** Returns a more specific cause than {@link #code()}. */
   public Reason reason() {
     return reason;
   }

@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a database member again whose process has ended, as soon as its disk has room.
+ * Restarts a database member that has exited, as soon as its disk has free space.
  *
- * <p>A full disk is the usual reason: Cassandra cannot go on after a write to its log has failed.
+ * <p>A full disk is the usual cause: Cassandra stops after a failed write to its commit log.
  */
 public final class DatabaseRestarter implements AutoCloseable {
 
@@ -18,7 +18,7 @@ public final class DatabaseRestarter implements AutoCloseable {
   private static final long LOOK_MILLIS = 1_000;
   private static final long STOP_SECONDS = 30;
 
-  /** The database's log takes so much, at most. */
+  /** The maximum size of the commit log. */
   private static final long LEAST_FREE_MEGABYTES = 64;
 
   private final EmbeddedCassandra database;
@@ -27,7 +27,7 @@ public final class DatabaseRestarter implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("database-restarter").factory());
 
-  /** What was logged last: the same is not said each second. */
+  /** Keeps the same error from being logged each second. */
   private String said = "";
 
   private DatabaseRestarter(EmbeddedCassandra database, String member) {
@@ -35,7 +35,7 @@ public final class DatabaseRestarter implements AutoCloseable {
     this.member = member;
   }
 
-  /** Looks after a member that runs, until it is closed; closed before the database is. */
+  /** Starts watching a running member. Close the restarter before the database. */
   public static DatabaseRestarter of(EmbeddedCassandra database, String member) {
     DatabaseRestarter restarter = new DatabaseRestarter(database, member);
     var _ =
@@ -73,7 +73,7 @@ public final class DatabaseRestarter implements AutoCloseable {
     }
   }
 
-  /** Ends a start that is under way, too. */
+  /** Also interrupts a restart in progress. */
   @Override
   public void close() {
     thread.shutdownNow();

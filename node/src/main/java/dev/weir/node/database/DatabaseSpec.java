@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What database to run: its members, and the directory that keeps their data between runs.
+ * Describes an embedded database: its members and its data directory.
  *
- * @param clusterName kept in the data; a restart under another name is refused by Cassandra
- * @param members at least one and at most {@link #MAX_MEMBERS}, all of them seeds. The list is part
- *     of the data too: a restart names the same members in the same order
+ * @param clusterName stored with the data; Cassandra refuses to restart under another name
+ * @param members 1 to {@link #MAX_MEMBERS}, all of them seeds. A restart must list the same members
+ *     in the same order.
  * @param directory gets one directory per member: {@code <name>/data}, {@code conf}, {@code logs}
  * @param tuning sizes and limits
  */
 public record DatabaseSpec(
     String clusterName, List<Member> members, Path directory, DatabaseTuning tuning) {
-  /** More members than this do not start within any patience on one machine. */
+  /** More members take too long to start on one machine. */
   public static final int MAX_MEMBERS = 16;
 
   public DatabaseSpec {
@@ -38,7 +38,6 @@ public record DatabaseSpec(
     this(clusterName, members, directory, DatabaseTuning.DEFAULT);
   }
 
-  /** The same database, tuned otherwise. */
   public DatabaseSpec with(DatabaseTuning other) {
     return new DatabaseSpec(clusterName, members, directory, other);
   }

@@ -5,15 +5,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Sizes, limits and settings of the embedded database, the same for all of its members.
+ * Sizes, limits and settings that apply to every member of an embedded database.
  *
  * @param heapMegabytes each member's heap limit, 256 to 31,000; a JVM takes about 60 MB on top
- * @param fullCompiler whether the JVM may use its optimising compiler: slower starts, steadier and
- *     higher throughput; for benchmarks
- * @param startLimit from launch to a cluster that is ready; over it the start fails
- * @param stopLimit how long an orderly stop may take before the process is killed
- * @param yaml entries of cassandra.yaml that replace or join Weir's, value as it stands in the
- *     file, or empty to take the entry out; the last word
+ * @param fullCompiler enables the optimising compiler, for benchmarks: slower starts, but higher
+ *     and steadier throughput
+ * @param startLimit the start fails if the cluster is not ready within this time
+ * @param stopLimit a member is killed if its graceful stop takes longer
+ * @param yaml overrides for cassandra.yaml, with values in YAML syntax; an empty value removes the
+ *     entry
  */
 public record DatabaseTuning(
     int heapMegabytes,
@@ -21,7 +21,7 @@ public record DatabaseTuning(
     Duration startLimit,
     Duration stopLimit,
     Map<String, String> yaml) {
-  /** Small and quick to start: what the demo, the drills and the tests run on. */
+  /** Small and quick to start, for the demo, the drills and the tests. */
   public static final DatabaseTuning DEFAULT =
       new DatabaseTuning(384, false, Duration.ofMinutes(3), Duration.ofSeconds(20), Map.of());
 
@@ -34,19 +34,18 @@ public record DatabaseTuning(
     yaml = Map.copyOf(yaml);
   }
 
-  /** The same with the optimising compiler and this heap. */
+  /** Returns a copy with the optimising compiler and this heap. */
   public DatabaseTuning forBenchmarks(int heapMegabytes) {
     return new DatabaseTuning(heapMegabytes, true, startLimit, stopLimit, yaml);
   }
 
-  /** The same with one more entry of cassandra.yaml. */
+  /** Returns a copy with one more override for cassandra.yaml. */
   public DatabaseTuning withYaml(String key, String value) {
     var more = new LinkedHashMap<>(yaml);
     more.put(key, value);
     return new DatabaseTuning(heapMegabytes, fullCompiler, startLimit, stopLimit, more);
   }
 
-  /** The same with another limit for starting. */
   public DatabaseTuning withStartLimit(Duration limit) {
     return new DatabaseTuning(heapMegabytes, fullCompiler, limit, stopLimit, yaml);
   }

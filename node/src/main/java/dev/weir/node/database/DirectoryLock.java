@@ -16,17 +16,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Keeps two database processes out of one directory. The child holds the lock for its whole life,
- * since an orphan outlives its parent, and its ports are free long before its last table is
- * flushed; the parent looks before it launches. The lock file names the holder and the holder's
- * parent.
+ * Keeps two database processes from sharing a directory.
+ *
+ * <p>The child holds the lock until it exits, and the parent checks it before a launch. Checking
+ * ports is not enough: an orphan frees them long before its last flush. The lock file holds the
+ * process ids of the child and its parent.
  */
 final class DirectoryLock {
   private DirectoryLock() {}
 
   /**
-   * Throws {@link Reason#DIRECTORY_TAKEN} if another process works in the directory. An orphan,
-   * whose parent is gone, is about to leave and is waited for.
+   * Throws {@link Reason#DIRECTORY_TAKEN} if another process uses the directory. Waits first if
+   * that process is an orphan, because orphans exit by themselves.
    */
   static void requireFree(MemberDirectory directory, Duration patience) {
     try {
@@ -87,7 +88,7 @@ final class DirectoryLock {
       } catch (InterruptedException e) {
         throw Waiting.interrupted("process " + pid + " is gone", e);
       } catch (ExecutionException | TimeoutException | NoSuchElementException e) {
-        // Whether it is gone is seen at the lock.
+        // The caller checks the lock again.
       }
     }
   }

@@ -12,17 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running Cassandra cluster on this machine: one or many members in one or many data centers,
- * each a child process with its data in a directory of its own, so that the next start finds it.
+ * A Cassandra cluster on this machine, with one or more data centers. Each member is a child
+ * process, and its data survives restarts.
  *
- * <p>What {@link #start} returns is ready: every member serves CQL, sees every other one alive and
- * can tell a driver about it. No process outlives this one, however it ends: a child whose parent
- * is gone flushes and leaves within ten seconds.
+ * <p>When {@link #start} returns, every member serves CQL, sees all others alive and lists them to
+ * drivers. If this process dies, each child flushes and exits within ten seconds.
  */
 public final class EmbeddedCassandra implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCassandra.class);
 
-  /** How long the orphan of a run that was killed may take to leave: its own limit and a little. */
+  /** How long to wait for the orphan of a killed run: its own limit plus a margin. */
   private static final Duration ORPHAN_LIMIT = Duration.ofSeconds(12);
 
   private final DatabaseSpec spec;
@@ -35,9 +34,8 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Makes what is made once per JDK and Cassandra version: the launcher jar and the start-up cache,
-   * half a minute of work. Idempotent, and safe from several processes at once; {@link #start}
-   * calls it too.
+   * Builds the launcher jar and the start-up cache, which takes half a minute once per JDK and
+   * Cassandra version. Idempotent, and safe across processes. {@link #start} does this too.
    */
   public static void prepare(Installation installation) {
     var _ = StartupCache.provide(installation);
@@ -67,17 +65,16 @@ public final class EmbeddedCassandra implements AutoCloseable {
     return database;
   }
 
-  /** The database's spec. */
   public DatabaseSpec spec() {
     return spec;
   }
 
-  /** Where drivers connect, in the spec's order, whether the member runs or not. */
+  /** Returns the CQL addresses of all members, running or not, in the spec's order. */
   public List<InetSocketAddress> contactPoints() {
     return spec.members().stream().map(Member::contactPoint).toList();
   }
 
-  /** Where drivers of one data center connect. */
+  /** Returns the CQL addresses of one data center. */
   public List<InetSocketAddress> contactPoints(String dataCenter) {
     return spec.members().stream()
         .filter(member -> member.dataCenter().equals(dataCenter))
@@ -90,16 +87,12 @@ public final class EmbeddedCassandra implements AutoCloseable {
     return running(name).pid();
   }
 
-  /** Whether the member's process runs. */
   public boolean isRunning(String name) {
     MemberProcess process = processes.get(member(name).name());
     return process != null && process.isAlive();
   }
 
-  /**
-   * Stops one member in good order: it flushes, tells the others, and exits. Nothing to do if it
-   * does not run.
-   */
+  /** Stops a member gracefully, if it runs: it flushes, notifies the others, and exits. */
   public void stop(String name) {
     if (isRunning(name)) {
       MemberProcess process = running(name);
@@ -108,7 +101,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
     }
   }
 
-  /** Kills one member's process (SIGKILL), as a crash would; returns when it is gone. */
+  /** Kills a member (SIGKILL) and waits for its exit. */
   public void kill(String name) {
     running(name).kill();
   }
@@ -125,9 +118,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
     awaitCluster();
   }
 
-  /**
-   * Stops all members together, in good order; whoever takes longer than the stop limit is killed.
-   */
+  /** Stops all members gracefully, in parallel. A member that exceeds the stop limit is killed. */
   @Override
   public void close() {
     List<MemberProcess> stopping =
@@ -155,8 +146,8 @@ public final class EmbeddedCassandra implements AutoCloseable {
   }
 
   /**
-   * Two rounds: all serve CQL and say who they are; then each sees exactly these, not an earlier
-   * run's.
+   * Waits until all members serve CQL and report their identity, then until each sees all those
+   * identities. The generation in an identity rules out gossip from an earlier run.
    */
   private void awaitCluster() {
     List<MemberProcess> alive = processes.values().stream().filter(MemberProcess::isAlive).toList();

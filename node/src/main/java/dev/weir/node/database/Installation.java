@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where Cassandra's jars are, and where things made from them once (launcher jar, start-up cache)
- * are kept.
+ * Locates Cassandra's jars, and the directory for the launcher jar and the start-up cache.
  *
  * @param jars the directory that the build fills with Cassandra and its libraries
- * @param cache may be deleted at any time that no database starts; shared between processes
+ * @param cache shared between processes; may be deleted unless a database is starting
  */
 public record Installation(Path jars, Path cache) {
   /** The system property that names Weir's home: the project's root directory. */
@@ -40,7 +39,7 @@ public record Installation(Path jars, Path cache) {
         WorkDirectories.writable(target.resolve("cassandra-launcher")));
   }
 
-  /** Cassandra's jars, sorted: their order is part of what the start-up cache is valid for. */
+  /** Returns Cassandra's jars, sorted, because the start-up cache depends on their order. */
   List<Path> sortedJars() {
     if (Files.isDirectory(jars)) {
       try (Stream<Path> files = Files.list(jars)) {

@@ -21,7 +21,7 @@ record Launcher(Path jar, Optional<Path> startupCache) {
       command.add("-XX:TieredStopAtLevel=1");
     }
     command.add("--sun-misc-unsafe-memory-access=allow");
-    // A database that ran out of memory ends, and says so, rather than linger half alive.
+    // An exit is easier to diagnose than a database that half works.
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-XX:ErrorFile=" + directory.logs().resolve("hs_err.log"));
     startupCache.ifPresent(cache -> command.add("-XX:AOTCache=" + cache));
@@ -42,8 +42,8 @@ record Launcher(Path jar, Optional<Path> startupCache) {
   }
 
   /**
-   * Cassandra's waits are made for data centers, not for one machine. A ring delay of zero, the
-   * usual advice, lets members that start together form two clusters; two seconds do not.
+   * Shortens Cassandra's start-up waits for a single machine. The ring delay stays at 2 s: with
+   * zero, members that start together can form two clusters.
    */
   private static List<String> quickGossip() {
     return List.of(

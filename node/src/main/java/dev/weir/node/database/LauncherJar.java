@@ -25,13 +25,14 @@ import java.util.jar.Manifest;
 import org.apache.cassandra.security.ThreadAwareSecurityManager;
 
 /**
- * The small jar that a member's JVM is started with: {@code java -jar} it, and its manifest brings
- * Cassandra's class path and the module openings that Cassandra needs. It holds the child's main
- * class and the stand-in, which must come before Cassandra's own class. One flat list of jars and
- * no directory is also what the JVM's start-up cache asks for.
+ * The small jar that starts a member with {@code java -jar}.
+ *
+ * <p>Its manifest supplies Cassandra's class path and opens the modules that Cassandra needs. It
+ * holds the child's main class and the security manager's stand-in, which must precede Cassandra's
+ * own class. The JVM's start-up cache also requires a class path without directories.
  *
  * @param path the jar
- * @param key changes when the JDK, a jar of Cassandra's or a class in here changes
+ * @param key changes with the JDK, Cassandra's jars and the classes in this jar
  */
 record LauncherJar(Path path, String key) {
   private static final String EXPORTS =
@@ -90,8 +91,8 @@ record LauncherJar(Path path, String key) {
   }
 
   /**
-   * The jar as seen from the launcher jar. The JVM's start-up cache takes no other form: of a class
-   * path of absolute URLs it keeps nothing, without an error.
+   * Returns the path relative to the launcher jar. With absolute URLs, the start-up cache silently
+   * omits the classes.
    */
   private static String relative(Path directory, Path jar) {
     try {
@@ -102,8 +103,8 @@ record LauncherJar(Path path, String key) {
   }
 
   /**
-   * What the start-up cache is valid for: the exact JDK, and every jar by path, size and time, as
-   * the JVM checks them.
+   * Hashes what the start-up cache depends on: the exact JDK, and each jar's path, size and
+   * modification time.
    */
   static String key(List<Path> sortedJars, Manifest manifest, Map<String, byte[]> classes)
       throws IOException {

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A process that listens on a TCP port, found through Linux's {@code /proc} so that an error can
- * name it. Elsewhere, or without the right to look, nobody is found.
+ * The process that listens on a TCP port, for error messages. Found through {@code /proc}, so only
+ * on Linux and with permission.
  *
- * @param pid the process's id
- * @param command its command line, arguments separated by blanks
+ * @param pid the process id
+ * @param command its command line, arguments separated by spaces
  */
 record Listener(long pid, String command) {
   private static final String LISTENING = "0A";
@@ -53,7 +53,7 @@ record Listener(long pid, String command) {
     return found;
   }
 
-  /** The kernel prints addresses as little-endian words; all zeros listens everywhere. */
+  /** The kernel prints addresses as little-endian words; all zeros is the wildcard address. */
   private static boolean covers(String local, String address) {
     String host = local.substring(0, local.indexOf(':'));
     byte[] bytes = InetAddress.ofLiteral(address).getAddress();

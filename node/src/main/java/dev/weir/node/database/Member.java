@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One node of the embedded database: its name (also its directory's), where it listens, and where
- * it stands in the ring's topology.
+ * One Cassandra node of the embedded database.
  *
- * @param name lower-case letters, digits and dashes; unique in its database
+ * @param name lower-case letters, digits, - and _; unique in its database, and the name of its
+ *     directory
  * @param address a literal IP address; all of 127/8 works on Linux without any set-up
  * @param cqlPort where drivers connect
  * @param storagePort where the other members connect
- * @param dataCenter the data center's name, which drivers must give as their local one
+ * @param dataCenter the name that drivers give as their local data center
  * @param rack the rack's name
- * @param namespace the network namespace that it runs in, empty for this process's own; needs root,
- *     and nobody else who listens there
+ * @param namespace the network namespace to run in; empty for this process's. A namespace needs
+ *     root, and its ports are assumed to be free.
  */
 public record Member(
     String name,
@@ -27,10 +27,10 @@ public record Member(
     String dataCenter,
     String rack,
     Optional<String> namespace) {
-  /** Cassandra's own port for CQL. */
+  /** Cassandra's default CQL port. */
   public static final int CQL_PORT = 9042;
 
-  /** Cassandra's own port between members. */
+  /** Cassandra's default internode port. */
   public static final int STORAGE_PORT = 7000;
 
   public Member {
@@ -43,23 +43,23 @@ public record Member(
     namespace.ifPresent(word -> requireWord("namespace", word));
   }
 
-  /** A member in this process's own network. */
+  /** A member in this process's network namespace. */
   public Member(
       String name, String address, int cqlPort, int storagePort, String dataCenter, String rack) {
     this(name, address, cqlPort, storagePort, dataCenter, rack, Optional.empty());
   }
 
-  /** A member on Cassandra's own ports. */
+  /** A member on the default ports. */
   public Member(String name, String address, String dataCenter, String rack) {
     this(name, address, CQL_PORT, STORAGE_PORT, dataCenter, rack);
   }
 
-  /** The same in a network namespace of this machine, which has its address. */
+  /** Returns a copy that runs in a network namespace, which must have the member's address. */
   public Member in(String other) {
     return new Member(name, address, cqlPort, storagePort, dataCenter, rack, Optional.of(other));
   }
 
-  /** A command as it is run where the member is. */
+  /** Wraps a command to run in the member's network namespace. */
   List<String> inside(List<String> command) {
     List<String> all = new ArrayList<>();
     namespace.ifPresent(word -> all.addAll(List.of("ip", "netns", "exec", word)));

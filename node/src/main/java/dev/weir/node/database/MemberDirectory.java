@@ -30,17 +30,17 @@ record MemberDirectory(Path root) {
     return root.resolve("lock");
   }
 
-  /** What Cassandra logs. */
+  /** Cassandra's log. */
   Path log() {
     return logs().resolve("system.log");
   }
 
-  /** What the JVM itself has to say; only this run's. */
+  /** The standard error of the latest run. */
   Path errors() {
     return logs().resolve("stderr.log");
   }
 
-  /** Writes the configuration of this member, over that of an earlier run. */
+  /** Writes the member's configuration files, replacing earlier ones. */
   void configure(DatabaseSpec spec, Member member) {
     try {
       Files.createDirectories(root.resolve("conf"));
@@ -57,7 +57,7 @@ record MemberDirectory(Path root) {
     }
   }
 
-  /** The last lines of the log, then of the JVM's own complaints. */
+  /** Returns the last lines of the log and of standard error. */
   String lastWords(int lines) {
     return "%s%n%s".formatted(tail(log(), lines), tail(errors(), lines)).strip();
   }

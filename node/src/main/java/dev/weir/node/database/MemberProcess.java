@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parent's side of one member's process, from launch to exit. It holds the pipe whose end tells
- * the child that its parent is gone, and speaks the two-line protocol that {@link
- * dev.weir.node.database.child.DatabaseMain} describes. A restarted member is a new object.
+ * The parent's handle on a member's process, from launch to exit; a restart creates a new one. It
+ * holds the child's standard input open, and speaks the protocol of {@link
+ * dev.weir.node.database.child.DatabaseMain}.
  */
 final class MemberProcess {
   private static final Logger LOG = LoggerFactory.getLogger(MemberProcess.class);
@@ -42,7 +42,7 @@ final class MemberProcess {
     this.orders = process.outputWriter(UTF_8);
   }
 
-  /** Starts the process and returns at once; its directory is configured before. */
+  /** Starts the process without waiting. The directory must be configured. */
   static MemberProcess launch(Member member, MemberDirectory directory, List<String> command) {
     var builder =
         new ProcessBuilder(Bystander.of(member.inside(command)))
@@ -68,9 +68,7 @@ final class MemberProcess {
     return started;
   }
 
-  /**
-   * Completes when this member sees all of these, given by identity, alive and knows them fully.
-   */
+  /** Completes when this member sees all given members alive and can list them to drivers. */
   CompletableFuture<String> sees(String identities) {
     var sighting = sightings.computeIfAbsent(identities, _ -> new CompletableFuture<>());
     try {
@@ -93,20 +91,18 @@ final class MemberProcess {
     return process.isAlive();
   }
 
-  /** The status it exited with; only once it is not alive. */
+  /** Valid only after the process has exited. */
   int exitStatus() {
     return process.exitValue();
   }
 
-  /** Asks for an orderly exit (SIGTERM: Cassandra flushes and closes) without waiting for it. */
+  /** Sends SIGTERM, on which Cassandra flushes and exits. Does not wait. */
   void askToStop() {
-    // Not Process.destroy: it closes the pipes too, and the child would think itself orphaned.
+    // Process.destroy would also close the pipes, which the child treats as its parent's death.
     process.toHandle().destroy();
   }
 
-  /**
-   * Waits for the exit that was asked for; a process that takes longer than the limit is killed.
-   */
+  /** Waits for the exit, and kills the process after the limit. */
   void awaitExit(Duration limit) {
     if (!exited(limit)) {
       LOG.warn("member {} did not stop within {} s: killed", member.name(), limit.toSeconds());
@@ -114,7 +110,7 @@ final class MemberProcess {
     }
   }
 
-  /** Ends the process on the spot (SIGKILL); returns when it is gone, interrupted or not. */
+  /** Sends SIGKILL and waits uninterruptibly for the exit. */
   void kill() {
     process.destroyForcibly();
     try {

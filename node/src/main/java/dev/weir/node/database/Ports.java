@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
- * Makes sure that a member's ports are free before its process starts, since Cassandra itself finds
- * out ten seconds later, in the middle of a stack trace. Whoever holds one is named.
+ * Checks a member's ports before its launch, and names the process that holds one. Cassandra itself
+ * would fail ten seconds later with a stack trace.
  */
 final class Ports {
   private static final int LONGEST_COMMAND = 160;
@@ -18,8 +18,8 @@ final class Ports {
   private Ports() {}
 
   /**
-   * Throws {@link Reason#PORT_TAKEN} if one of the member's ports is taken. In a namespace of its
-   * own, where this process cannot listen, nobody is asked.
+   * Throws {@link Reason#PORT_TAKEN} if a port is in use. Skips members in another network
+   * namespace, where this process cannot bind.
    */
   static void requireFree(Member member) {
     requireFree(member, Ports::isFree);

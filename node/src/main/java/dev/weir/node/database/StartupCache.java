@@ -20,10 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What makes a member start in three seconds and not in twelve: the JVM's ahead-of-time cache,
- * trained once per JDK and jar list on a throwaway member of its own. A database that holds data
- * never trains, because training makes its JVM's exit last seconds. Without the cache everything
- * works, slower; so whatever goes wrong here is a warning.
+ * Provides the JVM's ahead-of-time cache, which cuts a member's start from twelve seconds to three.
+ *
+ * <p>A throwaway member trains it once per JDK and jar list. Real members never train, because
+ * training delays the JVM's exit by seconds. The cache is optional, so a failed training is only a
+ * warning.
  */
 final class StartupCache {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCache.class);
@@ -32,8 +33,8 @@ final class StartupCache {
   private static final Duration TRAINING_LIMIT = Duration.ofSeconds(90);
 
   /**
-   * Guards the cache directory among this JVM's threads; the lock file does among processes. Held
-   * while training, on purpose: the second waits.
+   * Guards the cache directory within this JVM, as the lock file does across processes. Held during
+   * training, so that a second caller waits for the result.
    */
   private static final ReentrantLock ONE_AT_A_TIME = new ReentrantLock();
 
@@ -70,7 +71,7 @@ final class StartupCache {
     }
     LOG.info("training the database's start-up cache once, {}", cache);
     try {
-      deleteWorkshops(directory); // of trainings that were killed: the lock is ours
+      deleteWorkshops(directory); // left by killed trainings
       Path workshop = Files.createTempDirectory(directory, WORKSHOP);
       try {
         Path unfinished = workshop.resolve("cache.aot");

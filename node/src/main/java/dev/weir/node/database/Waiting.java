@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits for futures with a limit, and turns what comes out into this package's errors. */
+/** Waits for futures with a time limit, and maps failures to {@link DatabaseException}. */
 final class Waiting {
   private Waiting() {}
 
@@ -25,7 +25,7 @@ final class Waiting {
     return all;
   }
 
-  /** Returns when the future is done; over the limit it throws {@link Reason#START_TOO_SLOW}. */
+  /** Waits for the future; throws {@link Reason#START_TOO_SLOW} after the limit. */
   static void untilDone(CompletableFuture<?> future, Duration limit, String what) {
     try {
       var _ = future.get(limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -38,8 +38,8 @@ public final class WorkDirectories {
   }
 
   /**
-   * The first directory that can be written to, or made. A relative one stems from an unset
-   * variable.
+   * Returns the first directory that can be written or created. Skips relative paths, which come
+   * from unset variables.
    */
   static Optional<Path> first(List<Path> directories, Predicate<Path> isWritable) {
     return directories.stream()
@@ -52,7 +52,10 @@ public final class WorkDirectories {
     return Files.exists(directory) || parent == null ? directory : existing(parent);
   }
 
-  /** A directory of this user alone within a shared one, because jars in it are executed. */
+  /**
+   * Returns a private directory inside a shared one. It must be private because jars in it are
+   * executed.
+   */
   static Path privateDirectory(Path shared) {
     try {
       Path probe = Files.createTempFile(shared, "weir", null);

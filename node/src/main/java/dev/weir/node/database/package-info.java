@@ -1,16 +1,14 @@
 /**
- * The embedded database: real Apache Cassandra nodes as child processes, for the demo, the drills
- * and the tests. It speaks the CQL that Scylla speaks; it is not a way to run a production
- * database.
+ * The embedded database: Apache Cassandra nodes as child processes, for the demo, the drills and
+ * the tests. Not for production.
  *
- * <p>Start at {@link dev.weir.node.database.EmbeddedCassandra}. Each member is one JVM with a class
- * path of its own ({@link dev.weir.node.database.Installation}); what runs in there around
- * Cassandra is in the {@code child} package. No CQL driver here: a cluster is ready when each
- * member says over a pipe that it sees all others.
+ * <p>Start at {@link dev.weir.node.database.EmbeddedCassandra}. Each member is a JVM with its own
+ * class path ({@link dev.weir.node.database.Installation}) that runs the {@code child} package.
+ * Members report readiness over a pipe, so this package needs no CQL driver.
  *
  * <p>Thread rule: {@code start}, {@code stop}, {@code kill}, {@code restart} and {@code close}
- * block and are called by one thread at a time; {@code pid} and {@code contactPoints} by any. One
- * daemon thread per member reads its reports.
+ * block, and allow one caller at a time. Any thread may call {@code pid} and {@code contactPoints}.
+ * One daemon thread per member reads its reports.
  */
 @NullMarked
 package dev.weir.node.database;

@@ -23,10 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes that every region must keep. The database sees to it by itself, as long as no region is
- * declared lost: it knows no quorum of every region but one. So from then on each of the others is
- * asked to keep the write in its own region, and it is acknowledged when all of them do; the
- * acknowledgement says which region it was kept without.
+ * Handles EVERY_REGION writes while a region is declared lost. The database has no consistency
+ * level for "every region but one". This stage therefore sends one write to each remaining region
+ * and waits for all of them. The response names the region that was left out.
  */
 public final class EveryRegion implements Room {
 
@@ -37,11 +36,11 @@ public final class EveryRegion implements Room {
   private final Durability usual;
 
   /**
-   * A room before {@code next}.
+   * Creates the stage.
    *
-   * @param region the number of this node's region
-   * @param lost the numbers of the regions that are declared lost now; asked for each write
-   * @param usual the durability of writes that name none
+   * @param region the local region's number
+   * @param lost the numbers of the regions currently declared lost
+   * @param usual for writes that specify no durability
    */
   public EveryRegion(
       Room next,
@@ -61,7 +60,7 @@ public final class EveryRegion implements Room {
     if (!request.isWrite()) {
       return next.pass(request, call);
     }
-    // Named from here on: another region may have another default.
+    // Make the durability explicit, because a remote region may have another default.
     Durability durability = call.durability().orElse(usual);
     Set<Integer> without = durability == Durability.EVERY_REGION ? lost.get() : Set.of();
     return without.isEmpty()
@@ -106,7 +105,7 @@ public final class EveryRegion implements Room {
             new Receipt(receipt.token(), Optional.of(said(without)), receipt.explanation())));
   }
 
-  /** If all refused for the same reason nothing was kept anywhere; else nobody can tell. */
+  /** Returns the common error if all regions failed alike. Otherwise the outcome is unknown. */
   private static <A extends Answer> WeirException failed(
       List<CompletableFuture<Served<A>>> writes, WeirException first) {
     boolean alike =
@@ -122,7 +121,7 @@ public final class EveryRegion implements Room {
             first);
   }
 
-  /** How much of a bulk deletion is left in a region: what is left anywhere is asked again. */
+  /** How much of a bulk delete remains in one region. The client repeats the largest remainder. */
   private static long left(Served<?> served) {
     if (!(served.answer() instanceof BulkProgress progress) || progress.rest().isEmpty()) {
       return Long.MIN_VALUE;

@@ -94,7 +94,7 @@ public final class ExportFile implements ExportSink, AutoCloseable {
     return saved.position();
   }
 
-  /** When the first run of this export began. */
+  /** When the first run of this export started. */
   public Instant started() {
     return started;
   }
@@ -127,7 +127,7 @@ public final class ExportFile implements ExportSink, AutoCloseable {
     Files.move(next, checkpointFile(), ATOMIC_MOVE);
   }
 
-  /** Gives the file its name, in place of an existing one. */
+  /** Renames the partial file to its final name, replacing any existing file. */
   public void complete() throws IOException {
     Files.move(beside(file, ".partial"), file, ATOMIC_MOVE);
     Files.delete(checkpointFile());

@@ -4,10 +4,10 @@ import dev.weir.messages.MessageId;
 import dev.weir.topology.ChannelId;
 
 /**
- * How far an export has come.
+ * The progress of an export.
  *
- * @param channel of the last message written
- * @param id of that message
+ * @param channel the channel of the last message written
+ * @param id the id of that message
  * @param channels channels with at least one message written
  * @param messages messages written
  */

@@ -26,10 +26,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The reads of an export, repeated after failures that may pass. Methods block; any thread. */
+/** Sends an export's reads and retries transient failures. Methods block. Thread-safe. */
 public final class ExportReader {
 
-  /** With pauses that double, about 25 s in all: enough for a failover. */
+  /** About 25 s of exponential backoff, which outlasts a failover. */
   private static final int MAX_TRIES = 10;
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
@@ -40,21 +40,21 @@ public final class ExportReader {
   private volatile boolean missedNames;
 
   /**
-   * A reader.
+   * Creates a reader.
    *
-   * @param calls gives each try its deadline and level
+   * @param calls supplies the deadline and read level of each attempt
    */
   public ExportReader(Room nodes, Supplier<Call> calls) {
     this.nodes = nodes;
     this.calls = calls;
   }
 
-  /** Whether a node was too old to tell names. */
+  /** Whether a node was too old to return channel names. */
   public boolean missedNames() {
     return missedNames;
   }
 
-  /** Ends every pause. Further reads throw {@link CancellationException}. */
+  /** Interrupts all backoffs. Further reads throw {@link CancellationException}. */
   public void stop() {
     stopped.countDown();
   }
@@ -74,7 +74,7 @@ public final class ExportReader {
     return ask(new Channels(after, Channels.MAX_LIMIT));
   }
 
-  /** Empty from a node that stores no names. */
+  /** Returns an empty map if the node does not support names. */
   Map<ChannelId, String> names(List<ChannelId> channels) {
     try {
       return channels.isEmpty() ? Map.of() : ask(new GetChannelNames(channels)).names();

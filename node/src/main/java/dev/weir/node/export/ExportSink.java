@@ -2,7 +2,7 @@ package dev.weir.node.export;
 
 import java.io.IOException;
 
-/** Takes the lines of an export, a chunk at a time. */
+/** Receives the lines of an export in chunks. */
 @FunctionalInterface
 public interface ExportSink {
 

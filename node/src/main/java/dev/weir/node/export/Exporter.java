@@ -27,19 +27,19 @@ import java.util.concurrent.CompletionException;
  */
 public final class Exporter {
 
-  /** Hears how the export goes, on the exporting thread. */
+  /** Receives progress on the exporting thread. */
   @FunctionalInterface
   public interface Listener {
 
     /**
-     * A page was read.
+     * Called after each page.
      *
-     * @param done the estimated part of the whole, 0 to 1; each channel counts the same
+     * @param done the estimated fraction, 0 to 1; all channels weigh the same
      */
     void progressed(ExportPosition position, double done);
   }
 
-  /** Most channels fit one page, so reading them one by one would spend its time waiting. */
+  /** Most channels fit in one page, so sequential reads would be bound by latency. */
   private static final int READ_AHEAD = 16;
 
   private static final int CHUNK_CHARS = 1 << 20;
@@ -54,7 +54,7 @@ public final class Exporter {
   private long channelsDone;
   private long channelsInAll;
 
-  /** An export that begins behind {@code start}. */
+  /** Creates an export that continues after {@code start}. */
   public Exporter(ExportReader reader, ExportSink sink, ExportPosition start, Listener listener) {
     this.reader = reader;
     this.sink = sink;

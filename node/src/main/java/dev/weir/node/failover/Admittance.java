@@ -1,11 +1,11 @@
 package dev.weir.node.failover;
 
-/** What the guards of a region say to an attempt. */
+/** Whether a region's bulkhead and circuit breakers admit an attempt. */
 enum Admittance {
   ADMITTED,
-  /** Its bulkhead is full. */
+  /** The region's bulkhead is full. */
   FULL,
-  /** Its breaker is open. */
+  /** The region's breaker is open. */
   OPEN,
   /** The channel's own breaker is open. */
   CHANNEL_OPEN

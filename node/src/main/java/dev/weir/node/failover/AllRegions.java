@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The breaker of reads that need the replicas of every region: while one region is away each of
- * them would only wait. Once a second one of them is let through to see whether it is back. Any
- * thread; never blocks.
+ * The circuit breaker for reads of all regions' replicas, which only time out while a region is
+ * down. When open, it allows one trial read per second. Thread-safe and non-blocking.
  */
 public final class AllRegions {
 
@@ -23,13 +22,13 @@ public final class AllRegions {
   private final CircuitBreaker breaker;
   private final Ticker ticker;
 
-  /** When the last one was let through to see whether the region is back. */
+  /** When the last trial read started. */
   private volatile long triedNanos;
 
   /**
-   * A closed breaker.
+   * Creates a closed breaker.
    *
-   * @param slow an answer that takes as long is as good as none
+   * @param slow answers this slow count as failures
    */
   public AllRegions(Duration slow, Ticker ticker) {
     this.ticker = ticker;
@@ -56,7 +55,7 @@ public final class AllRegions {
                 .build());
   }
 
-  /** Whether to ask them; if so, {@link #answered} or {@link #failed} is to be told. */
+  /** If this returns true, the caller must report {@link #answered} or {@link #failed}. */
   public boolean mayBeAsked() {
     if (breaker.tryAcquirePermission()) {
       if (isTrying()) {
@@ -69,8 +68,8 @@ public final class AllRegions {
   }
 
   /**
-   * One of whom nobody told how it went does not bar the way for ever. Resilience4j would see to
-   * that by a thread of its own, which knows only the machine's time.
+   * Reopens the breaker if a trial's outcome is never reported. Resilience4j's own timeout needs a
+   * thread and the system clock.
    */
   private void forgetLostTrial() {
     if (isTrying() && ticker.nanos() - triedNanos >= PAUSE.toNanos()) {
@@ -82,17 +81,16 @@ public final class AllRegions {
     return breaker.getState() == CircuitBreaker.State.HALF_OPEN;
   }
 
-  /** Whether nobody is let through, until one is to see whether the region is back. */
   public boolean isOpen() {
     return breaker.getState() == CircuitBreaker.State.OPEN;
   }
 
-  /** All of them answered. */
+  /** Reports that all replicas answered. */
   public void answered(long nanos) {
     breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** One of them did not. */
+  /** Reports that a replica did not answer. */
   public void failed(long nanos) {
     breaker.onError(nanos, TimeUnit.NANOSECONDS, new Failure("not every region answered"));
   }

@@ -8,8 +8,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One asking of one region, for one journey; guarded by the journey's lock, but for what the queue
- * at this region's database asks and tells.
+ * One attempt to serve a request in one region. Guarded by the lock of its {@link Journey}, except
+ * for the volatile fields, which admission control uses.
  */
 final class Attempt implements QueuedCaller {
 
@@ -17,31 +17,30 @@ final class Attempt implements QueuedCaller {
   private final Caller caller;
   final Call call;
 
-  /** When the region began to work on it: as soon as it was asked, but for a time in a queue. */
+  /** When the attempt was sent, or when it left the admission queue. */
   volatile long beganNanos;
 
-  /** Whether it waits for its turn at this region's database. */
+  /** Whether it is queued in admission control. */
   volatile boolean waits;
 
-  /** Whether its journey has no outcome yet. */
+  /** Whether the request still has no outcome. */
   volatile boolean wanted = true;
 
-  /** Whether it races another region, rather than standing in for it. */
+  /** Whether it races a slow attempt instead of replacing a failed one. */
   final boolean hedge;
 
-  /** Whether it went to the own region though that is left, as nobody else was there. */
+  /** Whether it went to the local region despite an open breaker, for lack of alternatives. */
   final boolean last;
 
-  /** Whether the journey waits for it before it goes on; its success counts in any case. */
+  /** Whether the request waits for it before retrying. A success counts either way. */
   boolean awaited = true;
 
-  /** Whether the breakers know how it went. */
+  /** Whether the breakers have recorded its outcome. */
   boolean settled;
 
-  /** Its end, if that was a failure. */
   @Nullable WeirException failure;
 
-  /** Whether its answer is still to come. */
+  /** Whether the region has yet to respond. */
   boolean outstanding = true;
 
   Attempt(Guarded target, Call call, long beganNanos, boolean hedge, boolean last) {
@@ -53,7 +52,7 @@ final class Attempt implements QueuedCaller {
     this.last = last;
   }
 
-  /** What is begun is finished: a write is not left half done because another region was faster. */
+  /** Another region's success cancels only a queued attempt, so no write is left half done. */
   @Override
   public boolean isGone() {
     return caller.isGone() || waits && !wanted;
@@ -89,7 +88,7 @@ final class Attempt implements QueuedCaller {
     QueuedCaller.begins(caller, nowNanos);
   }
 
-  /** Whether the region has worked on it for so long without an answer. */
+  /** Whether it has run for {@code limitNanos}, excluding queueing time. */
   boolean isLate(long nowNanos, long limitNanos) {
     return !waits && nowNanos - beganNanos >= limitNanos;
   }
@@ -98,7 +97,7 @@ final class Attempt implements QueuedCaller {
     return target instanceof Home;
   }
 
-  /** Tells the breakers, unless they know. */
+  /** Reports the outcome to the breakers, at most once. */
   void settle(Nature nature, Verdict verdict, long nowNanos, String why) {
     if (!settled) {
       settled = true;
@@ -106,12 +105,11 @@ final class Attempt implements QueuedCaller {
     }
   }
 
-  /** Whether a write may have been kept by it. */
   boolean mayHaveKept() {
     return failure == null || !failure.code().isUndone();
   }
 
-  /** What the region said, for people. */
+  /** The region and its error, for error messages. */
   String said() {
     return target.region() + ": " + (failure == null ? "no answer" : failure.getMessage());
   }

@@ -1,13 +1,13 @@
 package dev.weir.node.failover;
 
-/** How a region is trusted. */
+/** The state of a region's circuit breaker. */
 public enum BreakerState {
-  /** It gets what is its own. */
+  /** The region gets its normal traffic. */
   CLOSED,
-  /** It gets nothing: it failed, was slow or was silent. */
+  /** The region gets no traffic, because it failed, was slow or stalled. */
   OPEN,
-  /** It gets nothing yet, but has begun to answer probes. */
+  /** Probes or trial requests are testing the region. */
   HALF_OPEN,
-  /** It answered its probes, and gets a growing share of its channels. */
+  /** The probes succeeded, and the region gets a growing share of its channels. */
   RETURNING
 }

@@ -5,7 +5,7 @@ import io.github.resilience4j.bulkhead.Bulkhead;
 import io.github.resilience4j.bulkhead.BulkheadConfig;
 import java.time.Duration;
 
-/** Bulkheads that nobody waits at. */
+/** Creates and inspects bulkheads that refuse instead of waiting. */
 final class Bulkheads {
 
   private Bulkheads() {}

@@ -5,14 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who could be asked next for one journey, given who was asked already; guarded by the journey's
- * lock.
+ * Selects the next region to try for one request. Guarded by the lock of its {@link Journey}.
  *
- * @param attempts all askings so far, first to last; the journey adds to them
+ * @param attempts the request's live list of attempts, oldest first
  */
 record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
 
-  /** Whether there is an answer to wait for that may well come. */
+  /** Whether an outstanding attempt is still worth waiting for. */
   boolean isAwaiting() {
     for (Attempt attempt : attempts) {
       if (attempt.outstanding && attempt.awaited) {
@@ -22,7 +21,7 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
     return false;
   }
 
-  /** Whether somebody could be asked instead, or already is. */
+  /** Whether another attempt is running or could start. */
   boolean hasOther(Attempt attempt) {
     for (Attempt other : attempts) {
       if (!other.equals(attempt) && other.outstanding && other.awaited) {
@@ -41,7 +40,9 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
     return false;
   }
 
-  /** What needs all regions is no better off elsewhere, unless this region's database is left. */
+  /**
+   * A request that needs all regions gains nothing from failover, unless the local breaker is open.
+   */
   boolean mayAskPeers() {
     return !nature.regional() && (!nature.everywhere() || around.home().isLeft());
   }
@@ -55,12 +56,12 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
     return false;
   }
 
-  /** In their configured order, but those that are as slow as home come last. */
+  /** In configured order, except that regions as slow as the local one come last. */
   List<Peer> peersByPreference() {
     return around.peers().stream().sorted(Comparator.comparing(Peer::isPassedOver)).toList();
   }
 
-  /** The first one that was not asked yet and admits it. */
+  /** Acquires the first untried remote region that admits the request. */
   Optional<Peer> enterPeer() {
     for (Peer peer : peersByPreference()) {
       if (!wasAsked(peer) && peer.isUsable() && peer.enter(nature) == Admittance.ADMITTED) {
@@ -70,7 +71,7 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
     return Optional.empty();
   }
 
-  /** Home, if it was not asked yet; a reader's read that failed there in passing is asked again. */
+  /** Acquires the local region if untried. A read whose only attempt failed may retry there. */
   Optional<Home> enterHome() {
     Home home = around.home();
     boolean again = nature.read() && attempts.size() == 1 && !attempts.getFirst().outstanding;
@@ -81,7 +82,7 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
         : Optional.empty();
   }
 
-  /** Home, though it is left, if it was not asked yet and there is hope. */
+  /** Acquires the untried local region despite its open breaker, if its database still answers. */
   Optional<Home> enterHomeAsLast() {
     Home home = around.home();
     return !wasAsked(home) && home.mayBeLast() && home.enterAsLast(nature) == Admittance.ADMITTED
@@ -89,7 +90,7 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
         : Optional.empty();
   }
 
-  /** Another region that was left and still answers, if home does not, and it was not asked yet. */
+  /** The same for a remote region, if the local region is no last resort. */
   Optional<Peer> enterPeerAsLast() {
     boolean mayAsk = mayAskPeers() && !around.home().mayBeLast();
     for (Peer peer : around.peers()) {
@@ -100,7 +101,7 @@ record Candidates(Surroundings around, Nature nature, List<Attempt> attempts) {
     return Optional.empty();
   }
 
-  /** Whether anybody could be asked after this one. */
+  /** Whether another region could be tried after this one. */
   boolean isFollowed(Guarded target) {
     for (Peer peer : around.peers()) {
       if (!peer.equals(target) && !wasAsked(peer) && peer.isUsable()) {

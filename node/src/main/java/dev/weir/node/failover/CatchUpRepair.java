@@ -31,19 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings home what other regions stored while this region's database was away. The database's hints
- * usually do that, but a database process that is killed loses those that it held in memory.
+ * Repairs the local database after an outage, with the writes that remote regions stored meanwhile.
+ * Hinted handoff usually does that, but a killed database process loses the hints in its memory.
  *
- * <p>A read of all replicas repairs what it finds different. After an outage this stage makes such
- * reads in the background, and no request waits for them:
+ * <p>A read of all replicas repairs the differences it finds. After an outage this stage runs such
+ * reads in the background for:
  *
  * <ul>
- *   <li>of each channel that is used during the outage or within {@link #LASTS} after it, from the
- *       newest message back to the start of the outage;
- *   <li>of each message that is edited or deleted through this node during the outage.
+ *   <li>each channel used during the outage or within {@link #LASTS} after it, from the newest
+ *       message back to the start of the outage;
+ *   <li>each message edited or deleted through this node during the outage.
  * </ul>
  *
- * <p>Any thread may pass; {@link #keepTime} is to be called every few milliseconds by one.
+ * <p>Thread-safe. One thread calls {@link #keepTime} every few milliseconds.
  */
 public final class CatchUpRepair implements Room {
 
@@ -52,10 +52,10 @@ public final class CatchUpRepair implements Room {
   /** How long after an outage channels are repaired. */
   static final Duration LASTS = Duration.ofHours(1);
 
-  /** Before the first read, so that hints come first, and after a read that failed. */
+  /** Delay before the first read, so that hints arrive first, and after a failed read. */
   static final Duration PAUSE = Duration.ofSeconds(5);
 
-  /** Reads that wait, and channels that are remembered as repaired. */
+  /** Bounds both the queued reads and the channels remembered as repaired. */
   static final int MAX_REMEMBERED = 65_536;
 
   /** A message may be stored this long after the time in its id. */
@@ -64,19 +64,19 @@ public final class CatchUpRepair implements Room {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final int PAGE = 200;
 
-  /** Failures in a row, about a minute of them, after which the log warns. */
+  /** Consecutive failures before a warning is logged; about a minute. */
   private static final int WARN_AFTER = 12;
 
   /**
-   * This region's database.
+   * The local region's database.
    *
    * @param isWell whether its breaker is closed
-   * @param spansRegions whether it has replicas in other regions
+   * @param spansRegions whether it has replicas in remote regions
    */
   public record HomeDatabase(
       Messages store, BooleanSupplier isWell, BooleanSupplier spansRegions) {}
 
-  /** A time in which the database was away, with the lowest id that may be missing. */
+  /** A database outage, with the lowest id that may be missing. */
   private record Outage(MessageId from, long endedNanos) {}
 
   private final Room next;
@@ -86,7 +86,7 @@ public final class CatchUpRepair implements Room {
   /** From the start of an outage until the end of its repair. */
   private volatile boolean active;
 
-  // The rest is guarded by this.
+  // This field and those below are guarded by this.
   private final SequencedSet<Request<?>> waiting = new LinkedHashSet<>();
   private final SequencedSet<ChannelId> planned = new LinkedHashSet<>();
   private final Deque<Outage> outages = new ArrayDeque<>();
@@ -97,7 +97,6 @@ public final class CatchUpRepair implements Room {
 
   private long nextNanos;
 
-  /** A stage before {@code next}. */
   public CatchUpRepair(Room next, HomeDatabase database, Clocks clocks) {
     this.next = next;
     this.database = database;
@@ -150,7 +149,7 @@ public final class CatchUpRepair implements Room {
     return true;
   }
 
-  /** Notices outages, and begins the next read when it is due. Does not block. */
+  /** Detects outages and starts the next repair read when it is due. Does not block. */
   public void keepTime() {
     if (!database.isWell().getAsBoolean()) {
       if (database.spansRegions().getAsBoolean()) {

@@ -16,18 +16,18 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Breakers of single channels that fail while their region is fine: one dead set of replicas, one
- * poisonous partition. A channel gets one when it fails, and loses it when it is well again or, if
- * there are too many, when it was not asked for longest; never while it is open and asked for.
+ * Circuit breakers for channels that fail in a healthy region, such as on a dead replica set or a
+ * bad partition. A channel gets a breaker when it fails and loses it when it recovers. At the
+ * limit, the least recently used closed breaker is evicted.
  *
- * <p>Any thread; healthy channels cost one look into a map. New breakers are made under a lock.
+ * <p>Thread-safe. A healthy channel costs one map lookup; creating a breaker takes a lock.
  */
 final class ChannelBreakers {
 
-  /** An open one lets one request through as often as this. */
+  /** An open breaker allows one trial request per interval. */
   static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** An open one that was not asked for so long is forgotten: what failed then may be well. */
+  /** A breaker unused for this long is dropped, because the channel may have recovered. */
   private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final int WINDOW = 10;
@@ -61,7 +61,7 @@ final class ChannelBreakers {
             .build();
   }
 
-  /** A channel's breaker, and when it was last asked. */
+  /** A channel's breaker and its last use. */
   private static final class Watched {
 
     final CircuitBreaker breaker;
@@ -77,7 +77,7 @@ final class ChannelBreakers {
     }
   }
 
-  /** Whether a channel's request may go on; whoever may, settles. */
+  /** If this returns true, the caller must call {@link #settle}. */
   boolean admits(Optional<ChannelId> channel) {
     Watched found = find(channel);
     if (found == null) {
@@ -97,7 +97,6 @@ final class ChannelBreakers {
     return found != null && found.isOpen();
   }
 
-  /** Tells how a request went that was admitted. */
   void settle(Optional<ChannelId> channel, Verdict verdict, long tookNanos) {
     Watched found = find(channel);
     switch (verdict) {
@@ -158,7 +157,7 @@ final class ChannelBreakers {
     return oldest.isPresent();
   }
 
-  /** The whole region failed: that says nothing about channels. */
+  /** Called when the whole region fails, since those failures say nothing about single channels. */
   void forgetAll() {
     watched.clear();
   }
@@ -171,7 +170,7 @@ final class ChannelBreakers {
     return watched.size();
   }
 
-  /** Failures of channels that got no breaker, as all there may be were open. */
+  /** Channel failures that got no breaker, because the limit was reached and all were open. */
   long notWatched() {
     return notWatched.sum();
   }

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * What failover tells time by.
+ * The monotonic clock and the wall clock.
  *
- * @param ticker of the deadlines that requests bring
- * @param wall dates the entries of the timeline, and nothing else
+ * @param ticker for deadlines and durations
+ * @param wall for timestamps
  */
 public record Clocks(Ticker ticker, InstantSource wall) {
 

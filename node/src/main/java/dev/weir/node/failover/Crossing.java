@@ -19,21 +19,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The way to another region, which reads of one channel take in parties: while one has just gone,
- * the next waits for a moment, and all who come meanwhile join it. Where regions are far from each
- * other distance alone sees to that; where they are near, the readers of a hot channel would double
- * the queries of the region that stands in for theirs. A channel that few read waits for nothing.
+ * Spaces out one channel's reads to a remote region. A read that closely follows another is
+ * delayed, so more reads join its flight. Distant regions get this effect from latency alone.
+ * Between close regions, a hot channel would otherwise double the remote region's queries. Rarely
+ * read channels see no delay.
  *
- * <p>Any thread may pass; {@link #keepTime} is to be called every few milliseconds by one.
+ * <p>Thread-safe. One thread calls {@link #keepTime} every few milliseconds.
  */
 public final class Crossing implements Room {
 
-  /** How long after one read of a channel the next one may go at once. */
+  /** A read within this time of the channel's previous read is delayed. */
   private static final Duration APART = Duration.ofMillis(20);
 
   private static final int MAX_CHANNELS = 1_024;
 
-  /** When a read of a channel last went. Guarded by this. */
+  /** Guarded by this. */
   private final Map<ChannelId, Long> went =
       new LinkedHashMap<>() {
         @Override
@@ -50,7 +50,6 @@ public final class Crossing implements Room {
   private final Room far;
   private final Ticker ticker;
 
-  /** The way to {@code far}. */
   public Crossing(Room far, Ticker ticker) {
     this.far = far;
     this.ticker = ticker;
@@ -97,7 +96,7 @@ public final class Crossing implements Room {
     went.put(channel, ticker.nanos());
   }
 
-  /** Lets those go who have waited for long enough. Does not block. */
+  /** Sends the delayed reads that are due. Does not block. */
   public void keepTime() {
     List<Party> leaving = new ArrayList<>(0);
     synchronized (this) {

@@ -14,20 +14,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
 /**
- * Sends requests to this region's database while that is well, and else to the regions that stand
- * in for it, in three steps.
+ * Sends requests to the local database while it is healthy, and otherwise to remote regions.
  *
  * <ol>
- *   <li>A request goes home, unless home is left, its channel is not back yet, is sent away or
- *       fails by itself: then it goes to the first other region that can be asked.
- *   <li>If that fails, is silent or is left meanwhile, the very same request goes on to the next:
- *       writes are idempotent. A read that is slow is raced. All of that is paid for by one budget.
- *   <li>The first success is the answer. If there is none, the failure says what every region said,
- *       and of a write whether it may have been kept.
+ *   <li>A request goes to the first usable remote region if the local breaker or its channel's
+ *       breaker is open. The same holds if its channel is evacuated or has not returned yet. All
+ *       other requests stay local.
+ *   <li>If the attempt fails or stalls, or the breaker opens, the same request goes to the next
+ *       region. That is safe because writes are idempotent. A slow read is hedged. One budget pays
+ *       for retries and hedges.
+ *   <li>The first success is the answer. Otherwise the error lists each region's failure and says
+ *       whether a write may have been stored.
  * </ol>
  *
- * <p>Any thread; never blocks. Keeps no time by itself: {@link #keepTime} is to be called every few
- * milliseconds, and answers late by as much.
+ * <p>Thread-safe and non-blocking. One thread calls {@link #keepTime} every few milliseconds; that
+ * interval is the precision of all timeouts.
  */
 public final class Failover implements Room {
 
@@ -38,11 +39,10 @@ public final class Failover implements Room {
   private final AtomicInteger begun = new AtomicInteger();
 
   /**
-   * A room before the regions.
+   * Creates the stage.
    *
-   * @param awayShare the percentage of channels that are to be served by another region though this
-   *     one is well, 0 to 100; asked for every request
-   * @param budget of second attempts and hedges; earned by every request that passes
+   * @param awayShare the percentage of channels evacuated to remote regions; read for every request
+   * @param budget pays for retries and hedges; every request deposits into it
    */
   public Failover(
       Regions regions,
@@ -77,10 +77,7 @@ public final class Failover implements Room {
     return journey;
   }
 
-  /**
-   * Probes the database, notices silence, takes regions back step by step, and sends on or ends the
-   * requests whose time it is. For one thread; does not block.
-   */
+  /** Drives probes, stall detection, the gradual return, hedges and timeouts. Does not block. */
   public void keepTime() {
     long now = around.ticker().nanos();
     around.home().look(now);
@@ -91,7 +88,7 @@ public final class Failover implements Room {
     }
   }
 
-  /** How things stand. Any thread; never blocks. */
+  /** Returns a snapshot. Thread-safe and non-blocking. */
   public FailoverStatus status() {
     List<RegionStatus> all = new ArrayList<>();
     all.add(around.home().status());
@@ -106,12 +103,11 @@ public final class Failover implements Room {
         timeline.all());
   }
 
-  /** How this node finds its own region's database. */
+  /** The state of the local region's breaker. */
   public BreakerState home() {
     return around.home().state();
   }
 
-  /** Requests without an answer yet. */
   public int underWay() {
     return around.underWay().size();
   }

@@ -5,11 +5,12 @@ import dev.weir.topology.Region;
 import java.util.Optional;
 
 /**
- * Told what failover does, for metrics. Quick, asks nothing back; any thread, locks may be held.
+ * Listener for failover metrics. Called on any thread, possibly under locks; must be fast and not
+ * call back.
  */
 public interface FailoverEvents {
 
-  /** Tells nobody. */
+  /** Ignores all events. */
   FailoverEvents NONE =
       new FailoverEvents() {
         @Override
@@ -31,20 +32,20 @@ public interface FailoverEvents {
         public void refusedByBudget() {}
       };
 
-  /** A region answered, with success or a failure, in time or too late for anybody to hear. */
+  /** An attempt ended, possibly after its request had completed. */
   void answered(Region region, Optional<ErrorCode> failure);
 
   void moved(Transition transition);
 
-  /** A read was sent to a second region, too, as the first was slow. */
+  /** A slow read was hedged to this region. */
   void hedged(Region region);
 
-  /** The second region answered such a read. */
+  /** A hedge answered first. */
   void hedgeWon(Region region);
 
   /** A request was sent to this region after another attempt had failed. */
   void retried(Region region);
 
-  /** A second attempt was not made: too many had been made before. */
+  /** The retry budget refused a retry or hedge. */
   void refusedByBudget();
 }

@@ -6,29 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * When a region is left, and how far others stand in: {@code failover.*} in a node's configuration.
+ * Failover thresholds and limits: {@code failover.*} in the node's configuration.
  *
- * @param slowCall {@code failover.slow-call}: what takes as long counts as slow, and no probe waits
- *     longer; 10 ms to 30 s
- * @param silence {@code failover.silence}: a database that completes nothing for as long, though
- *     several wait, is left; 50 ms to 30 s
- * @param probeEvery {@code failover.probe-every}: how often the database is probed; 10 ms to 10 s
- * @param holdDown {@code failover.hold-down}: how long a region that was left is not returned to;
- *     doubled by a relapse, up to fifteen times as long; 100 ms to 10 min
- * @param hedgeAfter {@code failover.hedge-after}: a read that is under way for longer is sent to
- *     another region, too; 10 ms to 30 s
- * @param localLimit {@code failover.local-limit}: what the own region has not answered by then goes
- *     on to another, if one is there; 50 ms to 30 s
- * @param remoteLimit {@code failover.remote-limit}: the same of another region; 50 ms to 60 s
- * @param localInFlight {@code failover.local-in-flight}: requests that the own region's database
- *     has not answered; one more is refused as overload; 1 to 1,000,000
- * @param crossRegionInFlight {@code failover.cross-region-in-flight}: the same of each other
- *     region; one more goes to the next; 1 to 1,000,000
- * @param channels {@code failover.channel-breakers}: channels that failed and are watched one by
- *     one; 1 to 100,000
- * @param retryCredit {@code failover.retry-credit}: tries that may be repeated before first tries
- *     have earned any; 0 to 1,000,000
- * @param durability of writes that name none
+ * @param slowCall calls this long count as slow, and probes as failed; 10 ms to 30 s
+ * @param silence the breaker opens if several calls are waiting and none succeeds for this long; 50
+ *     ms to 30 s
+ * @param probeEvery interval between database probes; 10 ms to 10 s
+ * @param holdDown minimum time the breaker stays open; each relapse doubles it, up to 15 times this
+ *     value; 100 ms to 10 min
+ * @param hedgeAfter a slower read is also sent to a remote region; 10 ms to 30 s
+ * @param localLimit a request unanswered locally for this long is retried in a remote region; 50 ms
+ *     to 30 s
+ * @param remoteLimit the same limit for an attempt in a remote region; 50 ms to 60 s
+ * @param localInFlight concurrent local attempts; further ones are refused as overload; 1 to
+ *     1,000,000
+ * @param crossRegionInFlight concurrent attempts per remote region; further ones go to the next
+ *     region; 1 to 1,000,000
+ * @param channels maximum number of channel breakers; 1 to 100,000
+ * @param retryCredit the largest burst of retries; 0 to 1,000,000
+ * @param durability for writes that specify none
  */
 public record FailoverSettings(
     Duration slowCall,
@@ -44,7 +40,6 @@ public record FailoverSettings(
     int retryCredit,
     Durability durability) {
 
-  /** The settings if nothing else is said. */
   public static final FailoverSettings DEFAULT =
       new FailoverSettings(
           Duration.ofMillis(350),
@@ -63,7 +58,7 @@ public record FailoverSettings(
   private static final int MAX_IN_FLIGHT = 1_000_000;
   private static final int MAX_CHANNELS = 100_000;
 
-  /** Checks everything at once. */
+  /** Reports all invalid values together. */
   public FailoverSettings {
     List<String> problems = new ArrayList<>();
     within(problems, "slow-call", slowCall, 10, 30_000);

@@ -3,13 +3,13 @@ package dev.weir.node.failover;
 import java.util.List;
 
 /**
- * Who serves a node's requests, and how that came about.
+ * A snapshot of a node's failover state.
  *
- * @param regions the node's own first, then the others in the order in which they stand in
+ * @param regions the local region, then the remote regions in failover order
  * @param openChannels channels whose breaker is open
- * @param channelsNotWatched failures of channels that got no breaker, as all were open
- * @param budgetSpent second attempts and hedges, ever
- * @param budgetLeft second attempts and hedges that could be made now
+ * @param channelsNotWatched channel failures that got no breaker because of the limit
+ * @param budgetSpent total retries and hedges
+ * @param budgetLeft retries and hedges currently available
  * @param timeline the last 64 transitions, oldest first
  */
 public record FailoverStatus(

@@ -1,6 +1,6 @@
 package dev.weir.node.failover;
 
-/** Tells Resilience4j's breakers that something failed; nobody throws or catches it. */
+/** Reports a failure to a Resilience4j breaker. Never thrown. */
 final class Failure extends Exception {
 
   private static final long serialVersionUID = 1;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Which failures go on to another region, and what is said when none could serve. */
+/** Classifies errors for failover, and builds the error for a request that no region served. */
 final class Failures {
 
   private static final Duration BACK_OFF = Duration.ofMillis(200);
@@ -16,22 +16,22 @@ final class Failures {
   private Failures() {}
 
   /**
-   * Whether another region may do better. Never what is wrong with the request, and never overload:
-   * who has too much to do is not helped by one more to pass it on to.
+   * Whether another region may succeed. Invalid requests never fail over. Neither does overload,
+   * because that would spread it.
    *
    * @param over whether the caller's deadline has passed
    */
   static boolean goesOn(WeirException failure, boolean over) {
     return switch (failure.code()) {
       case CLIENT_CLOSED, TOO_MANY_REQUESTS -> true;
-      // This node's own credentials are meant: those of the client were good.
+      // These refer to this node's credentials; the client's were valid.
       case UNAUTHENTICATED, FORBIDDEN -> true;
       case DEADLINE_EXCEEDED -> !over;
       default -> failure.code().isRetryable();
     };
   }
 
-  /** Whether the request itself is refused, and not by one region for reasons of its own. */
+  /** Whether every region would refuse the request. */
   static boolean isOfRequest(WeirException failure) {
     return switch (failure.code()) {
       case INVALID_ARGUMENT, CONTENT_TOO_LARGE, FRAME_TOO_LARGE, MALFORMED_FRAME -> true;
@@ -39,7 +39,7 @@ final class Failures {
     };
   }
 
-  /** What is told when nobody is left to ask. */
+  /** The error for the client when no region is left to try. */
   static WeirException told(List<Attempt> attempts, boolean write) {
     WeirException first = attempts.getFirst().failure;
     if (attempts.size() == 1 && first != null && isNodesWord(first)) {
@@ -58,7 +58,7 @@ final class Failures {
             ErrorCode.UNAVAILABLE, "no region could serve this: " + said, hint(attempts));
   }
 
-  /** Whether a client understands it: what is said of a link between regions is none of its own. */
+  /** False for errors of the link between regions, which a client would mistake for its own. */
   private static boolean isNodesWord(WeirException failure) {
     return switch (failure.code()) {
       case UNAVAILABLE, OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> true;
@@ -66,7 +66,7 @@ final class Failures {
     };
   }
 
-  /** What one region said that is true of all. */
+  /** The first error that rules out failover, ignoring hedges. */
   private static Optional<WeirException> lastWord(List<Attempt> attempts) {
     return attempts.stream()
         .filter(attempt -> !attempt.hedge)
@@ -83,7 +83,7 @@ final class Failures {
         .orElse(Duration.ZERO);
   }
 
-  /** The deadline passed; a write may have been kept, as the code's advice says. */
+  /** The deadline passed. A write may have been stored, as the error code's advice says. */
   static WeirException late(List<Attempt> attempts) {
     return new WeirException(
         ErrorCode.DEADLINE_EXCEEDED,
@@ -100,7 +100,7 @@ final class Failures {
         BACK_OFF);
   }
 
-  /** A region asked by another one, whose own database is left. */
+  /** The error for a request that a remote region sent while the local breaker is open. */
   static WeirException left(Guarded target) {
     return new WeirException(
         ErrorCode.UNAVAILABLE,

@@ -4,9 +4,8 @@ import dev.weir.messages.Room;
 import dev.weir.topology.Region;
 
 /**
- * A region behind its guards. Whoever is admitted settles once and leaves once, whatever happens:
- * settling tells the breakers, leaving gives the place in the bulkhead back. Any thread; never
- * blocks.
+ * A region protected by a bulkhead and circuit breakers. Each admitted attempt must call {@link
+ * #settle} and {@link #leave} exactly once. Thread-safe and non-blocking.
  */
 sealed interface Guarded permits Home, Peer {
 
@@ -17,13 +16,13 @@ sealed interface Guarded permits Home, Peer {
   /** Whether an attempt would probably be admitted now. */
   boolean isUsable();
 
-  /** Asks bulkhead, then breaker. */
+  /** Checks the bulkhead, then the breakers. */
   Admittance enter(Nature nature);
 
-  /** Tells the breakers how an attempt went. */
+  /** Reports an attempt's outcome to the breakers. */
   void settle(Nature nature, Verdict verdict, long tookNanos, String why);
 
-  /** Gives the place in the bulkhead back. */
+  /** Releases the bulkhead permit. */
   void leave(Nature nature);
 
   RegionStatus status();

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.function.IntSupplier;
 
-/** This node's own region behind its guards: bulkhead, the region's breaker, the channel's. */
+/** The local region, protected by a bulkhead, the region's breaker and channel breakers. */
 final class Home implements Guarded {
 
   private static final int ALL = 100;
@@ -19,7 +19,7 @@ final class Home implements Guarded {
   private final Ticker ticker;
   private final IntSupplier awayShare;
 
-  /** With no other region an open breaker would only turn slow answers into errors. */
+  /** Without remote regions, an open breaker would only turn slow answers into errors. */
   private final boolean alone;
 
   private final Bulkhead bulkhead;
@@ -29,7 +29,7 @@ final class Home implements Guarded {
   private final Prober prober;
   private final Latencies latencies = new Latencies();
 
-  /** Whether all other regions are as slow: the breaker then holds nothing back. */
+  /** Whether all remote regions are equally slow. The breaker is then ignored. */
   private volatile boolean bestRegion;
 
   private boolean wasOpen;
@@ -64,12 +64,12 @@ final class Home implements Guarded {
     return target.room();
   }
 
-  /** Whether requests of this place among the channels are at home here now. */
+  /** Whether channels at this {@linkplain Nature#place place} are currently served locally. */
   boolean isHomeOf(int place) {
     return place < share();
   }
 
-  /** What is neither sent away on purpose, nor away still as the region was. */
+  /** The percentage of channels that are neither evacuated nor failed over. */
   private int share() {
     return alone ? ALL : admittedShare();
   }
@@ -79,7 +79,7 @@ final class Home implements Guarded {
         bestRegion ? ALL : breaker.share(), ALL - Math.clamp(awayShare.getAsInt(), 0, ALL));
   }
 
-  /** Whether it is left, and there is another region that could stand in. */
+  /** Whether the breaker is open and a remote region could do better. */
   boolean isLeft() {
     return !alone && !bestRegion && breaker.isOpen();
   }
@@ -88,7 +88,7 @@ final class Home implements Guarded {
     bestRegion = best;
   }
 
-  /** Whether the database still answers, however late. */
+  /** Whether the database still answers, however slowly. */
   boolean answers(long nowNanos) {
     return breaker.answers(nowNanos);
   }
@@ -97,7 +97,7 @@ final class Home implements Guarded {
     return probe.times(nowNanos);
   }
 
-  /** Whether it is left, and its database answers all the same: better late than not at all. */
+  /** Whether the region is failed over but its database still answers. */
   boolean mayBeLast() {
     return isLeft() && breaker.answers(ticker.nanos());
   }
@@ -124,7 +124,7 @@ final class Home implements Guarded {
     return Admittance.ADMITTED;
   }
 
-  /** Asks the bulkhead alone: nobody else is left to be asked. */
+  /** Checks only the bulkhead, because no other region is available. */
   Admittance enterAsLast(Nature nature) {
     if (!bulkhead.tryAcquirePermission()) {
       return Admittance.FULL;
@@ -139,7 +139,7 @@ final class Home implements Guarded {
     }
   }
 
-  /** While the region is left, its channels are not to blame. */
+  /** Failures do not count against a channel while the region's breaker is open. */
   private boolean isWatched(Nature nature) {
     return nature.witness() && !breaker.isOpen();
   }
@@ -178,7 +178,7 @@ final class Home implements Guarded {
     }
   }
 
-  /** How long a request may take before it goes on to another region. */
+  /** How long an attempt may take before it is retried in a remote region. */
   long limitNanos() {
     return (bestRegion ? settings.remoteLimit() : settings.localLimit()).toNanos();
   }
@@ -190,7 +190,10 @@ final class Home implements Guarded {
         : Math.max(settings.hedgeAfter().toNanos(), 2 * latencies.p99Nanos());
   }
 
-  /** Probes, looks for silence and takes steps back; one thread, every few milliseconds. */
+  /**
+   * Drives probes, stall detection and the gradual return. One thread calls it every few
+   * milliseconds.
+   */
   void look(long nowNanos) {
     prober.look(nowNanos);
     breaker.look(nowNanos);

@@ -14,16 +14,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request's way from region to region, to exactly one outcome. Everything that happens to it
- * (an answer, a failure, time) is looked at under its lock, which gives a {@link Plan}; plans are
- * carried out without it. A success always counts, whichever attempt brings it first; but one of
- * another region that may lack something waits while home may still do better.
+ * One request's attempts across regions, ending in exactly one outcome. Each event (answer,
+ * failure, tick) is evaluated under the lock and yields a {@link Plan}, which runs outside it. The
+ * first success wins. Only a degraded remote answer is held back while another attempt may do
+ * better.
  *
- * @param <A> what was asked for
+ * @param <A> the answer type
  */
 final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
 
-  /** Who has less time left is not sent on: it could not be answered in time. */
+  /** No retry with less than 10 ms left. */
   private static final long HARDLY_NANOS = 10_000_000;
 
   private final int number;
@@ -32,31 +32,29 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
   private final Nature nature;
   private final Surroundings around;
 
-  /** All askings so far, first to last. Guarded by this. */
+  /** Oldest first. This field and those below are guarded by this. */
   private final List<Attempt> attempts = new ArrayList<>(2);
 
-  /** Guarded by this. */
   private final Candidates candidates;
 
-  /** A success of another region that may lack something. Guarded by this. */
+  /** A degraded answer from a remote region. */
   private @Nullable Served<A> held;
 
-  /** A failure after which nobody else is asked. Guarded by this. */
+  /** Set by a failure that rules out further attempts. */
   private boolean hopeless;
 
-  /** A failure that every region would answer with: nothing is awaited. Guarded by this. */
+  /** Set by a failure that every region would repeat, so no attempt is awaited. */
   private boolean wrong;
 
-  /** Whether the budget has refused a hedge. Guarded by this. */
+  /** Whether the budget has refused a hedge. */
   private boolean hedgeRefused;
 
-  /** Whether the budget has refused a second attempt. Guarded by this. */
+  /** Whether the budget has refused a retry. */
   private boolean refused;
 
-  /** Whether there is an outcome. Guarded by this. */
   private boolean over;
 
-  /** Asks nobody yet; {@code number} tells it from others that are under way. */
+  /** {@code number} distinguishes this request from others in flight. */
   Journey(int number, Request<A> request, Call call, Nature nature, Surroundings around) {
     this.number = number;
     this.request = request;
@@ -66,10 +64,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     this.candidates = new Candidates(around, nature, attempts);
   }
 
-  /**
-   * Its number, not its place in memory: so that whoever goes through all journeys finds those of
-   * two equal runs in equal order.
-   */
+  /** Avoids the identity hash, so that iteration order is the same in every simulator replay. */
   @Override
   public int hashCode() {
     return number;
@@ -80,7 +75,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     return this == other;
   }
 
-  /** Asks the first region. */
+  /** Starts the first attempt. */
   void begin() {
     Plan<A> plan;
     synchronized (this) {
@@ -89,7 +84,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     carryOut(plan);
   }
 
-  /** Looks what time asks for; every few milliseconds. */
+  /** Checks timeouts and starts due hedges. Called every few milliseconds. */
   void look(long nowNanos) {
     Plan<A> plan;
     synchronized (this) {
@@ -150,7 +145,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     var _ = answer.whenComplete((served, failure) -> answered(attempt, served, failure));
   }
 
-  // What follows is done under the lock.
+  // The methods below run under the lock.
 
   private Plan<A> first(long now) {
     if (isLate(now)) {
@@ -193,7 +188,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     return askAsLast(now);
   }
 
-  /** All regions were left: the first that still answers serves, home before others. */
+  /** All breakers are open: uses the first region that still answers, preferring the local one. */
   private Plan<A> askAsLast(long now) {
     Optional<Peer> peer = candidates.enterPeerAsLast();
     if (peer.isPresent()) {
@@ -230,7 +225,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
 
   private Plan<A> timePassed(long now) {
     if (over || attempts.isEmpty()) {
-      // Over, or on its way to the first region: whoever keeps time may look before it is asked.
+      // A tick may come before the first attempt has started.
       return new Plan.Await<>();
     }
     if (isLate(now)) {
@@ -286,7 +281,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     return ask(peer.get(), now, true, false);
   }
 
-  /** Asks the next one, or ends. Nothing is awaited. */
+  /** Called when no attempt is awaited. */
   private Plan<A> goOn(long now) {
     if (held != null) {
       return give(held);
@@ -303,7 +298,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     return fail(isLate(now) ? Failures.late(attempts) : Failures.told(attempts, nature.write()));
   }
 
-  /** After a refusal, a region whose database is left is not waited for until the deadline. */
+  /** After a refusal, the request does not wait until its deadline for a failed-over database. */
   private boolean mayStillServe(Attempt attempt) {
     return attempt.outstanding
         && !wrong
@@ -353,7 +348,7 @@ final class Journey<A extends Answer> extends CompletableFuture<Served<A>> {
     return new Plan.Ask<>(attempt(target, now, hedge, last));
   }
 
-  /** Whoever is not the last one to be asked gets no more time than a region's limit. */
+  /** A remote attempt gets at most the remote limit if another region could follow it. */
   private Attempt attempt(Guarded target, long now, boolean hedge, boolean last) {
     Call sent = call;
     if (target instanceof Peer) {

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * How long the last thousand reads took: so that a database that is always slow is not hedged
- * always. Any thread; {@link #renew} one at a time.
+ * The latencies of the last 1,000 reads, so that a uniformly slow database does not cause constant
+ * hedging. Thread-safe, but only one thread may call {@link #renew}.
  */
 final class Latencies {
 
@@ -22,7 +22,7 @@ final class Latencies {
     nanos.set(Integer.remainderUnsigned(next.getAndIncrement(), KEPT), tookNanos);
   }
 
-  /** Sorts: now and then, not for each read. Reads that never were count as quick. */
+  /** Recomputes the p99 by sorting, so call it rarely. Missing samples count as zero. */
   void renew() {
     int added = next.get();
     if (added == sorted) {

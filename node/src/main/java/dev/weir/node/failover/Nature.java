@@ -17,15 +17,15 @@ import dev.weir.topology.ChannelId;
 import java.util.Optional;
 
 /**
- * What matters about a request for where it may go.
+ * The properties of a request that decide where it may be served.
  *
- * @param channel whose breaker it counts for
- * @param write whether it may leave something behind
- * @param regional whether it was sent here from another region, and stays
- * @param everywhere whether it needs all regions: then it is no better off in another one
- * @param witness whether its failure says something about this region's database
- * @param bulk whether it may well take long
- * @param read whether it is a reader's read, of which a second one does no harm
+ * @param channel selects the channel breaker
+ * @param write whether it may change stored data
+ * @param regional whether it must stay in this region, as when a remote region sent it
+ * @param everywhere whether it needs all regions, so that failover does not help
+ * @param witness whether its outcome reflects the local database's health
+ * @param bulk whether it may be slow on a healthy database
+ * @param read whether it is a message read, which is harmless to repeat
  */
 record Nature(
     Optional<ChannelId> channel,
@@ -37,11 +37,11 @@ record Nature(
     boolean read) {
 
   /**
-   * Of a request.
+   * Classifies a request.
    *
-   * @param home the number of this region: who has seen another is read everywhere first, which
-   *     fails or is slow with that region
-   * @param usual durability of writes that name none
+   * @param home the local region's number. Reads with remote tokens depend on remote regions, so
+   *     they are no health signal
+   * @param usual the durability of writes that specify none
    */
   static Nature of(Request<?> request, Call call, int home, Durability usual) {
     boolean read = request instanceof History || request instanceof Get;
@@ -70,19 +70,18 @@ record Nature(
         read);
   }
 
-  /** A deletion of everything before a message asks all regions where there are messages. */
+  /** A range delete queries all regions to find the messages. */
   private static boolean deletesBefore(Request<?> request) {
     return request instanceof DeleteBulk bulk && bulk.selection() instanceof DeleteBulk.Before;
   }
 
-  /** Whether a slow answer may be raced by another region's. */
   boolean isHedgeable() {
     return read && !everywhere && !regional;
   }
 
   /**
-   * The channel's place among all, 0 to 99 and always the same: a share of p percent is all places
-   * below p. What has no channel is the last to come home and the first to go.
+   * The channel's fixed place, 0 to 99. A share of p percent covers all places below p. Requests
+   * without a channel are evacuated first and return last.
    */
   int place() {
     return channel.map(ChannelId::place).orElse(99);

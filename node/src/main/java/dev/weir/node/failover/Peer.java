@@ -14,12 +14,12 @@ import java.util.LongSummaryStatistics;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Another region behind its guards: bulkhead, breaker. It has its own failover and probes behind
- * it, so some requests a second are enough to find out whether it is back.
+ * A remote region, protected by a bulkhead and a circuit breaker. That region probes its own
+ * database, so a few trial requests per second suffice to detect recovery.
  */
 final class Peer implements Guarded {
 
-  /** What happened longer ago says nothing about a region that was hardly asked since. */
+  /** Older outcomes are ignored. */
   private static final Duration MEMORY = Duration.ofSeconds(5);
 
   private static final int LEAST_CALLS = 10;
@@ -35,14 +35,14 @@ final class Peer implements Guarded {
   private final TimedProbe probe;
   private volatile boolean probeFailed;
 
-  /** Whether it is as slow as a slow home, while a third region is better. */
+  /** Whether it is as slow as the slow local region, while a third region is faster. */
   private volatile boolean passedOver;
 
   private volatile BreakerState state = BreakerState.CLOSED;
   private volatile long openedNanos;
   private volatile long heardNanos;
 
-  /** When it last answered, however late. */
+  /** When it last answered successfully, however slowly. */
   private volatile long answeredNanos;
 
   private volatile long sinceMicros;
@@ -121,7 +121,7 @@ final class Peer implements Guarded {
         || ticker.nanos() - openedNanos > WAIT.toNanos();
   }
 
-  /** Whether it was left, and nobody has tried it for so long that this is no reason any more. */
+  /** Whether the breaker is not closed, but its last outcome is too old to count. */
   private boolean isForgotten() {
     return breaker.getState() != CircuitBreaker.State.CLOSED
         && ticker.nanos() - heardNanos > MEMORY.toNanos();
@@ -142,7 +142,7 @@ final class Peer implements Guarded {
     return Admittance.ADMITTED;
   }
 
-  /** Asks the bulkhead alone, if the region still answers: better late than not at all. */
+  /** Checks only the bulkhead, provided that the region has answered recently. */
   boolean enterAsLast() {
     return target.isReachable()
         && ticker.nanos() - answeredNanos < MEMORY.toNanos()
@@ -175,7 +175,7 @@ final class Peer implements Guarded {
     }
   }
 
-  /** What needs all regions fails with any of them: that is no word about this one. */
+  /** A request that needs all regions fails if any is down, so its failure does not count here. */
   private static Verdict ofThisRegion(Nature nature, Verdict verdict) {
     return verdict == Verdict.FAILED && nature.everywhere() ? Verdict.NEUTRAL : verdict;
   }
@@ -185,7 +185,7 @@ final class Peer implements Guarded {
     bulkhead.releasePermission();
   }
 
-  /** Notes in the timeline what the breaker did; one thread, every few milliseconds. */
+  /** Logs breaker transitions. One thread calls it every few milliseconds. */
   void look() {
     BreakerState now =
         switch (breaker.getState()) {

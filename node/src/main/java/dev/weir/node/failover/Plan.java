@@ -5,21 +5,21 @@ import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 
 /**
- * What a journey does next, decided under its lock and done outside of it.
+ * The request's next action, decided under the lock and executed outside it.
  *
- * @param <A> what was asked for
+ * @param <A> the answer type
  */
 sealed interface Plan<A extends Answer> {
 
-  /** Nothing, until something happens. */
+  /** Waits for the next event. */
   record Await<A extends Answer>() implements Plan<A> {}
 
-  /** Sends an attempt that its guards have admitted. */
+  /** Sends an admitted attempt. */
   record Ask<A extends Answer>(Attempt attempt) implements Plan<A> {}
 
-  /** Ends in success. */
+  /** Completes the request. */
   record Give<A extends Answer>(Served<A> served) implements Plan<A> {}
 
-  /** Ends in failure. */
+  /** Fails the request. */
   record Fail<A extends Answer>(WeirException failure) implements Plan<A> {}
 }

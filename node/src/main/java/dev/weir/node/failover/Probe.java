@@ -6,13 +6,13 @@ import dev.weir.messages.MessageId;
 import dev.weir.topology.ChannelId;
 import java.util.concurrent.CompletionStage;
 
-/** Asks a region's database something small, to see whether it answers. */
+/** A small query that tests whether a region's database answers. */
 @FunctionalInterface
 public interface Probe {
 
-  /** A read of a message that does not exist: the database has to say so. */
+  /** Reads a message that does not exist, which only the database can confirm. */
   Get NOTHING = new Get(new ChannelId(0), MessageId.of(1, 0, 0, 0));
 
-  /** Never blocks; fails, in the stage, if the database did not answer by {@code deadline}. */
+  /** Does not block. The result fails if the database has not answered by {@code deadline}. */
   CompletionStage<?> probe(Deadline deadline);
 }

@@ -10,9 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the database again and again whether it answers: so that a node that nobody asks knows, too,
- * and that nobody's request is risked to find out whether a region is back. {@link #look} is for
- * one thread; answers come on any.
+ * Probes the local database periodically. An idle node thus detects outages too, and no client
+ * request is risked to test recovery. One thread calls {@link #look}; answers arrive on any thread.
  */
 final class Prober {
 
@@ -23,7 +22,7 @@ final class Prober {
   private final long limitNanos;
   private final long latestNanos;
 
-  /** As many as fit in the time limit. */
+  /** Bounded by the probe timeout divided by the interval. */
   private final Deque<Sent> waiting = new ArrayDeque<>();
 
   private long nextNanos;
@@ -38,7 +37,7 @@ final class Prober {
     this.nextNanos = ticker.nanos();
   }
 
-  /** Gives up the probes that took too long, and sends the next one when it is due. */
+  /** Times out slow probes and sends the next one when it is due. */
   void look(long nowNanos) {
     while (!waiting.isEmpty() && nowNanos - waiting.getFirst().beganNanos >= limitNanos) {
       waiting.removeFirst().ended("no answer within " + limitNanos / 1_000_000 + " ms");
@@ -65,7 +64,7 @@ final class Prober {
     return failure == null ? null : WeirException.of(failure).getMessage();
   }
 
-  /** A probe on its way, which counts once; a late answer tells that the database is not dead. */
+  /** A running probe, counted once. A late answer still shows that the database is alive. */
   private final class Sent {
 
     private final long beganNanos;

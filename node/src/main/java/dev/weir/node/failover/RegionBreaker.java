@@ -10,22 +10,22 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The breaker of this region's database: Resilience4j's, driven by hand, as it must also open on
- * silence, be closed by probes alone, and give the load back in steps.
+ * The circuit breaker of the local database. It drives a Resilience4j breaker manually, to add
+ * stall detection, closing by probes only, and a gradual return.
  *
  * <pre>
- *            half of the calls of a second fail or are slow, or silence
+ *            half of a second's calls fail or are slow, or a stall
  *   CLOSED ───────────────────────────────────────────────────────────► OPEN ◄──┐
- *      ▲                                                         good    │      │ a bad
- *      │ 100 %                                                   probe,  │      │ probe
- *      │            relapse: longer hold-down                    held    ▼      │
- *   RETURNING ─────────────────────────────────────────► OPEN    down  HALF_OPEN
- *      ▲  25 %, 50 %                                                     │
+ *      ▲                                                    good probe   │      │ a bad
+ *      │ 100 %                                              after the    │      │ probe
+ *      │            relapse: longer hold-down               hold-down    ▼      │
+ *   RETURNING ─────────────────────────────────────────► OPEN          HALF_OPEN
+ *      ▲  growing share                                                  │
  *      └─────────────────────────────────────────────────────────────────┘
  *                               three good probes in a row
  * </pre>
  *
- * <p>Any thread; a lock guards the breaker for less than a microsecond.
+ * <p>Thread-safe; the lock is held for less than a microsecond.
  */
 final class RegionBreaker {
 
@@ -33,7 +33,7 @@ final class RegionBreaker {
   private static final int LEAST_CALLS = 10;
   private static final int GOOD_PROBES = 3;
 
-  /** The window of a second slides by tenths. */
+  /** The one-second window slides in tenths. */
   private static final int TENTHS = 10;
 
   private final Region region;
@@ -56,7 +56,7 @@ final class RegionBreaker {
   private volatile long sinceMicros;
   private volatile String why = "";
 
-  /** When the database last answered something, however late. */
+  /** When the database last answered, however slowly. */
   private volatile long heardNanos;
 
   RegionBreaker(Region region, FailoverSettings settings, Clocks clocks, Timeline timeline) {
@@ -93,7 +93,7 @@ final class RegionBreaker {
     return state;
   }
 
-  /** Whether the region is left: it gets nothing but probes. */
+  /** Whether the breaker admits only probes. */
   boolean isOpen() {
     return isOpen(state);
   }
@@ -102,17 +102,19 @@ final class RegionBreaker {
     return state == BreakerState.OPEN || state == BreakerState.HALF_OPEN;
   }
 
-  /** Whether the database still answers, however late: not if it refuses, nor after a silence. */
+  /**
+   * Whether the database still answers, however slowly. False if it refuses probes or has stalled.
+   */
   boolean answers(long nowNanos) {
     return nowNanos - heardNanos < deadNanos();
   }
 
-  /** After such a silence nothing is expected of it any more: by default a second. */
+  /** The database counts as dead after this long without an answer; one second by default. */
   private long deadNanos() {
     return settings.silence().toNanos() * 5 / 2;
   }
 
-  /** The database has answered something that nobody waited for any more. */
+  /** Records an answer that arrived after its timeout. */
   void heard(long nowNanos) {
     heardNanos = nowNanos;
   }
@@ -122,7 +124,7 @@ final class RegionBreaker {
     return share;
   }
 
-  /** When the state was entered, in microseconds since 1970; 0 for the first one. */
+  /** When the state was entered, in Unix microseconds; 0 for the initial state. */
   long sinceMicros() {
     return sinceMicros;
   }
@@ -131,12 +133,12 @@ final class RegionBreaker {
     return why;
   }
 
-  /** Something was asked of the database. */
+  /** Records the start of a database call. */
   void began() {
     silence.began();
   }
 
-  /** It has ended, somehow. */
+  /** Records the end of a database call, whatever its outcome. */
   void ended() {
     silence.ended();
   }
@@ -179,7 +181,10 @@ final class RegionBreaker {
     }
   }
 
-  /** A probe failed, or was not answered in time; one sent before an answer is no news. */
+  /**
+   * Records a failed or slow probe. A probe sent before the latest answer does not mark the
+   * database dead.
+   */
   synchronized void probeFailed(long tookNanos, String reason, long nowNanos) {
     if (tookNanos < settings.slowCall().toNanos() && nowNanos - tookNanos - heardNanos >= 0) {
       heardNanos = nowNanos - deadNanos();
@@ -191,7 +196,7 @@ final class RegionBreaker {
     failed(tookNanos, "probe: " + reason, nowNanos);
   }
 
-  /** Looks for silence, and takes the next step of a return. Every few milliseconds. */
+  /** Checks for a stall and advances the gradual return. Called every few milliseconds. */
   synchronized void look(long nowNanos) {
     boolean silent = silence.elapsed(nowNanos);
     if (isOpen(state)) {

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 
 /**
- * Finds the regions that are no better than a slow home. Requests sent there would wait as long,
- * and add to the load of a database in trouble.
+ * Finds remote regions that are no faster than a slow local region. Requests sent there would wait
+ * as long, and add load to a struggling database.
  *
- * <p>While the home database answers slowly, the node probes the other regions too. Requests alone
- * would not do: a node with little traffic sends too few. For the thread that keeps time.
+ * <p>While the local database is slow, the node also probes the remote regions, because a quiet
+ * node has too few requests to compare. Used only by the timer thread.
  */
 final class RegionComparison {
 
-  /** A slow region is better than home if it is at least this many times as fast. */
+  /** A slow remote region is preferred if it is at least this many times as fast. */
   private static final int BETTER = 2;
 
   private final Home home;
@@ -29,14 +29,14 @@ final class RegionComparison {
     this.nextNanos = around.ticker().nanos();
   }
 
-  /** Probes and compares when it is due. To be called every few milliseconds. */
+  /** Probes and compares when due. Called every few milliseconds. */
   void look(long nowNanos) {
     if (peers.isEmpty() || nowNanos - nextNanos < 0) {
       return;
     }
     nextNanos = nowNanos + settings.probeEvery().toNanos();
     long slow = settings.slowCall().toNanos();
-    // The slowest probe says what is slow: a database that stalls is quick between its stalls.
+    // Use the slowest probe, because a stalling database is fast between its stalls.
     LongSummaryStatistics atHome = home.probeTimes(nowNanos);
     List<Peer> asSlow = new ArrayList<>(0);
     boolean anyBetter = false;

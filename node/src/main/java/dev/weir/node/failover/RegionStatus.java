@@ -3,15 +3,14 @@ package dev.weir.node.failover;
 import dev.weir.topology.Region;
 
 /**
- * How one region stands with a node.
+ * One region's state as seen by this node.
  *
- * @param local whether it is the node's own
- * @param sharePercent of its channels that go to it, 0 to 100; of another region 0 while its
- *     breaker is open, 100 else
- * @param sinceMicros when it came into this state, in microseconds since 1970; 0 if it was never in
- *     another
- * @param lastReason why it came into this state, for people; empty if it was never in another
- * @param inFlight requests that it has not answered yet
+ * @param local whether it is the local region
+ * @param sharePercent percentage of channels it may serve; for a remote region, 0 if the breaker is
+ *     open and 100 otherwise
+ * @param sinceMicros time of the last transition, in Unix microseconds; 0 if none
+ * @param lastReason human-readable reason for the last transition; empty if none
+ * @param inFlight unanswered attempts
  * @param reachable whether its nodes can be reached
  */
 public record RegionStatus(

@@ -3,12 +3,11 @@ package dev.weir.node.failover;
 import java.util.List;
 
 /**
- * Whom a node may ask.
+ * The regions that can serve a node's requests.
  *
- * @param home its own region
- * @param number of its own region, as in tokens; 0 to 7
- * @param probe of its own region's database
- * @param peers the other regions, in the order in which they stand in
+ * @param number the local region's number in session tokens, 0 to 7
+ * @param probe probes the local database
+ * @param peers the remote regions in failover order
  */
 public record Regions(Target home, int number, Probe probe, List<Target> peers) {
 

@@ -4,17 +4,16 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Notices a database that completes nothing: stopped, it neither fails nor answers, so a breaker
- * that counts ends of calls sees nothing for as long as calls may take. Silent is what had no
- * success for a while though several wait for one, or failed meanwhile.
+ * Detects a database that completes nothing. A frozen database neither answers nor fails, so a
+ * breaker that counts outcomes sees nothing until calls time out. A stall is a period without
+ * success while several calls are waiting or have failed.
  *
- * <p>The while is counted from look to look, and a look that comes late counts no more than one in
- * time: a pause of this process is no silence of the database's. {@link #elapsed} is for one thread
- * at a time, the rest for any.
+ * <p>Each check adds at most 50 ms, so a pause of this process is not mistaken for a stall. One
+ * thread at a time calls {@link #elapsed}; the rest is thread-safe.
  */
 final class Silence {
 
-  /** As many must have waited or failed: one or two may just have been unlucky. */
+  /** One or two unanswered calls may be chance. */
   private static final int WITNESSES = 3;
 
   private static final long LONGEST_LOOK_NANOS = Duration.ofMillis(50).toNanos();
@@ -31,12 +30,12 @@ final class Silence {
     lastLookNanos = nowNanos;
   }
 
-  /** Something was asked. */
+  /** Records the start of a call. */
   void began() {
     waiting.incrementAndGet();
   }
 
-  /** It has ended, or nobody looks at it any more. */
+  /** Records that a call ended or was abandoned. */
   void ended() {
     waiting.decrementAndGet();
   }
@@ -52,7 +51,7 @@ final class Silence {
     failed.incrementAndGet();
   }
 
-  /** Counts the time since the last look; whether the silence has been too long. */
+  /** Adds the time since the last check, and returns whether the database has stalled. */
   boolean elapsed(long nowNanos) {
     long look = Math.min(nowNanos - lastLookNanos, LONGEST_LOOK_NANOS);
     lastLookNanos = nowNanos;
@@ -66,7 +65,7 @@ final class Silence {
     return silentNanos >= limitNanos && witnesses >= WITNESSES;
   }
 
-  /** Calls that wait, or failed since the last success. */
+  /** Calls that are waiting or have failed since the last success. */
   int witnesses() {
     return waiting.get() + failed.get();
   }

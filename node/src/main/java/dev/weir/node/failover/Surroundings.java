@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What all journeys of a node share.
+ * State shared by all requests in the failover stage.
  *
- * @param peers in the order in which they stand in
- * @param underWay every journey without an outcome, which may be looked at
+ * @param peers the remote regions in failover order
+ * @param underWay all requests without an outcome
  */
 record Surroundings(
     Home home,

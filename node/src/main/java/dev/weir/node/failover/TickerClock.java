@@ -7,8 +7,8 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 
 /**
- * Shows Resilience4j our ticker, some times as fast: its windows slide by whole seconds, so a clock
- * that is ten times as fast makes a window of a second slide by tenths.
+ * Adapts a {@link Ticker} for Resilience4j, optionally sped up. Resilience4j's windows slide in
+ * whole seconds, so a tenfold speed makes them slide in tenths.
  */
 final class TickerClock extends Clock {
 

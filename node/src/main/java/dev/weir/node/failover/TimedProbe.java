@@ -8,10 +8,7 @@ import java.util.Deque;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletionStage;
 
-/**
- * A probe that remembers how long its latest calls took, so that regions can be compared. Any
- * thread.
- */
+/** A probe that records its recent latencies, so that regions can be compared. Thread-safe. */
 final class TimedProbe implements Probe {
 
   /** A call counts for this long after it began. */
@@ -50,7 +47,7 @@ final class TimedProbe implements Probe {
     return answer.whenComplete((_, _) -> timing.tookNanos = ticker.nanos() - timing.beganNanos);
   }
 
-  /** The times of the latest calls, in nanoseconds. A call under way counts with its age. */
+  /** Recent latencies in nanoseconds. A running probe counts with its current age. */
   synchronized LongSummaryStatistics times(long nowNanos) {
     forgetOld(nowNanos);
     LongSummaryStatistics times = new LongSummaryStatistics();

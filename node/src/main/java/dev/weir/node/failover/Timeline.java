@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** The last transitions of all regions, for those who ask later what happened. Any thread. */
+/** The recent breaker transitions of all regions, for diagnosis. Thread-safe. */
 final class Timeline {
 
   private static final int MOST = 64;
@@ -19,7 +19,7 @@ final class Timeline {
     this.events = events;
   }
 
-  /** Notes and tells. */
+  /** Records a transition and notifies the listener. */
   Transition moved(Region region, BreakerState from, BreakerState to, String why) {
     Transition transition = new Transition(clocks.wallMicros(), region, from, to, why);
     synchronized (last) {

@@ -3,10 +3,10 @@ package dev.weir.node.failover;
 import dev.weir.topology.Region;
 
 /**
- * A line of the timeline: a region's breaker moved, or the share of a returning one grew.
+ * A change of a region's breaker state, or a step of its gradual return.
  *
- * @param atMicros wall time, in microseconds since 1970
- * @param why for people
+ * @param atMicros wall time, in Unix microseconds
+ * @param why human-readable reason
  */
 public record Transition(
     long atMicros, Region region, BreakerState from, BreakerState to, String why) {}

@@ -2,17 +2,17 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.WeirException;
 
-/** What the end of an attempt says about the region that was asked. */
+/** What an attempt's result says about its region's health. */
 enum Verdict {
   GOOD,
   FAILED,
-  /** Nothing: the request was wrong, nobody waited any more, or there was too much to do. */
+  /** Nothing: the request was invalid, cancelled or refused as overload. */
   NEUTRAL;
 
   /**
-   * Of a failure.
+   * Classifies a failure.
    *
-   * @param patient whether the region had been given time enough to answer
+   * @param patient whether a timeout counts against the region
    */
   static Verdict of(WeirException failure, boolean patient) {
     return switch (failure.code()) {

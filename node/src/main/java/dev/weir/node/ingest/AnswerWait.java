@@ -5,15 +5,16 @@ import dev.weir.messages.WeirException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for an answer. */
+/** Blocks on a stage and unwraps its failure. */
 public final class AnswerWait {
 
   private AnswerWait() {}
 
   /**
-   * Blocks until the answer is there.
+   * Returns the stage's result.
    *
-   * @throws WeirException the failure; {@link ErrorCode#CLIENT_CLOSED} if the thread is interrupted
+   * @throws WeirException the stage's failure; {@link ErrorCode#CLIENT_CLOSED} if the thread is
+   *     interrupted
    */
   public static <A> A await(CompletionStage<A> stage) {
     try {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Appends messages in requests as large as allowed. A request that is refused for what it holds is
- * cut in two until only the offenders are left.
+ * Appends messages in requests of maximum size. A request rejected for its content is bisected to
+ * isolate the invalid messages.
  */
 final class Appender {
 
@@ -22,16 +22,16 @@ final class Appender {
   private final Runnable condition;
 
   /**
-   * An appender.
+   * Creates an appender.
    *
-   * @param condition run before each try; throws if nothing may be written
+   * @param condition runs before each attempt; throws if writing is not allowed
    */
   Appender(Requests requests, Runnable condition) {
     this.requests = requests;
     this.condition = condition;
   }
 
-  /** The batch in parts that each fit in one request. */
+  /** Splits a batch into parts that each fit in one request. */
   static List<Batch> parts(Batch batch) {
     List<Batch> parts = new ArrayList<>();
     int start = 0;
@@ -56,7 +56,7 @@ final class Appender {
   /**
    * Appends one part. Blocks.
    *
-   * @param refused told of messages that no node takes
+   * @param refused receives the messages that the node rejects
    * @return the messages that were written
    */
   List<Pending> append(Batch part, Consumer<Rejection> refused) {
@@ -81,7 +81,7 @@ final class Appender {
     }
   }
 
-  /** Gives a stored message the source's body and edit time. Blocks. */
+  /** Applies the source's body and edit time to a stored message. Blocks. */
   void edit(ChannelId channel, Pending edited, Consumer<Rejection> refused) {
     Message message = edited.message();
     long micros = ChronoUnit.MICROS.between(Instant.EPOCH, message.editedAt().orElseThrow());

@@ -11,10 +11,10 @@ import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Who wrote a message. Messages store a number; a name is kept beside it, in the payload, as {@code
+ * A message's author. The message stores a number; a name goes into the payload as {@code
  * {"author":"name"}}.
  *
- * @param payload holds the name, or nothing if the author is known by number alone
+ * @param payload empty if the author has only a number
  */
 public record Author(long id, Payload payload) {
 
@@ -48,7 +48,7 @@ public record Author(long id, Payload payload) {
       }
       return Optional.empty();
     } catch (JacksonException _) {
-      return Optional.empty(); // The payload is somebody else's, and none of our business.
+      return Optional.empty(); // Payloads need not be JSON.
     }
   }
 

@@ -3,15 +3,15 @@ package dev.weir.node.ingest;
 import java.util.UUID;
 
 /**
- * How far an import came.
+ * The saved progress of an import.
  *
- * @param source what is imported, and whereto
- * @param importId by which the database knows the run that came so far
+ * @param source identifies the source and the destination
+ * @param importId the id of the run that saved it
  * @param lines the leading entries of the sorted source that are acknowledged or rejected
- * @param messages how many of them were accepted
- * @param added how many messages were not stored before
- * @param deleted how many messages were deleted before
- * @param rejected how many lines were rejected
+ * @param messages accepted entries
+ * @param added newly stored messages
+ * @param deleted messages skipped because they were deleted
+ * @param rejected rejected lines
  */
 public record Checkpoint(
     String source,
@@ -28,7 +28,7 @@ public record Checkpoint(
     return new Checkpoint(source, NOBODY, 0, 0, 0, 0, 0);
   }
 
-  /** The same, reached by this run. */
+  /** Returns a copy that belongs to another run. */
   Checkpoint by(UUID run) {
     return new Checkpoint(source, run, lines, messages, added, deleted, rejected);
   }

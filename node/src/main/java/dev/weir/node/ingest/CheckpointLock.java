@@ -10,10 +10,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A lock file beside the file of a checkpoint, which is itself replaced again and again. */
+/** Locks a checkpoint through a separate file, because each save replaces the checkpoint file. */
 final class CheckpointLock implements AutoCloseable {
 
-  /** For an import that remembers nothing. */
+  /** For an import without checkpoints. */
   static final CheckpointLock NONE = new CheckpointLock(null, null);
 
   private final @Nullable Path file;
@@ -24,11 +24,11 @@ final class CheckpointLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Takes the lock, unless somebody has it: this process or another one. */
+  /** Returns empty if this or another process holds the lock. */
   static Optional<CheckpointLock> take(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    // The file is gone if its last holder has ended since it was opened.
+    // The previous holder may have deleted the file since it was opened.
     if (isLocked(channel) && Files.exists(file)) {
       return Optional.of(new CheckpointLock(file, channel));
     }
@@ -43,7 +43,7 @@ final class CheckpointLock implements AutoCloseable {
     } catch (OverlappingFileLockException _) {
       return false;
     } catch (IOException _) {
-      return true; // Some network file systems have no locks: the import runs without.
+      return true; // Some network file systems have no locks; the import then runs unlocked.
     }
   }
 
@@ -55,7 +55,7 @@ final class CheckpointLock implements AutoCloseable {
     try (channel) {
       Files.deleteIfExists(file);
     } catch (IOException _) {
-      // What stays of the file is in nobody's way: the lock is gone with the channel.
+      // A leftover file is harmless, because closing the channel releases the lock.
     }
   }
 }

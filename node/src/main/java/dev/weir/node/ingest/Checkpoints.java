@@ -14,8 +14,8 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Where an import remembers how far it came: a small file that is replaced as a whole, so it is
- * never half written. Losing it costs time, never messages: what is stored is not stored again.
+ * Saves an import's checkpoint in a file that is replaced atomically. Losing the file costs only
+ * time, because imports are idempotent.
  */
 public final class Checkpoints {
 
@@ -38,30 +38,30 @@ public final class Checkpoints {
     this.anew = anew;
   }
 
-  /** An import that starts over when it is interrupted. */
+  /** Saves nothing, so an interrupted import starts over. */
   public static Checkpoints none() {
     return new Checkpoints(null, "", false);
   }
 
   /**
-   * An import that goes on where it was interrupted.
+   * Saves checkpoints in {@code file}.
    *
-   * @param destination tells where the messages go: an import elsewhere must start over
+   * @param destination identifies the target; an import to another target starts over
    */
   public static Checkpoints in(Path file, String destination) {
     return new Checkpoints(file, destination, false);
   }
 
-  /** The same for an import that forgets where an earlier one ended. */
+  /** Returns a copy that discards an existing checkpoint. */
   public Checkpoints startingOver() {
     return new Checkpoints(file, destination, true);
   }
 
   /**
-   * Keeps other imports from the file until the lock is closed, or the process ends. Without it a
-   * second import would go on where the first one is, and take its channels from it.
+   * Locks the file. Otherwise a second import would resume from the running one's checkpoint and
+   * take its channels.
    *
-   * @throws WeirException IMPORT_UNDER_WAY if another import has the file
+   * @throws WeirException IMPORT_UNDER_WAY if another import holds the lock
    */
   CheckpointLock lock() {
     if (file == null) {
@@ -80,7 +80,7 @@ public final class Checkpoints {
     }
   }
 
-  /** Where an earlier import of this source to this destination ended, if one was interrupted. */
+  /** Returns the saved checkpoint for this source and destination, or the start. */
   Checkpoint load(SortedSource source) {
     if (file == null) {
       return Checkpoint.start("");
@@ -94,12 +94,11 @@ public final class Checkpoints {
         .orElseGet(() -> Checkpoint.start(identity));
   }
 
-  /** Whether anything is remembered. */
+  /** Whether checkpoints are saved. */
   boolean isKept() {
     return file != null;
   }
 
-  /** Remembers, before it returns. */
   void store(Checkpoint checkpoint) {
     if (file == null) {
       return;
@@ -113,7 +112,7 @@ public final class Checkpoints {
     }
   }
 
-  /** Forgets: the next import starts over. */
+  /** Deletes the checkpoint, so the next import starts over. */
   void clear() {
     if (file == null) {
       return;
@@ -129,7 +128,7 @@ public final class Checkpoints {
     try {
       return Optional.of(JSON.readValue(Files.readAllBytes(file), Checkpoint.class));
     } catch (NoSuchFileException | JacksonException _) {
-      return Optional.empty(); // None yet, or not ours: starting over is always safe.
+      return Optional.empty(); // The file is missing or foreign. Starting over is always safe.
     } catch (IOException e) {
       throw unusable("cannot read", file, e);
     }

@@ -11,17 +11,20 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a source as an import does and counts what it holds. Asks no node. For one thread. */
+/**
+ * Reads a source like an import and collects statistics, without contacting a node. Not
+ * thread-safe.
+ */
 public final class DryRun {
 
-  /** Authors that are told apart. */
+  /** The maximum number of distinct authors that are counted. */
   public static final int MAX_AUTHORS = 100_000;
 
   private static final int LISTED = 10;
   private static final Comparator<Count> LARGEST_FIRST =
       Comparator.comparingLong(Count::messages).reversed().thenComparingLong(Count::id);
 
-  /** The messages of a channel or an author; {@code name} may be empty. */
+  /** The message count of a channel or an author; {@code name} may be empty. */
   public record Count(long id, String name, long messages) {}
 
   /**

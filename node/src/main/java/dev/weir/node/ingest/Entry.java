@@ -30,7 +30,9 @@ public record Entry(
     boolean isBasic,
     boolean isPlaceholder) {
 
-  /** Keeps the place of a rejected message, so that its repair moves no other message's id. */
+  /**
+   * Reserves the position of a rejected message, so that fixing it changes no other message's id.
+   */
   public static Entry placeholder(
       Location location, ChannelId channel, long millis, boolean isBasic) {
     OptionalLong none = OptionalLong.empty();

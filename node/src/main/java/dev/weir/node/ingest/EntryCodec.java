@@ -19,7 +19,7 @@ final class EntryCodec {
   private static final int ORDINAL_OFFSET = 2 * Long.BYTES + 1;
   private static final int FIXED_BYTES = 7 * Long.BYTES + 2;
 
-  /** Neither an id nor a time: both begin in 1970. */
+  /** Never a valid id or time, because both start in 1970. */
   private static final long ABSENT = Long.MIN_VALUE;
 
   private EntryCodec() {}

@@ -15,7 +15,7 @@ import java.util.PriorityQueue;
  */
 final class ExternalSort implements Iterable<byte[]>, AutoCloseable {
 
-  /** An array's header and its slot in the list, about. */
+  /** Approximate bytes of an array header and its list slot. */
   private static final int RECORD_OVERHEAD = 24;
 
   private static final int MIN_BLOCK = 4 * 1024;
@@ -68,7 +68,7 @@ final class ExternalSort implements Iterable<byte[]>, AutoCloseable {
     written += block.limit();
   }
 
-  /** All records in order. A new iterator ends the use of the previous one. */
+  /** Returns all records in order. A new iterator invalidates the previous one. */
   @Override
   public Iterator<byte[]> iterator() {
     buffer.sort(Arrays::compareUnsigned);

@@ -1,26 +1,25 @@
 package dev.weir.node.ingest;
 
-/** Follows an import. The thread that runs the import calls it. */
+/** Receives an import's progress, on the thread that runs the import. */
 public interface ImportListener {
 
-  /** Hears nothing. */
   ImportListener NONE = new ImportListener() {};
 
   /** More of the source was read. */
   default void reading() {}
 
-  /** The source is read and holds so many messages. */
+  /** The source is read and sorted. */
   default void sorted(long messages) {}
 
-  /** The import skips so many messages, which an interrupted import has settled. */
+  /** The import skips the messages that an interrupted run completed. */
   default void resumed(long messages) {}
 
-  /** A fact for the user. */
+  /** A notice for the user. */
   default void noted(String text) {}
 
   /** A message was not imported. */
   default void rejected(Location location, String reason) {}
 
-  /** So many messages are acknowledged or rejected. */
+  /** Reports the total of acknowledged and rejected messages. */
   default void settled(long messages) {}
 }

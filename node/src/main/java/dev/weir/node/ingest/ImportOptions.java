@@ -3,14 +3,13 @@ package dev.weir.node.ingest;
 import java.nio.file.Path;
 
 /**
- * How an import works.
+ * Tuning options of an import.
  *
- * @param concurrency requests in flight at once, 1 to {@value #MAX_CONCURRENCY}
- * @param windowLines the most lines that are acknowledged and remembered together, at least 1; a
- *     tenth of it if they are of few channels
- * @param sortBytes bytes of messages that are sorted in memory, at least 1
- * @param tempDirectory takes the messages beyond {@code sortBytes}
- * @param patience with nodes that fail
+ * @param concurrency requests in flight, 1 to {@value #MAX_CONCURRENCY}
+ * @param windowLines the maximum lines per checkpoint, at least 1; a window of few channels ends at
+ *     a tenth of it
+ * @param sortBytes the size of the in-memory sort buffer, at least 1
+ * @param tempDirectory holds the messages that exceed {@code sortBytes}
  */
 public record ImportOptions(
     int concurrency, int windowLines, int sortBytes, Path tempDirectory, Patience patience) {
@@ -18,13 +17,11 @@ public record ImportOptions(
   /** The default of {@link #concurrency}. */
   public static final int CONCURRENCY = 8;
 
-  /** The most requests in flight. */
   public static final int MAX_CONCURRENCY = 1_024;
 
   private static final int WINDOW_LINES = 20_000;
   private static final int SORT_BYTES = 16 * 1024 * 1024;
 
-  /** The defaults. */
   public static final ImportOptions DEFAULT =
       new ImportOptions(
           CONCURRENCY,

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** One import under way: windows start in sorted order, and are settled in that order. */
+/** One run of an import. Windows overlap, but start and complete in sorted order. */
 final class ImportRun {
 
   private static final int MIN_UNDERWAY = 3;
@@ -88,7 +88,7 @@ final class ImportRun {
         sorted.remarks());
   }
 
-  /** Numbers the settled entries again, because later ids depend on them. */
+  /** Assigns ids to the completed entries again, because later ids depend on them. */
   private void skipSettled(WindowReader reader) {
     long left = done.lines();
     while (left > 0 && reader.hasNext()) {
@@ -149,7 +149,7 @@ final class ImportRun {
             done.rejected() + rejected);
     outcome.rejections().forEach(each -> listener.rejected(each.location(), each.reason()));
     if (checkpoints.isKept()) {
-      // The database first: a file that knows more than the database is not believed.
+      // The database comes first, because a checkpoint that is ahead of it is ignored.
       means.own().settled(done.lines());
       checkpoints.store(done);
     }

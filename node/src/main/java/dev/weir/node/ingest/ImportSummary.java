@@ -3,18 +3,16 @@ package dev.weir.node.ingest;
 import java.time.Duration;
 
 /**
- * What an import did, counted over the whole source, with what was done before an interruption.
+ * The totals of an import, including the runs that it resumed.
  *
- * @param messages lines accepted: their messages are stored, now or from before, or were deleted
- * @param added messages that were not stored before
- * @param deleted messages that were deleted before, and stay so
- * @param channels channels seen
- * @param rejected lines rejected
- * @param resumedAtLine the lines done by earlier imports; 0 if this one began at the start
- * @param messagesNow messages of this run alone, for its speed
- * @param elapsed the time of this run alone
- * @param end how far it came
- * @param remarks what was assumed, and what was left out
+ * @param messages accepted lines: added, already stored or deleted
+ * @param added newly stored messages
+ * @param deleted messages skipped because they were deleted
+ * @param rejected rejected lines
+ * @param resumedAtLine lines completed by earlier runs
+ * @param messagesNow messages of this run only
+ * @param elapsed the duration of this run only
+ * @param remarks what was assumed or left out
  */
 public record ImportSummary(
     long messages,
@@ -31,8 +29,8 @@ public record ImportSummary(
   /**
    * Where the import ended.
    *
-   * @param line a line of the file up to which everything is done
-   * @param stopped whether it was asked to stop, so there may be more lines
+   * @param line all lines up to this one are done
+   * @param stopped whether the import was stopped, so more lines may follow
    */
   public record End(long line, boolean stopped) {}
 

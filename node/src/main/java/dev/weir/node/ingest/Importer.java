@@ -16,14 +16,13 @@ import java.util.random.RandomGenerator;
  *
  * <ol>
  *   <li>Sort the source by channel and time, so that a channel's messages share requests.
- *   <li>Number: the same source always gives the same ids, see {@link Numbering}.
- *   <li>Look: ask each channel's history which of these ids are stored already.
- *   <li>Append the others, many in a request, several requests at once. Edits follow.
+ *   <li>Assign ids. The same source always gives the same ids; see {@link Numbering}.
+ *   <li>Compare with each channel's history to find the messages that are already stored.
+ *   <li>Append the others in concurrent batches, then apply edits.
  * </ol>
  *
- * <p>A message that was deleted meanwhile stays deleted, and is counted. A line that cannot be
- * imported is reported, never dropped in silence. A channel is written to by one import at a time:
- * see {@link RunningImport}.
+ * <p>Deleted messages stay deleted and are counted. Every rejected line is reported. Only one
+ * import at a time writes to a channel; see {@link RunningImport}.
  */
 public final class Importer {
 
@@ -34,10 +33,10 @@ public final class Importer {
   private volatile boolean stopping;
 
   /**
-   * An importer for one run.
+   * Creates an importer for one run.
    *
-   * @param calls how long each request may take
-   * @param chance spreads repeated requests
+   * @param calls supplies the deadline of each request
+   * @param chance adds jitter to retries
    */
   public Importer(
       Messages messages,
@@ -53,11 +52,10 @@ public final class Importer {
   }
 
   /**
-   * Imports a source. Blocks until all of it is acknowledged, or {@link #stop} was called.
+   * Imports a source. Blocks until all of it is acknowledged or {@link #stop} is called.
    *
-   * @throws WeirException when nodes fail for longer than patience lasts, or the source or the
-   *     checkpoint cannot be read or written, or another import uses them; what was settled is
-   *     remembered
+   * @throws WeirException if retries are exhausted, the source or checkpoint is inaccessible, or
+   *     another import conflicts; the checkpoint keeps the progress
    */
   public ImportSummary run(Source source, Checkpoints checkpoints) {
     ThreadFactory virtual = Thread.ofVirtual().factory();
@@ -82,15 +80,14 @@ public final class Importer {
   }
 
   /**
-   * Ends the run after the windows under way; what fails is not repeated any more. Does not wait.
-   * Any thread may call this.
+   * Ends the run after the windows in flight, without further retries. Does not block. Thread-safe.
    */
   public void stop() {
     stopping = true;
     requests.stopRepeating();
   }
 
-  /** Ends the run after the requests in flight. Does not wait. Any thread may call this. */
+  /** Ends the run after the requests in flight. Does not block. Thread-safe. */
   public void abandon() {
     stopping = true;
     requests.abandon();

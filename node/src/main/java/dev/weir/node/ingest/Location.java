@@ -1,7 +1,7 @@
 package dev.weir.node.ingest;
 
 /**
- * Where a message stands in its source.
+ * The position of a message in its source.
  *
  * @param file the path within a folder or archive; empty if the source is a single file
  * @param line the message's first line, from 1

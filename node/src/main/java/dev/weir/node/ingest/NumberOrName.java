@@ -6,16 +6,14 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * A channel or an author as people write it: a 64-bit number that is used as it is, or any other
- * text, a name, which has a stable number.
+ * A channel or an author as users write it: a 64-bit number, or a name that hashes to one.
  *
- * @param text as it was written
+ * @param text the original text
  * @param id the number itself, or {@link ChannelId#stableId} of the name
- * @param isName whether the text is a name
  */
 public record NumberOrName(String text, long id, boolean isName) {
 
-  /** Longer than any 64-bit number. */
+  /** The length of the longest 64-bit number, with its sign. */
   private static final int MAX_DIGITS = 20;
 
   /** Signed, with a zero fraction, with an exponent, in groups of three digits, or too large. */
@@ -25,8 +23,8 @@ public record NumberOrName(String text, long id, boolean isName) {
               + "|\\d{1,3}([,.'’\\h]\\d{3}){2,6}([.,]0+)?|\\d{1,3},\\d{3}|[1-9]\\d{18,19})");
 
   /**
-   * Reads a number in its only plain form; everything else, such as {@code 007}, is a name. Exports
-   * write ids as strings, because JavaScript rounds large numbers: so both forms mean one id.
+   * Only canonical decimal text is a number; {@code 007} is a name. A JSON string and a JSON number
+   * give the same id, because exports quote ids for JavaScript.
    */
   public static NumberOrName parse(String text) {
     OptionalLong number = number(text);
@@ -34,7 +32,7 @@ public record NumberOrName(String text, long id, boolean isName) {
         text, number.orElseGet(() -> ChannelId.stableId(text)), number.isEmpty());
   }
 
-  /** The number, if the text is one in its plain form. */
+  /** Parses a number in canonical decimal form. */
   public static OptionalLong number(String text) {
     if (text.length() > MAX_DIGITS || !mayBeNumber(text)) {
       return OptionalLong.empty();
@@ -48,9 +46,9 @@ public record NumberOrName(String text, long id, boolean isName) {
   }
 
   /**
-   * Reads a channel: without surrounding white space, and a name in Unicode's form NFC.
+   * Parses a channel, after stripping white space and normalizing to NFC.
    *
-   * @throws IllegalArgumentException if the text is blank, or almost a number
+   * @throws IllegalArgumentException if the text is blank or looks like a reformatted number
    */
   public static NumberOrName channel(String text) {
     NumberOrName channel = parse(Normalizer.normalize(text.strip(), Normalizer.Form.NFC));
@@ -73,7 +71,6 @@ public record NumberOrName(String text, long id, boolean isName) {
         && number(text).isEmpty();
   }
 
-  /** A number. */
   public static NumberOrName of(long number) {
     return new NumberOrName(Long.toString(number), number, false);
   }

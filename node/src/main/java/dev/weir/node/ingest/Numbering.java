@@ -14,10 +14,10 @@ import java.util.zip.CRC32C;
  */
 final class Numbering {
 
-  /** Ids of one millisecond among which a repetition is noticed. */
+  /** The maximum ids per millisecond that are checked for duplicates. */
   private static final int MAX_SEEN = 10_000;
 
-  /** What becomes of an entry. */
+  /** The outcome for one entry. */
   sealed interface Result {}
 
   /**
@@ -33,7 +33,7 @@ final class Numbering {
   /** The entry is a placeholder. */
   record Reserved() implements Result {}
 
-  /** The entry can have no id. */
+  /** No id can be assigned. */
   record Refused(String reason) implements Result {}
 
   private record Seen(

@@ -4,12 +4,11 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * How often a request is repeated before the import gives up, and how long it waits in between: the
- * pause doubles, with jitter so that requests that failed together do not come back together.
+ * Exponential backoff with jitter for an import's requests.
  *
- * @param tries requests in all, at least one
- * @param firstPause before the second try
- * @param maxPause no pause is longer, unless the node asks for it
+ * @param tries total attempts, at least 1
+ * @param firstPause the pause before the second attempt
+ * @param maxPause the longest pause, unless the node requests more
  */
 public record Patience(int tries, Duration firstPause, Duration maxPause) {
 
@@ -26,9 +25,9 @@ public record Patience(int tries, Duration firstPause, Duration maxPause) {
   }
 
   /**
-   * The pause after the {@code failed}-th failure.
+   * The pause after {@code failed} failures.
    *
-   * @param hint what the node asks for
+   * @param hint the minimum that the node requested
    */
   Duration pause(int failed, Duration hint, RandomGenerator chance) {
     Duration doubled = firstPause.multipliedBy(1L << Math.min(failed - 1, MAX_DOUBLINGS));

@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A message on its way, with its place in the source.
+ * A message to be written, with its position in the source.
  *
- * @param isIdKept whether the id is the source's own
+ * @param isIdKept whether the id comes from the source
  * @param alias another id under which the message may be stored, see {@link Numbering.Numbered}
  */
 record Pending(Location location, Message message, boolean isIdKept, Optional<MessageId> alias) {

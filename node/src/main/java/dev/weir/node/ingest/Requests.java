@@ -13,9 +13,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Asks the nodes, and repeats what may succeed later. Repeating is safe: an import's ids follow
- * from its source. A request that waits to be repeated keeps its thread, of which there are as many
- * as requests may be in flight: so a node in trouble is asked less.
+ * Sends an import's requests and retries transient failures. Retries are safe because ids derive
+ * from the source. A request keeps its sender thread during backoff, which reduces the load on a
+ * failing node.
  */
 final class Requests {
 
@@ -33,14 +33,12 @@ final class Requests {
     this.chance = chance;
   }
 
-  /** The answer. Blocks; throws the last failure when patience ends, others at once. */
+  /** Blocks for the answer. Throws on a permanent failure or when retries are exhausted. */
   <A extends Answer> A ask(Request<A> request) {
     return ask(request, () -> {});
   }
 
-  /**
-   * As {@link #ask(Request)}, as long as {@code condition} throws nothing: asked before each try.
-   */
+  /** Runs {@code condition} before each attempt; it throws to abort the request. */
   <A extends Answer> A ask(Request<A> request, Runnable condition) {
     try {
       return askPatiently(request, condition);
@@ -50,17 +48,16 @@ final class Requests {
     }
   }
 
-  /** As {@link #ask}, but once, and also at the import's end. */
+  /** Sends without retries, even after {@link #abandon}. */
   <A extends Answer> A askOnce(Request<A> request) {
     return AnswerWait.await(request.ask(messages, calls.get()));
   }
 
-  /** What fails is not repeated from now on. */
   void stopRepeating() {
     noRepeats.countDown();
   }
 
-  /** What is in flight is the last: all other requests fail from now on. */
+  /** Makes all further requests fail. Those in flight continue. */
   void abandon() {
     abandoned = true;
     stopRepeating();

@@ -30,38 +30,39 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an import, as the database knows it. Each channel is claimed before its first message
- * is looked for, so no other import writes there until this one ends. A thread tells the database
- * every ten seconds that the import runs; if the process dies, its channels are free after a
- * minute.
+ * An import's exclusive lease on its channels. Each channel is claimed before its history is read.
+ * A heartbeat renews the lease every ten seconds; it expires a minute after the process dies.
  *
- * <p>Nodes of older versions know nothing of this. Then the import runs without.
+ * <p>With older nodes that lack claims, the import runs without a lease.
  */
 final class RunningImport implements AutoCloseable {
 
   private static final Duration BEAT = Duration.ofSeconds(10);
 
-  /** After a beat that no node has heard. */
+  /** The delay after a failed heartbeat. */
   private static final Duration NEXT_TRY = Duration.ofSeconds(1);
 
-  /** After so long a silence the import writes no more: soon another one may have its channels. */
+  /** Writes stop after this long without a renewal, because the lease expires soon. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(40);
 
   private static final int MAX_CLAIMS = 12;
 
-  /** Longer than others ask, who were refused and have claimed other channels until they end. */
+  /** A holder retries longer, to outlast the claims of a rival that is about to give up. */
   private static final int MAX_CLAIMS_OF_A_HOLDER = 40;
 
   private static final Duration CLAIM_PAUSE = Duration.ofMillis(250);
 
-  /** After so long a silence another one may have had them: to be heard again does not help. */
+  /**
+   * After this long without a renewal, a rival may have held the channels. The lease is then lost
+   * for good.
+   */
   private static final Duration LOST = Duration.ofSeconds(50);
 
   private final Requests requests;
   private final Ticker ticker;
   private final ImportListener listener;
 
-  /** Not of the import's random numbers: two imports with one seed would be one. */
+  /** Not drawn from the import's generator, because equal seeds would give equal ids. */
   private final UUID id = UUID.randomUUID();
 
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -69,7 +70,7 @@ final class RunningImport implements AutoCloseable {
   private final AtomicBoolean olderNodes = new AtomicBoolean();
   private volatile boolean isKnown;
 
-  /** Whether the import has a channel. */
+  /** Whether the import holds any channel. */
   private volatile boolean holds;
 
   private volatile long heardNanos;
@@ -83,10 +84,10 @@ final class RunningImport implements AutoCloseable {
   }
 
   /**
-   * Tells the database that the import runs. Blocks.
+   * Registers the import and starts the heartbeat. Blocks.
    *
-   * @param last where an earlier run ended
-   * @return where this run begins: there, if the database knows that the earlier run came so far
+   * @param last the checkpoint of an earlier run
+   * @return that checkpoint if the database confirms it, otherwise the start
    */
   Checkpoint begin(Checkpoint last) {
     Checkpoint start = Checkpoint.start(last.source()).by(id);
@@ -131,10 +132,9 @@ final class RunningImport implements AutoCloseable {
   }
 
   /**
-   * Claims the channels that are new to the import: a thousand at a time cost as much as a few
-   * messages. Blocks.
+   * Claims the new channels, up to a thousand per request. Blocks.
    *
-   * @throws WeirException IMPORT_UNDER_WAY if another import has one of them
+   * @throws WeirException IMPORT_UNDER_WAY if another import holds one of them
    */
   void claim(Collection<Batch> batches) {
     List<Batch> fresh = batches.stream().filter(batch -> !batch.channel().isClaimed()).toList();
@@ -153,7 +153,7 @@ final class RunningImport implements AutoCloseable {
         if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
           throw failure;
         }
-        return; // The node claims one channel at a time: see open.
+        return; // An older node: open() claims each channel separately.
       }
     }
   }
@@ -188,8 +188,8 @@ final class RunningImport implements AutoCloseable {
   }
 
   /**
-   * Asks again for a while if the other import may be about to give up. An import that has channels
-   * does not yield to one that has just begun, and was perhaps refused.
+   * Sends a claim, and retries while the rival may give up. An import that holds channels does not
+   * yield to one that has just started.
    */
   private <A extends Answer> A claimed(Request<A> claim) {
     for (int tries = 1; ; tries++) {
@@ -219,9 +219,9 @@ final class RunningImport implements AutoCloseable {
   }
 
   /**
-   * Claims the batch's channel, and takes out what was deleted before. Blocks.
+   * Claims the batch's channel and returns the messages that were not deleted. Blocks.
    *
-   * @throws WeirException IMPORT_UNDER_WAY if another import has the channel
+   * @throws WeirException IMPORT_UNDER_WAY if another import holds the channel
    */
   List<Pending> open(Batch batch) {
     if (!isKnown || batch.channel().isOpenFrom(batch.messages().getFirst().id())) {
@@ -265,8 +265,8 @@ final class RunningImport implements AutoCloseable {
   }
 
   /**
-   * Refuses to write once other imports may have the channels: after the process was paused, or no
-   * node could be reached. Asked before each try of a write.
+   * Throws if the lease may have expired, after a process pause or an outage. Called before each
+   * write attempt.
    */
   void requireHeard() {
     boolean isSilent = lost || ticker.nanos() - heardNanos > MAX_SILENCE.toNanos();
@@ -287,8 +287,8 @@ final class RunningImport implements AutoCloseable {
   }
 
   /**
-   * Notes in the database that so many lines are done. Blocks, also while the other thread tells an
-   * earlier number: the later one must come last.
+   * Stores the number of completed lines. Blocks. Synchronized so that a heartbeat cannot overwrite
+   * it with an older number.
    */
   synchronized void settled(long lines) {
     done = lines;
@@ -305,7 +305,7 @@ final class RunningImport implements AutoCloseable {
     }
   }
 
-  /** Nothing is left to do: the database may forget the import. */
+  /** Makes {@link #close} delete the progress record. */
   void finished() {
     done = 0;
   }
@@ -329,7 +329,7 @@ final class RunningImport implements AutoCloseable {
     }
   }
 
-  /** Whether a node has heard it. */
+  /** Returns whether a node acknowledged it. */
   private synchronized boolean tellOnce(boolean running) {
     long asked = ticker.nanos();
     try {
@@ -340,11 +340,11 @@ final class RunningImport implements AutoCloseable {
       if (failure.code() == ErrorCode.UNKNOWN_OPERATION) {
         noteOlderNodes();
       }
-      return false; // Told again in a moment, or over by itself in a minute.
+      return false; // The loop retries; otherwise the lease expires in a minute.
     }
   }
 
-  /** Gives the channels back. Blocks; called when no request of the import is under way. */
+  /** Releases the channels. Blocks. No request of the import may be in flight. */
   @Override
   public void close() {
     ended.countDown();
@@ -352,7 +352,7 @@ final class RunningImport implements AutoCloseable {
       return;
     }
     try {
-      beating.join(); // Its last word must not come after this one.
+      beating.join(); // No heartbeat may follow the release.
       tellOnce(false);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -39,7 +39,7 @@ final class SortedSource implements Source.Sink, AutoCloseable {
   /**
    * Reads the source to its end, or until the import stops. Blocks.
    *
-   * @return the failure, if the source broke off
+   * @return the failure, if the source could only be read in part
    */
   Optional<WeirException> load(Source source) {
     Optional<WeirException> failure = Optional.empty();
@@ -61,7 +61,7 @@ final class SortedSource implements Source.Sink, AutoCloseable {
     return failure;
   }
 
-  /** A pass of its own, because a reply may sort before the message that it answers. */
+  /** Needs a separate pass, because a reply may sort before its parent. */
   private void indexSourceIds() {
     ReplyIndex index = new ReplyIndex(options.tempDirectory(), sourceIds);
     replies = index;
@@ -112,17 +112,17 @@ final class SortedSource implements Source.Sink, AutoCloseable {
     return sort.iterator();
   }
 
-  /** The id of the message that an entry answers, if the source holds that message. */
+  /** The id of a reply's parent, if the source contains it. */
   Optional<MessageId> parent(Entry reply) {
     return replies == null ? Optional.empty() : replies.get(reply.channel(), reply.sourceReplyTo());
   }
 
-  /** Differs for other content, and for options that read the same content another way. */
+  /** Changes with the content, and with options that affect how it is parsed. */
   String fingerprint() {
     return "%d entries, CRC %x".formatted(entries, checksum.getValue());
   }
 
-  /** The lines that gave no entry because of an error. */
+  /** The number of lines rejected while reading. */
   long rejected() {
     return rejected;
   }

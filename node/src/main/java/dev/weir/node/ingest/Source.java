@@ -5,7 +5,7 @@ import java.io.IOException;
 /** The messages to import, in any order. One thread reads a source, once. */
 public interface Source {
 
-  /** Receives what a source holds. */
+  /** Receives a source's messages and errors. */
   interface Sink {
     void accept(Entry entry);
 
@@ -14,7 +14,7 @@ public interface Source {
     Remarks remarks();
   }
 
-  /** The source can be read, but its syntax is broken from some place on. */
+  /** A syntax error that makes the rest of the source unreadable. */
   final class Malformed extends IOException {
     public Malformed(String message, Throwable cause) {
       super(message, cause);
@@ -27,7 +27,7 @@ public interface Source {
   /**
    * Passes all messages to the sink. Blocks.
    *
-   * @throws IOException if the source breaks off; the messages up to there are valid
+   * @throws IOException if reading fails; the messages passed so far are valid
    */
   void read(Sink sink) throws IOException;
 }

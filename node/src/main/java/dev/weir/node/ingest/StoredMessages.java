@@ -15,16 +15,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out which messages of a batch are stored already: a merge of two ascending sequences, the
- * batch and the channel's history, that seeks over stretches of the history which the batch does
- * not touch.
+ * Finds the messages of a batch that are already stored. It merges the sorted batch with the
+ * channel's history, and skips history that the batch does not touch.
  *
- * <p>What a page shows beyond the batch is remembered: the import of an empty channel reads it
- * once, not once per window.
+ * <p>Empty ranges beyond the batch are remembered, so an empty channel is read only once.
  */
 final class StoredMessages {
 
-  /** Pages of a history that holds much beside the batch shrink, but not below this. */
+  /** Pages shrink to this size when few of their messages match the batch. */
   private static final int MIN_PAGE = 16;
 
   private final Requests requests;
@@ -78,7 +76,7 @@ final class StoredMessages {
     }
   }
 
-  /** Whether this message is stored, and no other one under its id. Blocks. */
+  /** Whether this same message is stored under its id. Blocks. */
   boolean isStored(ChannelId channel, Pending pending) {
     return requests
         .ask(new Get(channel, pending.message().id()))
@@ -91,7 +89,7 @@ final class StoredMessages {
     return one.editedAt().orElse(Instant.MIN).isAfter(other.editedAt().orElse(Instant.MIN));
   }
 
-  /** The id up to which a page shows everything from its seek on. */
+  /** The id up to which the page is complete. */
   private static long reach(Page page, int limit, Slice.After seek) {
     if (!page.partial() && page.messages().size() < limit) {
       return Long.MAX_VALUE;
@@ -117,7 +115,7 @@ final class StoredMessages {
     return lowest;
   }
 
-  /** The merge's place in the batch. */
+  /** The state of one comparison. */
   private static final class Merge {
     private final List<Pending> batch;
     private final List<Pending> conflicts = new ArrayList<>();
@@ -141,7 +139,7 @@ final class StoredMessages {
       return batch.get(next).id();
     }
 
-    /** Judges the batch up to {@code covered}; the history up to there is {@code newestFirst}. */
+    /** Classifies the batch up to {@code covered}, given the history up to that id. */
     void accept(List<Message> newestFirst, long covered) {
       int stored = newestFirst.size() - 1;
       while (hasMore() && nextId() <= covered) {
@@ -159,7 +157,10 @@ final class StoredMessages {
       }
     }
 
-    /** A snowflake names one message. A positional id may name another one in each source. */
+    /**
+     * A snowflake identifies one message. A positional id may mean a different message in each
+     * source.
+     */
     private static boolean isSame(Message stored, Pending pending) {
       Message imported = pending.message();
       boolean sameAuthor =

@@ -2,7 +2,7 @@ package dev.weir.node.ingest;
 
 import dev.weir.topology.ChannelId;
 
-/** What the import knows of a channel. Written by one thread at a time, see {@link Underway}. */
+/** What the import knows about a channel. One thread at a time writes it; see {@link Underway}. */
 final class TrackedChannel {
 
   private final ChannelId id;
@@ -46,13 +46,12 @@ final class TrackedChannel {
     return first > clearAbove && last < clearBelow;
   }
 
-  /** Notes that nothing is stored between two ids, both excluded. */
+  /** Records that nothing is stored between two ids, both exclusive. */
   void clearBetween(long above, long below) {
     clearAbove = above;
     clearBelow = below;
   }
 
-  /** Whether the import has the channel. */
   boolean isClaimed() {
     return claimed;
   }
@@ -61,7 +60,7 @@ final class TrackedChannel {
     claimed = true;
   }
 
-  /** Whether the import has the channel, and no message from {@code first} on was deleted. */
+  /** Whether the channel is claimed and has no deletion at or above {@code first}. */
   boolean isOpenFrom(long first) {
     return first >= openFrom;
   }
@@ -70,7 +69,7 @@ final class TrackedChannel {
     openFrom = first;
   }
 
-  /** The same channel, of which nothing is known. */
+  /** Returns a fresh state for the same channel. */
   TrackedChannel unseen() {
     return new TrackedChannel(id, name);
   }

@@ -19,12 +19,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * A window on its way. Windows look for stored messages one after another, so that what one learns
- * about a channel serves the next; their appends overlap.
+ * Imports one window. Windows compare with the history one at a time, so that each reuses the
+ * previous one's channel state. Their appends overlap.
  */
 final class Underway {
 
-  /** So many messages in one request make a second look cheap. */
+  /** Only batches of this size are read back, which keeps the cost per message low. */
   private static final int WORTH_A_LOOK = 100;
 
   private final Window window;
@@ -33,19 +33,19 @@ final class Underway {
   private final Queue<Rejection> late = new ConcurrentLinkedQueue<>();
   private final AtomicLong written = new AtomicLong();
 
-  /** Sent after the appends. If the import ends between the two, the next one sends them. */
+  /** Sent after the appends. If the import stops in between, the next run sends them. */
   private final Queue<Callable<Boolean>> edits = new ConcurrentLinkedQueue<>();
 
-  /** Messages that were deleted before, and that the look for them did not count as missing. */
+  /** Messages skipped because the deletion log has them. */
   private final AtomicLong deleted = new AtomicLong();
 
-  /** Messages that were written and are not there: deleted before, by a node that kept no note. */
+  /** Messages that were written but are hidden by an older node's unlogged deletion. */
   private final AtomicLong gone = new AtomicLong();
 
   /**
-   * What a window works with.
+   * The collaborators that all windows share.
    *
-   * @param askers as many threads as requests may be in flight, taking windows in their order
+   * @param askers a FIFO pool with one thread per request in flight
    */
   record Means(
       RunningImport own,
@@ -54,7 +54,7 @@ final class Underway {
       ExecutorService askers,
       int concurrency) {}
 
-  /** What a window came to. */
+  /** The result of a window. */
   record Outcome(Window window, long added, long deleted, List<Rejection> rejections) {}
 
   Underway(Window window, Means means) {
@@ -62,12 +62,12 @@ final class Underway {
     this.means = means;
   }
 
-  /** Whether the window has looked for all its messages; also completed when it failed. */
+  /** Completes when the comparison with the history has finished or failed. */
   CompletableFuture<Boolean> looked() {
     return looked;
   }
 
-  /** Does the window's work. Blocks. */
+  /** Blocks until the window is written. */
   Outcome work(CompletableFuture<Boolean> previousLooked)
       throws ExecutionException, InterruptedException {
     List<Batch> missing;
@@ -85,7 +85,8 @@ final class Underway {
 
       appends = Tasks.start(appends(missing), means);
     } finally {
-      looked.complete(true); // Not before the appends are in the queue, ahead of the next window's.
+      looked.complete(
+          true); // Only now, so that these appends are queued ahead of the next window's.
     }
     List<Boolean> _ = appends.await();
     List<Boolean> _ = Tasks.start(List.copyOf(edits), means).await();
@@ -100,7 +101,10 @@ final class Underway {
     return withoutAliased(batch.with(withoutShifted(difference)));
   }
 
-  /** After a conflict, the millisecond's other messages may be stored in other places. */
+  /**
+   * Rejects positional ids in a millisecond with a conflict: those messages may be stored under
+   * other ids.
+   */
   private List<Pending> withoutShifted(StoredMessages.Difference difference) {
     Set<Long> disputed = new HashSet<>();
     difference.conflicts().forEach(each -> disputed.add(each.message().id().unixMillis()));
@@ -125,7 +129,7 @@ final class Underway {
     return open;
   }
 
-  /** Takes out the messages that are stored under their alias, or were deleted under it. */
+  /** Removes the messages that are stored or deleted under their alias. */
   private Batch withoutAliased(Batch batch) {
     List<Pending> aliases = new ArrayList<>();
     batch.messages().forEach(each -> each.underAlias().ifPresent(aliases::add));
@@ -186,7 +190,7 @@ final class Underway {
     }
   }
 
-  /** Looks for one message of those that were written; for all of them if it is not there. */
+  /** Reads back one written message, and all of them if that one is missing. */
   private void lookAgain(Batch part) {
     if (!means.stored().isStored(part.id(), part.messages().getLast())) {
       Batch unseen = new Batch(part.channel().unseen(), part.messages());
@@ -205,8 +209,8 @@ final class Underway {
   }
 
   /**
-   * Tasks that are run by as many threads as there are, unless one fails. The threads stay with one
-   * window's tasks until nothing of them is left: so the first window is the first that is settled.
+   * Runs tasks on the sender threads. A thread stays with one window until its tasks are gone or
+   * one fails, so earlier windows finish first.
    */
   private record Tasks<T>(AtomicReferenceArray<T> results, List<Future<Boolean>> workers) {
 

@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Some successive entries: what is asked, written and remembered together. */
+/** Consecutive sorted entries that are compared, written and checkpointed together. */
 final class Window {
 
   private final Map<ChannelId, Batch> batches = new LinkedHashMap<>();
@@ -17,7 +17,7 @@ final class Window {
   private long messages;
   private long bytes;
 
-  /** Counts a line that was read, whatever it holds. */
+  /** Counts a line, whether valid or not. */
   void count(int length) {
     lines++;
     bytes += length;
@@ -54,7 +54,7 @@ final class Window {
     rejections.add(new Rejection(location, reason));
   }
 
-  /** Entries read: repeated and rejected ones too. */
+  /** Entries read, including duplicates and rejected ones. */
   long lines() {
     return lines;
   }
@@ -64,7 +64,7 @@ final class Window {
     return bytes;
   }
 
-  /** Messages that the lines hold, rejected lines aside. */
+  /** Accepted messages. */
   long messages() {
     return messages;
   }

@@ -16,10 +16,10 @@ final class WindowReader {
 
   private static final long MAX_BYTES = 4L * 1024 * 1024;
 
-  /** A window ends early when its channels have so many messages each, on average. */
+  /** A window ends early once it averages this many messages per channel. */
   private static final int ENOUGH_PER_CHANNEL = 64;
 
-  /** But not before this part of it is full. */
+  /** A window never ends early before it is {@code 1 / EARLIEST_END} full. */
   private static final int EARLIEST_END = 10;
 
   private final SortedSource source;

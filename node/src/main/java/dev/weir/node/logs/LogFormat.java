@@ -1,6 +1,6 @@
 package dev.weir.node.logs;
 
-/** How a line of the log looks. */
+/** The format of log lines. */
 public enum LogFormat {
   TEXT,
   JSON

@@ -1,6 +1,6 @@
 package dev.weir.node.logs;
 
-/** The least urgent lines that are logged. */
+/** The lowest severity that is logged. */
 public enum LogLevel {
   ERROR,
   WARN,

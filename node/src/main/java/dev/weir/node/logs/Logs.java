@@ -13,28 +13,28 @@ import dev.weir.node.text.ControlCharacters;
 import net.logstash.logback.encoder.LogstashEncoder;
 import org.slf4j.LoggerFactory;
 
-/** Sets the log up: one line an event, on standard error. */
+/** Configures logging: one line per event, on standard error. */
 public final class Logs {
 
-  /** Libraries whose ordinary chatter hides what matters. */
+  /** Verbose libraries, logged at WARN and above. */
   private static final String[] QUIET = {
     "com.datastax.oss.driver", "com.scylladb", "io.netty", "org.infinispan", "org.jgroups"
   };
 
-  /** The driver reports each failed reconnection here; the store's health says it once. */
+  /** Logs every failed reconnection; the store reports the outage once. */
   private static final String POOL = "com.datastax.oss.driver.internal.core.pool.ChannelPool";
 
-  /** Warns of messages from those who have just left, at each leave. */
+  /** Warns about late messages whenever a member leaves. */
   private static final String MEMBERSHIP = "org.jgroups.protocols.pbcast";
 
-  /** What operators did is told whatever else is not. */
+  /** Operators' actions are logged at any log level. */
   private static final String AUDIT = "dev.weir.audit";
 
   private static volatile boolean isConfigured;
 
   private Logs() {}
 
-  /** Replaces whatever was set up before. */
+  /** Replaces the current logging configuration. */
   public static void configure(LogFormat format, LogLevel level) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
@@ -59,7 +59,7 @@ public final class Logs {
     context.getLogger(AUDIT).setLevel(Level.INFO);
   }
 
-  /** Writes what still waits, at the end of the process. */
+  /** Flushes the queued lines. Call at the end of the process. */
   public static void close() {
     if (isConfigured) {
       ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();

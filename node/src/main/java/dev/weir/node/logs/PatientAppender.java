@@ -9,9 +9,9 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes the log on a thread of its own. While nobody reads standard error (a terminal after
- * Ctrl-S, a container's log driver that stands still), lines wait, and those that find no room are
- * dropped and counted: no thread of the node ever waits for its log.
+ * Writes the log on its own thread, so that logging never blocks the node. Standard error can
+ * stall, after Ctrl-S or behind a stuck container log driver. Lines are then queued; when the queue
+ * is full, they are dropped and counted.
  */
 final class PatientAppender extends AsyncAppender {
 
@@ -26,7 +26,7 @@ final class PatientAppender extends AsyncAppender {
     setContext(context);
     setQueueSize(LINES);
     setNeverBlock(true);
-    // Only where no room is left at all is anybody asked whether a line may be dropped.
+    // Logback then calls isDiscardable only when the queue is full.
     setDiscardingThreshold(1);
     setMaxFlushTime(FLUSH_MILLIS);
   }

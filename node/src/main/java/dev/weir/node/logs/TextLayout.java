@@ -9,7 +9,7 @@ import dev.weir.node.text.ControlCharacters;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 
-/** An event as one line of text. A stack trace follows it, indented. Public for logback.xml. */
+/** Formats an event as one line, followed by any stack trace, indented. Public for logback.xml. */
 public final class TextLayout extends LayoutBase<ILoggingEvent> {
 
   private static final DateTimeFormatter TIME =

@@ -1,8 +1,8 @@
 /**
- * The log's form: text for people, JSON for machines.
+ * Sets up logging, as text or JSON.
  *
- * <p>Start at {@link dev.weir.node.logs.Logs}. The only package that knows Logback. Called once, at
- * start.
+ * <p>Start at {@link dev.weir.node.logs.Logs}, which is called once at start-up. Only this package
+ * uses Logback.
  */
 @NullMarked
 package dev.weir.node.logs;

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was ordered of one region last.
+ * An operator's decision about one region.
  *
- * @param number of the region, as in message ids: 0 to 7
- * @param revision microseconds since 1970 when it was given, larger than that of every order of the
- *     region before; of two orders the one with the higher revision holds
- * @param setAt when it was given, to the millisecond; an evacuation's steps begin here
- * @param expiresAt from when it holds no more, to the millisecond; an evacuation always says
- * @param by who gave it, at most {@value #MAX_BY} characters
+ * @param number the region's number in message ids, 0 to 7
+ * @param revision microseconds since 1970, above all earlier revisions of the region; the higher
+ *     revision wins
+ * @param setAt when it was made, to the millisecond; an evacuation's steps count from here
+ * @param expiresAt to the millisecond; required for an evacuation
+ * @param by the operator, at most {@value #MAX_BY} characters
  */
 public record Order(
     Region region,
@@ -28,10 +28,10 @@ public record Order(
     Optional<Instant> expiresAt,
     String by) {
 
-  /** The most characters that name who gave an order. */
+  /** The maximum length of {@code by}. */
   public static final int MAX_BY = 120;
 
-  /** Of two orders of a region, the later one holds; the rest only decides between equals. */
+  /** Orders by revision; the other fields only break ties. */
   static final Comparator<Order> BY_REVISION =
       Comparator.comparingLong(Order::revision)
           .thenComparing(order -> order.what().toString())
@@ -40,17 +40,17 @@ public record Order(
           .thenComparing(Order::by)
           .thenComparingInt(Order::number);
 
-  /** What the region is to do. */
+  /** What the override does. */
   public sealed interface What {}
 
-  /** It serves as ever: an earlier order was taken back. */
+  /** Cancels an earlier override: the region serves normally. */
   public record Serve() implements What {}
 
   /**
-   * Its nodes send the requests of its clients to other regions, a part at first and then more.
+   * The region's nodes send a growing share of client requests to other regions.
    *
-   * @param steps percentages, each not below the one before, 1 to 100; 1 to {@value #MAX_STEPS}
-   * @param each how long a step lasts; the last one lasts on. 0 s to 1 h
+   * @param steps 1 to {@value #MAX_STEPS} non-decreasing percentages from 1 to 100
+   * @param each the duration of a step, 0 s to 1 h; the last step lasts until the override ends
    */
   public record Evacuate(List<Integer> steps, Duration each) implements What {
 
@@ -82,7 +82,7 @@ public record Order(
       }
     }
 
-    /** The share that is sent away after this time, in percent. */
+    /** Returns the percentage sent elsewhere at this time after the start. */
     int share(Duration since) {
       if (since.isNegative()) {
         return steps.getFirst();
@@ -95,7 +95,7 @@ public record Order(
     }
   }
 
-  /** It is taken for gone: nobody waits for it, and what it may have missed is known. */
+  /** The region counts as lost: writes do not wait for it, so it may miss some. */
   public record Lost() implements What {}
 
   public Order {
@@ -114,12 +114,12 @@ public record Order(
     }
   }
 
-  /** Whether its time is over. */
+  /** Whether the override has expired at {@code now}. */
   public boolean hasExpired(Instant now) {
     return expiresAt.filter(at -> !now.isBefore(at)).isPresent();
   }
 
-  /** How much of the region's requests it sends away now, in percent; 0 once it has expired. */
+  /** Returns the percentage of the region's requests to send elsewhere; 0 after expiry. */
   public int awayShare(Instant now) {
     if (hasExpired(now)) {
       return 0;
@@ -130,7 +130,7 @@ public record Order(
     };
   }
 
-  /** Whether the region is to be counted as lost now. */
+  /** Whether the region counts as lost at {@code now}. */
   public boolean isLost(Instant now) {
     return what instanceof Lost && !hasExpired(now);
   }

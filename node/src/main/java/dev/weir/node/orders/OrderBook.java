@@ -17,18 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The orders that this node obeys: those that the database keeps, and those that it heard of from
- * elsewhere, since a region whose database is dead must hear of orders too. What the database lacks
- * is written there as soon as it answers.
+ * The overrides in effect on this node. They come from the database and from the bridge, so they
+ * also reach a region whose database is down. Overrides that the database lacks are written as soon
+ * as it answers.
  *
- * <p>Any thread; nothing blocks but {@link #give}.
+ * <p>Thread-safe. Only {@link #give} blocks.
  */
 public final class OrderBook implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(OrderBook.class);
   private static final Duration EVERY = Duration.ofSeconds(2);
 
-  /** How long one who gives an order waits for the database. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final Region home;
@@ -37,7 +36,7 @@ public final class OrderBook implements AutoCloseable {
   private final ScheduledExecutorService scheduler;
   private final AtomicReference<Orders> known = new AtomicReference<>(Orders.NONE);
 
-  /** Expired orders that were told of; touched by the scheduler's thread alone. */
+  /** Confined to the scheduler's thread. */
   private Orders told = Orders.NONE;
 
   private OrderBook(
@@ -49,10 +48,9 @@ public final class OrderBook implements AutoCloseable {
   }
 
   /**
-   * Begins to read the table, every two seconds.
+   * Starts polling the store every two seconds.
    *
-   * @param home this node's region
-   * @param scheduler of one thread; shut down when the book is closed
+   * @param scheduler single-threaded; {@link #close} shuts it down
    */
   public static OrderBook open(
       Region home, OrderTable table, InstantSource wall, ScheduledExecutorService scheduler) {
@@ -62,17 +60,17 @@ public final class OrderBook implements AutoCloseable {
     return book;
   }
 
-  /** Every region's last order, those that have expired with them. */
+  /** Returns each region's latest override, including expired ones. */
   public Orders known() {
     return known.get();
   }
 
-  /** How much of its clients' requests this region is to send to others now, in percent. */
+  /** Returns the percentage of client requests that the local region must send elsewhere. */
   public int awayShare() {
     return known.get().of(home).map(order -> order.awayShare(wall.instant())).orElse(0);
   }
 
-  /** The numbers of the regions that are to be counted as lost now. */
+  /** Returns the numbers of the regions that are declared lost. */
   public Set<Integer> lost() {
     Instant now = wall.instant();
     return known.get().all().stream()
@@ -81,14 +79,16 @@ public final class OrderBook implements AutoCloseable {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** The least revision that a new order may have: now, or later than all that is known. */
+  /**
+   * Returns the revision for a new override: the current time, or above the latest known revision.
+   */
   public long nextRevision(Region region) {
     Instant now = wall.instant();
     long micros = TimeUnit.SECONDS.toMicros(now.getEpochSecond()) + now.getNano() / 1_000;
     return Math.max(micros, known.get().of(region).map(order -> order.revision() + 1).orElse(0L));
   }
 
-  /** Takes over what others know. */
+  /** Adopts those of {@code others} that are newer than the known overrides. */
   public void learn(Orders others) {
     Orders before = known.getAndAccumulate(others, Orders::merge);
     for (Order order : others.newerThan(before)) {
@@ -97,9 +97,9 @@ public final class OrderBook implements AutoCloseable {
   }
 
   /**
-   * Obeys an order at once, and keeps it in the database. Blocks for two seconds at most.
+   * Applies an override at once, and waits up to two seconds for the database to store it.
    *
-   * @return whether the database has it; if not, it is written as soon as the database answers
+   * @return whether it is stored; if not, the write is retried
    */
   public boolean give(Order order) {
     try {
@@ -115,8 +115,8 @@ public final class OrderBook implements AutoCloseable {
   }
 
   /**
-   * Obeys an order at once; the stage completes when the database keeps it. If it fails, the order
-   * is written as soon as the database answers.
+   * Applies an override at once. Completes when the database has stored it; a failed write is
+   * retried.
    */
   public CompletionStage<?> obey(Order order) {
     learn(Orders.of(List.of(order)));
@@ -165,7 +165,7 @@ public final class OrderBook implements AutoCloseable {
     }
   }
 
-  /** Reads no more. */
+  /** Stops polling. */
   @Override
   public void close() {
     scheduler.shutdownNow();

@@ -2,12 +2,12 @@ package dev.weir.node.orders;
 
 import java.util.concurrent.CompletionStage;
 
-/** Where orders outlive the nodes. Does not block. */
+/** Durable storage for overrides. Does not block. */
 public interface OrderTable {
 
-  /** Every order that a quorum of this region's replicas knows. */
+  /** Reads all overrides from a local quorum. */
   CompletionStage<Orders> read();
 
-  /** Keeps an order, unless a later one of its region is kept already. */
+  /** Stores an override, unless its region has a later one. */
   CompletionStage<?> write(Order order);
 }

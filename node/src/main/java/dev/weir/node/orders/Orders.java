@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 
 /**
- * The last order of each region. Two who know different ones agree once each has merged what the
- * other knows, in whatever order and however often.
+ * The latest override of each region. Merging is commutative, associative and idempotent, so nodes
+ * that exchange their sets converge.
  */
 public final class Orders {
 
-  /** The most regions with an order: as many as there can be numbers of regions. */
+  /** The most regions in a set; limited by the region bits of a message id. */
   public static final int MAX = 8;
 
   public static final Orders NONE = new Orders(Map.of());
@@ -26,7 +26,7 @@ public final class Orders {
     this.latest = latest;
   }
 
-  /** The latest of these for each region; of more than {@value #MAX} regions, the latest. */
+  /** Keeps the latest override per region, for the {@value #MAX} most recently changed regions. */
   public static Orders of(Collection<Order> orders) {
     Map<Region, Order> latest = new TreeMap<>();
     orders.forEach(
@@ -43,7 +43,7 @@ public final class Orders {
     return new Orders(Map.copyOf(latest));
   }
 
-  /** What both know. */
+  /** Returns the latest overrides of both sets. */
   public Orders merge(Orders other) {
     List<Order> both = new ArrayList<>(latest.values());
     both.addAll(other.latest.values());
@@ -51,7 +51,7 @@ public final class Orders {
     return merged.equals(this) ? this : merged;
   }
 
-  /** Those of the orders here that {@code other} has not, or only earlier ones. */
+  /** Returns the overrides that are missing or outdated in {@code other}. */
   public List<Order> newerThan(Orders other) {
     return all().stream()
         .filter(order ->
@@ -62,12 +62,12 @@ public final class Orders {
         .toList();
   }
 
-  /** The last order of a region. */
+  /** Returns a region's latest override. */
   public Optional<Order> of(Region region) {
     return Optional.ofNullable(latest.get(region));
   }
 
-  /** All, by region. */
+  /** Returns all overrides, sorted by region. */
   public List<Order> all() {
     return List.copyOf(new TreeMap<>(latest).values());
   }

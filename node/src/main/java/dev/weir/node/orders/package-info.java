@@ -1,11 +1,9 @@
 /**
- * What operators have ordered of whole regions: to send a region's requests away, or to count a
- * region as lost.
+ * Operators' overrides for whole regions: evacuating a region, or declaring it lost.
  *
  * <p>Start at {@link dev.weir.node.orders.OrderBook}. {@link dev.weir.node.orders.Order} and {@link
- * dev.weir.node.orders.Orders} are values, shared by those who keep them (the store), tell them to
- * other regions (the bridge) and obey them. Any thread; nothing blocks but {@link
- * dev.weir.node.orders.OrderBook#give}.
+ * dev.weir.node.orders.Orders} are immutable values that the store and the bridge also use.
+ * Everything is thread-safe; only {@link dev.weir.node.orders.OrderBook#give} blocks.
  */
 @NullMarked
 package dev.weir.node.orders;

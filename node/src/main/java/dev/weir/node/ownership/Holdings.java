@@ -5,10 +5,10 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import java.util.List;
 
-/** How many ranges of a table each of its members owns and stands by for. */
+/** Counts each member's owned and standby ranges in a table. */
 final class Holdings {
 
-  /** Of no table. */
+  /** The counts before the first table. */
   static final Holdings NONE = new Holdings(List.of());
 
   private final List<Member> members;

@@ -40,12 +40,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The map as a replicated Infinispan cache over a JGroups channel: the table is one value, and each
- * node's card another.
+ * The shared map as a replicated Infinispan cache over JGroups. It has one entry for the table and
+ * one per member record.
  *
- * <p>Both halves of a split may write, and of two values the larger half's wins: what lies here can
- * be derived again, and is, after each merge. A partition handling that denies would leave a region
- * of two nodes without its map when one crashes.
+ * <p>Both sides of a partition may write, and the larger side wins conflicts. That is safe, because
+ * all entries are published again after a merge. Denying writes would disable a two-node region
+ * when one node crashes.
  */
 final class InfinispanMap implements SharedMap {
 
@@ -56,7 +56,7 @@ final class InfinispanMap implements SharedMap {
   private static final int TRANSFER_SECONDS = 30;
   private static final int LOCK_SECONDS = 10;
 
-  /** How often a node looks whether another one with its id has left. */
+  /** How often a starting node checks whether a member with its id has left. */
   private static final Duration LOOK = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(InfinispanMap.class);
@@ -104,7 +104,7 @@ final class InfinispanMap implements SharedMap {
     }
   }
 
-  /** A node that was killed and started again may still be a member as it was before. */
+  /** Waits first, because a killed incarnation of this node may still be in the view. */
   private static void requireOwnId(JChannel channel, ClusterConfig config, NodeId node) {
     long looks = config.failureTimeout().multipliedBy(3).dividedBy(LOOK);
     Optional<String> other = Namesakes.of(channel);
@@ -134,7 +134,7 @@ final class InfinispanMap implements SharedMap {
     global.metrics().gauges(false).histograms(false);
     global.globalState().disable();
     global.shutdown().hookBehavior(ShutdownHookBehavior.DONT_REGISTER);
-    // The other constructors throw the channel away and begin to multicast.
+    // The other constructors ignore the given channel and start multicasting.
     ConfigurationBuilderHolder holder =
         new ConfigurationBuilderHolder(InfinispanMap.class.getClassLoader(), global);
     return new DefaultCacheManager(holder, false);
@@ -190,7 +190,7 @@ final class InfinispanMap implements SharedMap {
   public void onView(Consumer<OwnershipEvent.ViewSeen> views) {
     Views listener =
         new Views(view -> {
-          // Two nodes that started apart meet later.
+          // Nodes with the same id may start in separate partitions and merge later.
           Namesakes.of(channel)
               .ifPresent(other -> log.error("{}", sameId(channel.getName(), other)));
           views.accept(view);
@@ -253,7 +253,7 @@ final class InfinispanMap implements SharedMap {
     }
   }
 
-  /** Hears of views; Infinispan wants a public class with public methods. */
+  /** Receives cluster views. Infinispan requires a public class with public methods. */
   @Listener
   public static final class Views {
 
@@ -271,8 +271,8 @@ final class InfinispanMap implements SharedMap {
     }
 
     /**
-     * Tells who is there, unless a view came first: it is no older, and to be told of an older one
-     * after it would leave out whoever joined with it.
+     * Delivers the current members, unless a view event came first. That event is at least as new,
+     * and an older view after it would drop members.
      */
     synchronized void begin(Supplier<List<Address>> present) {
       if (!begun) {

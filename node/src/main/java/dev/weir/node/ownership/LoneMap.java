@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** The map of a node without peers. */
+/** The shared map of a node without peers. */
 final class LoneMap implements SharedMap {
 
   private final UUID incarnation = new UUID(0, 1);

@@ -19,14 +19,15 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * How tables and cards look in the map. A table is the frame that clients get, its clock the time
- * when it was planned. A card may grow at its end: older nodes read what they know.
+ * Encodes the entries of the shared map. A table is stored as the frame that clients get, with the
+ * planning time as its clock. New fields of a member record go at the end, where older nodes ignore
+ * them.
  */
 final class MapBytes {
 
   private MapBytes() {}
 
-  /** A table, and when it was planned. */
+  /** A table with the time at which it was planned. */
   record PlannedTable(RangeTable table, long atMicros) {}
 
   static byte[] of(PlannedTable planned) {
@@ -37,7 +38,7 @@ final class MapBytes {
     return bytes.array();
   }
 
-  /** The table, or nothing if a newer node wrote what this one cannot read. */
+  /** Decodes a table; empty if a newer node wrote an unknown format. */
   static Optional<PlannedTable> table(byte[] bytes) {
     ByteBuffer content =
         ByteBuffer.wrap(bytes, Codec.LENGTH_BYTES, bytes.length - Codec.LENGTH_BYTES);
@@ -80,7 +81,7 @@ final class MapBytes {
           in.readBoolean()
               ? Optional.of(new Epoch(in.readLong(), new NodeId(in.readUTF())))
               : Optional.empty();
-      // An older node's card ends here.
+      // An older node's record ends here.
       boolean cutOff = in.available() > 0 && in.readBoolean();
       return new NodeCard(incarnation, member, admin, weight, phase, seen, cutOff);
     } catch (IOException e) {

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What a node tells the others of itself.
+ * The record that a node publishes about itself in the shared map.
  *
- * @param incarnation its address in the cluster's views: another one after each start
- * @param admin where operators ask it
- * @param weight what it takes in comparison with others
- * @param seen the newest epoch that it has seen, told when the map has lost it
- * @param cutOff whether it serves without the database, and gives its ranges away meanwhile
+ * @param incarnation its address in cluster views; changes with each start
+ * @param admin where operators reach it
+ * @param weight its share of the ranges, relative to other members
+ * @param seen the newest epoch that it has seen; set when the map may have lost that table
+ * @param cutOff whether it is isolated from the database and therefore gives its ranges away
  */
 public record NodeCard(
     UUID incarnation,
@@ -24,7 +24,7 @@ public record NodeCard(
     Optional<Epoch> seen,
     boolean cutOff) {
 
-  /** The card of a node that reaches the database. */
+  /** Creates the record of a node that reaches the database. */
   public NodeCard(
       UUID incarnation,
       Member member,

@@ -23,10 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in its region's ownership: runs the machine, shows it the map, and does what it
- * says.
+ * Runs the {@link OwnershipMachine}: feeds it views and map contents, and executes its effects.
  *
- * <p>{@link #close} waits for its threads; everything else is for any thread and does not block.
+ * <p>Thread-safe. Only {@link #close} blocks.
  */
 public final class Ownership implements AutoCloseable {
 
@@ -65,15 +64,15 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * What ownership runs on.
+   * The resources of an {@link Ownership}, which closes the map and the executors. Each executor
+   * runs one task at a time.
    *
-   * @param map that the region's nodes share, which this node has joined; closed at the end
-   * @param thread that decides, one task at a time; shut down at the end
-   * @param tables that waits while a table is put into the map, one task at a time; shut down at
-   *     the end
-   * @param cards the same for cards: a put waits while a member is cut off and not yet suspected,
-   *     and no table is to wait behind a card that does
-   * @param wall numbers the tables of a region that knows no other, and dates those planned here
+   * @param map the region's shared map, already joined
+   * @param thread runs the state machine
+   * @param tables writes tables to the map
+   * @param cards writes member records. A write blocks until an unreachable member is suspected,
+   *     and a table must not wait behind it
+   * @param wall supplies the first epoch number and the planning times
    */
   public record Surroundings(
       SharedMap map,
@@ -84,9 +83,7 @@ public final class Ownership implements AutoCloseable {
       InstantSource wall,
       MeterRegistry registry) {}
 
-  /**
-   * Takes part in the region; the node owns nothing before it is {@linkplain #announce announced}.
-   */
+  /** Joins the region. The node owns no range until {@link #announce}. */
   public static Ownership on(
       OwnershipSettings settings, Region region, NodeId node, Surroundings around) {
     long firstNumber = TimeUnit.MILLISECONDS.toSeconds(around.wall().millis());
@@ -103,7 +100,7 @@ public final class Ownership implements AutoCloseable {
       metrics.viewChanged();
       log.info("a view of {} members{}", view.members().size(), view.merged() ? ", merged" : "");
       run(() -> {
-        // First what those who went have said before they did.
+        // Read the map first: a departed member may have announced a restart.
         look();
         handle(view);
       });
@@ -113,11 +110,11 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Tells the region that this node serves.
+   * Announces to the region that this node serves.
    *
-   * @param member how others reach it
-   * @param admin where operators ask it
-   * @param adopted told of each table from here on, before it counts; must not block
+   * @param member its name and client address
+   * @param admin its admin address
+   * @param adopted gets each new table before it takes effect; must not block
    */
   public void announce(Member member, NodeAddress admin, Consumer<RangeTable> adopted) {
     listener = adopted;
@@ -126,14 +123,14 @@ public final class Ownership implements AutoCloseable {
     tell(new OwnershipEvent.CardChanged(card));
   }
 
-  /** Gives this node's ranges away, or takes some again. */
+  /** Starts or undoes a drain. */
   public void drain(boolean away) {
     enter(away ? Phase.DRAINING : Phase.SERVING);
   }
 
   /**
-   * Says that this node goes for a moment, unless it drains: others serve its ranges, and keep them
-   * for it. The stage completes when they know it, or the node has left.
+   * Announces a restart, unless the node is draining. The node keeps its ranges, and their standbys
+   * serve them meanwhile. Completes when the peers know or the node has left.
    */
   public CompletionStage<Void> restart() {
     CompletableFuture<Void> told = new CompletableFuture<>();
@@ -168,12 +165,12 @@ public final class Ownership implements AutoCloseable {
             .ifPresent(card -> handle(new OwnershipEvent.CardChanged(change.apply(card)))));
   }
 
-  /** The table that this node serves by; empty until it has one. */
+  /** Returns the range table in use; empty before the first. */
   public Optional<RangeTable> table() {
     return table;
   }
 
-  /** The region as this node sees it; a fraction of a second old. */
+  /** Returns this node's view of the region, a fraction of a second old. */
   public OwnershipStatus status() {
     return status;
   }
@@ -187,7 +184,7 @@ public final class Ownership implements AutoCloseable {
     map.close();
   }
 
-  /** Lets it finish what it has begun, unless that takes too long. */
+  /** Gives running writes a second to finish. */
   private static void end(ExecutorService puts) {
     puts.shutdown();
     try {
@@ -215,7 +212,7 @@ public final class Ownership implements AutoCloseable {
     try {
       handle(map.read());
     } catch (RuntimeException e) {
-      // The cache is about to stop, or a newer node wrote what we cannot read: look again later.
+      // The cache is stopping, or a newer node wrote an unknown format. The next poll retries.
       log.warn("cannot read the region's map: {}", e.toString());
       handle(new OwnershipEvent.TimerFired());
     }
@@ -268,13 +265,13 @@ public final class Ownership implements AutoCloseable {
     attempt(new AtomicReference<>(Optional.of(node)), map::remove);
   }
 
-  /** Puts the latest, once: what was overtaken while an earlier put waited is left out. */
+  /** Writes only the latest value, skipping those replaced while an earlier write was blocked. */
   private static <T> void attempt(AtomicReference<Optional<T>> latest, Consumer<T> put) {
     Optional<T> value = latest.getAndSet(Optional.empty());
     try {
       value.ifPresent(put);
     } catch (RuntimeException e) {
-      // The machine sees that the map lacks it, and says so again.
+      // The machine notices the missing entry and publishes it again.
       log.warn("cannot write to the region's map: {}", e.toString());
     }
   }

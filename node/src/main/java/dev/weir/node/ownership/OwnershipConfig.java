@@ -2,5 +2,5 @@ package dev.weir.node.ownership;
 
 import dev.weir.node.cluster.ClusterConfig;
 
-/** How a node takes part in its region: how it finds the others, and what it does with them. */
+/** The configuration of the region's cluster and of range ownership. */
 public record OwnershipConfig(ClusterConfig cluster, OwnershipSettings settings) {}

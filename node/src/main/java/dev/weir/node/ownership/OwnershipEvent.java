@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What the ownership machine is told. */
+/** An input of the ownership state machine. */
 public sealed interface OwnershipEvent {
 
   /**
-   * The cluster has another view.
+   * The cluster view changed.
    *
-   * @param members by incarnation, the coordinator first
-   * @param merged whether it joins views that were apart
+   * @param members incarnations, the coordinator first
+   * @param merged whether the view heals a partition
    */
   record ViewSeen(List<UUID> members, boolean merged) implements OwnershipEvent {
 
@@ -21,7 +21,7 @@ public sealed interface OwnershipEvent {
     }
   }
 
-  /** What the map holds, whole. */
+  /** The complete content of the shared map. */
   record MapSeen(List<NodeCard> cards, Optional<RangeTable> table) implements OwnershipEvent {
 
     public MapSeen {
@@ -29,9 +29,9 @@ public sealed interface OwnershipEvent {
     }
   }
 
-  /** This node is ready to own, or is in another phase from here on. */
+  /** This node announced itself or changed its record. */
   record CardChanged(NodeCard own) implements OwnershipEvent {}
 
-  /** Some time went by. */
+  /** Time has passed. */
   record TimerFired() implements OwnershipEvent {}
 }

@@ -20,39 +20,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about ownership: told what happens, says what to do. No I/O, no clock, one thread.
+ * The state machine of range ownership: events in, effects out. No I/O, no clock, one thread.
  *
  * <pre>
- *   view, map, card, timer ──► roster ──► coordinator? ──yes──► placement ──► publish, adopt
- *                                              └──no──► adopt what the map holds, if newer
+ *   view, map, record, timer ──► roster ──► coordinator? ──yes──► placement ──► publish, adopt
+ *                                                └──no──► adopt the map's table, if newer
  * </pre>
  *
- * <p>Epochs only grow: a coordinator's next number is beyond every one that it has seen, and
- * whoever finds the map behind what it has adopted says so on its card. A minority keeps the table
- * that it has; two halves of a split region go on with tables of their own, and after the merge the
- * coordinator starts from that of the larger part.
+ * <p>Epochs only grow: the coordinator picks a number above all that it has seen. A node whose
+ * table is newer than the map's publishes that epoch in its record. In a partition a minority keeps
+ * its table, while equal halves each plan their own. After the merge, the coordinator starts from
+ * the larger side's table.
  */
 final class OwnershipMachine {
 
-  /** How long the map may be behind before the coordinator puts the table once more. */
+  /** How long the map may lag before the coordinator publishes the table again. */
   private static final Duration LAG = Duration.ofSeconds(3);
 
-  /** How often a node repeats what it has put: members' copies of the map may come to differ. */
+  /** How often a node republishes its entries, because the copies of the map can diverge. */
   private static final Duration REFRESH = Duration.ofSeconds(30);
 
-  /** The same after a merge, twice: that is when they do. */
+  /** The interval of the first two refreshes after a merge, when divergence is most likely. */
   private static final Duration REFRESH_SOON = Duration.ofMillis(1_500);
 
   /**
-   * When the coordinator repeats the table after any view: who is new in it may have copied the map
-   * just before the table was put.
+   * The delay from a view change to republishing the table. A new member may have copied the map
+   * just before the table was written.
    */
   private static final Duration REPEAT = Duration.ofSeconds(1);
 
-  /** When it puts a table once more that somebody may have missed. */
+  /** The delay before each further repetition of a table. */
   private static final Duration REPEAT_AGAIN = Duration.ofSeconds(2);
 
-  /** All that a plan follows from. */
+  /** Everything that determines a plan. */
   private record Basis(Optional<RangeTable> table, List<Candidate> candidates, int maxMoves) {}
 
   private final OwnershipSettings settings;
@@ -67,10 +67,10 @@ final class OwnershipMachine {
   private Optional<RangeTable> adopted = Optional.empty();
   private Optional<RangeTable> inMap = Optional.empty();
 
-  /** What was adopted when views merged; kept until the table after the merge is published. */
+  /** The table in use when views merged; kept until the next table is published. */
   private Optional<RangeTable> beforeMerge = Optional.empty();
 
-  /** What there was nothing to change about when it was planned for last. */
+  /** The inputs of the last plan, if it changed nothing. Saves planning them again. */
   private @Nullable Basis settled;
 
   private boolean merging;
@@ -85,11 +85,11 @@ final class OwnershipMachine {
   private long publishedNanos;
 
   /**
-   * A machine that knows nothing yet.
+   * Creates a machine without a view or table.
    *
-   * @param firstNumber of the first table of a region that has none, which grows by one a second:
-   *     the time in seconds, in production
-   * @param bornNanos when {@code firstNumber} was that
+   * @param firstNumber the lowest epoch number, which then grows by one a second; Unix time in
+   *     production
+   * @param bornNanos the time that corresponds to {@code firstNumber}
    */
   OwnershipMachine(
       OwnershipSettings settings, Region region, NodeId node, long firstNumber, long bornNanos) {
@@ -101,7 +101,7 @@ final class OwnershipMachine {
     this.bornNanos = bornNanos;
   }
 
-  /** What to do about an event, in this order. */
+  /** Handles an event and returns the effects to execute, in order. */
   List<OwnershipEffect> on(OwnershipEvent event, long nowNanos) {
     effects.clear();
     young = adopted.isEmpty() || (young && nowNanos - youngUntilNanos < 0);
@@ -160,8 +160,8 @@ final class OwnershipMachine {
   }
 
   /**
-   * Puts the table once more, whoever planned it, if somebody may lack it. It keeps its number: a
-   * coordinator whose puts are slow would otherwise run ahead of all others.
+   * Republishes the table if a member may lack it. The epoch stays the same, because a coordinator
+   * with slow writes would otherwise run ahead of its peers.
    */
   private void repeat(long nowNanos) {
     boolean due = repeatFromNanos.isPresent() && nowNanos - repeatFromNanos.getAsLong() >= 0;
@@ -179,7 +179,7 @@ final class OwnershipMachine {
     effects.add(new OwnershipEffect.PublishTable(table));
   }
 
-  /** Puts this node's card once more, and the table if nothing newer is put in its place. */
+  /** Periodically republishes this node's record and schedules a repetition of the table. */
   private void refresh(long nowNanos) {
     if (refreshFromNanos.isPresent() && nowNanos - refreshFromNanos.getAsLong() < 0) {
       return;
@@ -248,7 +248,7 @@ final class OwnershipMachine {
     }
   }
 
-  /** Those that get nothing and have nothing need not be in the table yet. */
+  /** Drops the candidates that are not in the table and may not take ranges yet. */
   private static void leaveOutIdle(List<Candidate> candidates, RangeTable table) {
     List<Candidate> needed =
         candidates.stream()
@@ -273,12 +273,12 @@ final class OwnershipMachine {
     return waits ? 0 : settings.moves();
   }
 
-  /** Whether somebody has seen a newer table. */
+  /** Whether a peer has seen a newer table. */
   private boolean isBehindOthers() {
     return roster.cards().stream().flatMap(card -> card.seen().stream()).anyMatch(this::isNews);
   }
 
-  /** What to start from: after a merge the table of the larger half, else the one adopted. */
+  /** Returns the table to plan from: the larger side's after a merge, else the current one. */
   private Optional<RangeTable> base() {
     if (!merging) {
       return adopted;
@@ -299,8 +299,8 @@ final class OwnershipMachine {
   }
 
   /**
-   * A number beyond every one that was seen, and not below the time: so that a coordinator that has
-   * not heard of another half's tables yet goes beyond them all the same.
+   * Returns an epoch above all known ones and at least the time in seconds. The time also puts it
+   * above unknown tables from the other side of a partition.
    */
   private Epoch nextEpoch(long nowNanos) {
     long time = firstNumber + TimeUnit.NANOSECONDS.toSeconds(nowNanos - bornNanos);
@@ -316,7 +316,7 @@ final class OwnershipMachine {
     return new Epoch(Math.max(time, Math.addExact(highest, 1)), node);
   }
 
-  /** Whether this node plans: the first of the view, once it is ready to own. */
+  /** Whether this node plans: it is first in the view and has announced itself. */
   boolean isCoordinator() {
     return own.isPresent()
         && roster.coordinator().equals(own.map(NodeCard::incarnation))
@@ -327,17 +327,17 @@ final class OwnershipMachine {
     return node;
   }
 
-  /** The table that this node serves by. */
+  /** Returns the range table in use. */
   Optional<RangeTable> adopted() {
     return adopted;
   }
 
-  /** What this node says of itself; empty before it is ready. */
+  /** Returns this node's record; empty until it is announced. */
   Optional<NodeCard> own() {
     return own;
   }
 
-  /** Everybody that the map knows. */
+  /** Returns the records of all known members. */
   List<NodeCard> cards() {
     return roster.cards();
   }

@@ -5,18 +5,18 @@ import dev.weir.topology.ChannelRange;
 import java.time.Duration;
 
 /**
- * How ownership behaves. The same in every node of a region, but for the weight.
+ * Settings of range ownership. All but {@code weight} must be equal throughout a region.
  *
- * @param ranges that the channels are cut into, 1 to {@value ChannelRange#MAX_COUNT}
- * @param weight of this node, 1 to {@value Candidate#MAX_WEIGHT}
- * @param restart how long the ranges of a node that announced its restart are kept for it
- * @param holdDown how long a node that came back from the dead gets nothing new
- * @param settle how long a new node gets nothing yet, so that several that come together are
- *     planned for at once
- * @param merge how long after a merge the two halves' tables are waited for
- * @param formation how long after a region's first table moves are not limited
- * @param moves of ranges between two nodes that both stay, in one step
- * @param step the time between two such steps
+ * @param ranges the number of channel ranges
+ * @param weight this node's relative share of them
+ * @param restart how long a restarting node keeps its ranges
+ * @param holdDown how long a node gets no new ranges after a crash
+ * @param settle how long a new node waits for ranges, so that nodes that start together share one
+ *     plan
+ * @param merge how long the coordinator waits for both sides' tables after a merge
+ * @param formation how long moves are unlimited after the region's first table
+ * @param moves the most ranges per step that move between two remaining nodes
+ * @param step the time between steps
  */
 public record OwnershipSettings(
     int ranges,
@@ -49,7 +49,7 @@ public record OwnershipSettings(
     }
   }
 
-  /** What an operator may choose; the rest is the same everywhere. */
+  /** Combines the configurable settings with the fixed ones. */
   public static OwnershipSettings of(int ranges, int weight, Duration restart, Duration holdDown) {
     int moves = Math.max(1, ranges / STEPS);
     return new OwnershipSettings(

@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who is in the region, as one node sees it.
+ * One node's view of its region.
  *
- * @param table that it serves by; empty before it has one
- * @param members those that the map knows, by name
- * @param coordinator whether this node plans
- * @param degraded whether it is cut off from most of its region
+ * @param table the range table in use; empty before the first
+ * @param members all known members, sorted by name
+ * @param coordinator whether this node plans the table
+ * @param degraded whether this node is cut off from most of its region
  */
 public record OwnershipStatus(
     Optional<RangeTable> table, List<MemberStatus> members, boolean coordinator, boolean degraded) {
 
   /**
-   * One node of the region.
+   * One member of the region.
    *
-   * @param present whether it is in the view
-   * @param owned ranges that the table gives it
-   * @param standby ranges that it stands by for
+   * @param present whether it is in the cluster view
+   * @param owned the number of ranges that it owns
+   * @param standby the number of ranges for which it is the standby
    */
   public record MemberStatus(
       Member member,

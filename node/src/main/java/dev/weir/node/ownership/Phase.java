@@ -1,11 +1,11 @@
 package dev.weir.node.ownership;
 
-/** What a node says that it is about to do. */
+/** The lifecycle phase that a node announces. */
 public enum Phase {
-  /** It serves, and takes its share of the ranges. */
+  /** The node takes its share of the ranges. */
   SERVING,
-  /** It gives its ranges away, and may be stopped when it has none. */
+  /** The node gives its ranges away, and can be stopped when it has none. */
   DRAINING,
-  /** It goes for a moment: its ranges are kept for it, and their standbys serve. */
+  /** The node keeps its ranges during a short absence; their standbys serve them. */
   RESTARTING
 }

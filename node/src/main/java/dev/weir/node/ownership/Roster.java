@@ -15,18 +15,18 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * Who is there, since when, and who went how. A node is there when its card's incarnation is in the
- * view.
+ * Tracks the arrivals and departures of members. A node is present when its record's incarnation is
+ * in the cluster view.
  */
 final class Roster {
 
-  /** How long a lost node counts as one that should be there. */
+  /** How long a lost node still counts towards the region's size. */
   private static final Duration MEMORY = Duration.ofMinutes(10);
 
-  /** How long those that are left wait before they act for a majority that does not come back. */
+  /** How long a minority waits for the majority before it plans on its own. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** A node that went. */
+  /** A node that left the view. */
   private record Departure(NodeCard card, boolean restarting, long atNanos) {
 
     boolean isLoss() {
@@ -34,7 +34,7 @@ final class Roster {
     }
   }
 
-  /** A view that another one followed. */
+  /** A superseded view. */
   private record PastView(Set<UUID> members, long untilNanos) {}
 
   private final OwnershipSettings settings;
@@ -43,7 +43,7 @@ final class Roster {
   private final Map<NodeId, Departure> gone = new TreeMap<>();
   private final Map<NodeId, Long> absentSinceNanos = new TreeMap<>();
 
-  /** The views of the last moments, without those who have come back as others. */
+  /** Recent views, without the incarnations of nodes that have restarted since. */
   private final List<PastView> past = new ArrayList<>();
 
   private Set<NodeId> present = new TreeSet<>();
@@ -53,7 +53,6 @@ final class Roster {
     this.settings = settings;
   }
 
-  /** Takes over a view. */
   void see(List<UUID> members, boolean young, long nowNanos) {
     past.add(new PastView(new HashSet<>(view), nowNanos));
     view = members;
@@ -61,9 +60,8 @@ final class Roster {
   }
 
   /**
-   * Takes over the cards of the map. A copy of the map may lose what others have put, when members
-   * vanish in the middle of a merge; those who are in the view, or were lost, are remembered all
-   * the same.
+   * Takes the records from the map. The map can lose entries when members fail during a merge, so
+   * records of present or lost nodes are retained.
    */
   void seeCards(List<NodeCard> seen, boolean young, long nowNanos) {
     Set<NodeId> inMap = new HashSet<>();
@@ -115,7 +113,7 @@ final class Roster {
     }
   }
 
-  /** Nodes whose cards lie in the map though they have been away for long. */
+  /** Returns the long-absent nodes whose records should be removed from the map. */
   List<NodeId> forgotten(long nowNanos) {
     return absentSinceNanos.entrySet().stream()
         .filter(entry -> nowNanos - entry.getValue() >= MEMORY.toNanos())
@@ -142,7 +140,7 @@ final class Roster {
     }
   }
 
-  /** Forgets those that have been away for too long. */
+  /** Drops expired departures and views. */
   void forget(long nowNanos) {
     past.removeIf(earlier -> !isJustNow(earlier.untilNanos, nowNanos));
     gone.values()
@@ -152,7 +150,7 @@ final class Roster {
         });
   }
 
-  /** Those that a table may name now. */
+  /** Returns the members that the next table may contain. */
   List<Candidate> candidates(long nowNanos) {
     List<Candidate> candidates = new ArrayList<>();
     for (NodeId node : present) {
@@ -186,12 +184,11 @@ final class Roster {
     return view.stream().findFirst();
   }
 
-  /** A node's card, as it was seen last. */
+  /** Returns a node's last known record. */
   Optional<NodeCard> card(NodeId node) {
     return Optional.ofNullable(cards.get(node));
   }
 
-  /** Every card that is known. */
   List<NodeCard> cards() {
     return List.copyOf(cards.values());
   }
@@ -200,17 +197,17 @@ final class Roster {
     return present.contains(node);
   }
 
-  /** Whether most of those that should be there are not. */
+  /** Whether more members are lost than present. */
   boolean isMinority() {
     return present.size() < gone.values().stream().filter(Departure::isLoss).count();
   }
 
   /**
-   * Whether those that are there act for the region: most of it, or all that is left for a while. A
-   * minority that planned at once would hold tables against those of the majority, and a node that
-   * wakes from a long pause believes for a moment that it is alone. So does one that is about to
-   * meet others, whose cards may come before they are in its view; and cards of those that went may
-   * never have come.
+   * Whether the present members may plan: they are at least half of the region, or the others have
+   * been absent for 30 s. A minority that planned at once would compete with the majority's tables.
+   *
+   * <p>A node briefly sees itself alone after a long pause, or just before a merge. Absences are
+   * counted by record and by view, because either can arrive without the other.
    */
   boolean mayPlan(long nowNanos) {
     return present.size() >= Math.max(missedByName(nowNanos), missedFromView());

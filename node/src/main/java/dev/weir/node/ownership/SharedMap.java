@@ -7,12 +7,12 @@ import dev.weir.topology.Region;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** The map that the nodes of a region share, and the view of who they are. */
+/** The map that a region's nodes share, and their cluster view. */
 public interface SharedMap extends AutoCloseable {
 
   /**
-   * Joins the cluster of a region, or none if the node is to be alone. Blocks until this node has a
-   * copy of the map.
+   * Joins the region's cluster, unless discovery is off. Blocks until this node has a copy of the
+   * map.
    *
    * @throws dev.weir.messages.WeirException {@code PORT_TAKEN}, {@code CLUSTER_UNREACHABLE}
    */
@@ -26,27 +26,27 @@ public interface SharedMap extends AutoCloseable {
   UUID incarnation();
 
   /**
-   * Has each further view told, the present one first, on any thread but one at a time.
+   * Delivers the current view and each later one, on any thread but one at a time.
    *
-   * @param views takes a view at once, without blocking
+   * @param views must not block
    */
   void onView(Consumer<OwnershipEvent.ViewSeen> views);
 
-  /** What this node's copy holds; does not block. */
+  /** Reads this node's copy. Does not block. */
   OwnershipEvent.MapSeen read();
 
   /**
-   * Puts the table, unless the copy here holds a newer one. Blocks until all have it, or while a
-   * dead member is not yet suspected.
+   * Writes the table, unless the local copy has a newer one. Blocks until every member has it or is
+   * suspected.
    *
    * @param atMicros when it was planned, in microseconds since 1970
    */
   void put(RangeTable table, long atMicros);
 
-  /** Puts this node's card. Blocks as {@link #put(RangeTable, long)} does. */
+  /** Writes this node's record. Blocks like {@link #put(RangeTable, long)}. */
   void put(NodeCard card);
 
-  /** Takes a node's card out. Blocks as {@link #put(RangeTable, long)} does. */
+  /** Removes a node's record. Blocks like {@link #put(RangeTable, long)}. */
   void remove(NodeId node);
 
   /** When the table in the map was planned, by its coordinator's clock; 0 if there is none. */

@@ -1,15 +1,14 @@
 /**
- * Who owns which range of channels in this node's region.
+ * Assigns the channel ranges to the nodes of a region.
  *
- * <p>The nodes of a region form a JGroups cluster. The table of owners and a card of each node lie
- * in a replicated Infinispan map; the coordinator plans the table, everybody adopts the newest one.
- * Start at {@link dev.weir.node.ownership.Ownership}; what decides is {@code OwnershipMachine},
- * which does no I/O and has no clock; what does the I/O is {@code InfinispanMap}.
+ * <p>The nodes form a JGroups cluster. A replicated Infinispan map holds the range table and one
+ * record per member. The coordinator plans the table, and every node adopts the newest one. Start
+ * at {@link dev.weir.node.ownership.Ownership}. {@code OwnershipMachine} decides, without I/O or
+ * clock; {@code InfinispanMap} does the I/O.
  *
- * <p>One thread runs the machine and looks at the map. Two others write to it, one tables and one
- * cards, because a write waits while a dead member is not yet suspected: of each the newest waits
- * behind the one that is under way. Nothing here is on the way of a request: those read one
- * volatile table.
+ * <p>One thread runs the machine and polls the map. Two more write tables and records, because a
+ * write blocks until a dead member is suspected. Requests only read the current table from a
+ * volatile field.
  */
 @NullMarked
 package dev.weir.node.ownership;

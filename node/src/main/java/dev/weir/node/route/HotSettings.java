@@ -3,11 +3,11 @@ package dev.weir.node.route;
 import java.time.Duration;
 
 /**
- * When readers of a channel are told to spread.
+ * When the readers of a hot channel are advised to spread over several nodes.
  *
- * @param readsPerSecond of one channel that one node should get, 1 or more
- * @param nodes that they are spread over at most, 1 to 255; 1 never spreads
- * @param lasting how long readers keep to it before they ask the owner again
+ * @param readsPerSecond target rate per channel and node, 1 or more
+ * @param nodes maximum nodes per channel, 1 to 255; 1 disables spreading
+ * @param lasting how long readers follow the advice before they return to the owner
  */
 public record HotSettings(int readsPerSecond, int nodes, Duration lasting) {
 

@@ -7,12 +7,12 @@ import dev.weir.messages.Served;
 import dev.weir.topology.NodeId;
 import java.util.concurrent.CompletionStage;
 
-/** The region's other nodes. */
+/** Sends requests to the other nodes of the local region. */
 public interface Peers {
 
   /**
-   * Asks exactly this node, which serves the request itself. Does not block; fails at once where
-   * the node cannot be reached now.
+   * Sends a request to a peer, which serves it itself. Does not block; fails at once if the peer is
+   * unreachable.
    */
   <A extends Answer> CompletionStage<Served<A>> ask(NodeId node, Request<A> request, Call call);
 }

@@ -18,16 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Sends a request to its channel's owner, so that all requests of a channel meet there.
+ * Sends each request to its channel's owner, where all reads of the channel can coalesce.
  *
  * <ol>
- *   <li>One that was sent on, or past its owner on purpose, is served here, whatever the table
- *       says: two nodes whose tables differ would else send it to and fro for ever, as groupcache
- *       once did.
- *   <li>One whose channel this node owns is served here.
- *   <li>Any other goes to the owner, once. If that one cannot be reached it goes to the standby,
- *       and if that one cannot be reached either, it is served here, by the way of requests that
- *       were sent here on purpose: ownership saves queries, it is not what makes answers right.
+ *   <li>A request marked as forwarded is served here, whatever the range table says. Otherwise two
+ *       nodes with different tables would forward it forever, as groupcache once did.
+ *   <li>A request for a channel that this node owns is served here.
+ *   <li>Any other request goes to the owner, or to the standby if the owner is unreachable. If both
+ *       are unreachable it is served here: ownership saves queries, but correctness does not depend
+ *       on it.
  * </ol>
  */
 public final class Route implements Room {
@@ -40,12 +39,11 @@ public final class Route implements Room {
   private final Consumer<Way> ways;
 
   /**
-   * A room before {@code here}.
+   * Creates the stage.
    *
-   * @param door the first room of this node that gathers what is served here, for those who come
-   *     back because nobody else could be reached
-   * @param table that the node serves by; asked for each request
-   * @param ways told which way each request took
+   * @param door leads back to coalescing, for requests whose owner and standby are unreachable
+   * @param table the node's current range table
+   * @param ways notified of each request's route
    */
   public Route(
       NodeId self,
@@ -89,7 +87,7 @@ public final class Route implements Room {
     return here.pass(request, call);
   }
 
-  /** The owner cannot be reached: all ask the standby, so that they meet again. */
+  /** All nodes pick the same standby, so their reads still coalesce. */
   private <A extends Answer> CompletionStage<Served<A>> instead(
       RangeTable now, Request<A> request, Call call) {
     Optional<NodeId> standby = now.standbyOf(request.routingKey().orElseThrow()).map(Member::node);
@@ -125,7 +123,7 @@ public final class Route implements Room {
         .thenCompose(stage -> stage);
   }
 
-  /** What becomes of a write that the node which could not be reached may have kept already. */
+  /** Adjusts a retry's error, because the unreachable node may have stored the write. */
   private static <A extends Answer> CompletionStage<Served<A>> again(
       CompletionStage<Served<A>> otherwise) {
     return otherwise.exceptionallyCompose(
@@ -136,7 +134,7 @@ public final class Route implements Room {
   private static boolean isUnreached(ErrorCode code) {
     return switch (code) {
       case NOT_CONNECTED, CONNECTION_LOST, DRAINING, CLIENT_CLOSED, TOO_MANY_REQUESTS -> true;
-      // This node's own credentials are meant: those of the client were good.
+      // These refer to this node's credentials; the client's were valid.
       case UNAUTHENTICATED, FORBIDDEN -> true;
       default -> false;
     };

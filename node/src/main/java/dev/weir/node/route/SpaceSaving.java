@@ -6,21 +6,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Counts the most frequent of many keys in bounded memory ("Efficient Computation of Frequent and
- * Top-k Elements in Data Streams", Metwally, Agrawal and El Abbadi, 2005): a key that is not
- * counted yet takes the place of the rarest one, and its count as its error. Not for several
- * threads.
+ * Counts the most frequent keys in bounded memory ("Efficient Computation of Frequent and Top-k
+ * Elements in Data Streams", Metwally, Agrawal and El Abbadi, 2005). A new key replaces the rarest
+ * one and inherits its count as the error. Not thread-safe.
  *
- * <p>Whoever came more often than once in {@code places} times is here for certain.
+ * <p>Every key with a frequency above {@code 1 / slots} is guaranteed to be present.
  */
 final class SpaceSaving {
 
-  /**
-   * A key that was counted: it came at most {@code count} times, and {@code count - error} surely.
-   */
+  /** A key that occurred between {@code count - error} and {@code count} times. */
   record Counted(long key, long count, long error) {
 
-    /** How often it came for certain. */
     long atLeast() {
       return count - error;
     }
@@ -31,10 +27,10 @@ final class SpaceSaving {
   private final long[] errors;
   private int taken;
 
-  /** No count is smaller: they only grow. */
+  /** A lower bound on all counts, which only grow. */
   private long least;
 
-  /** Where the rarest one was found last. */
+  /** The slot of the last replacement. */
   private int rarest;
 
   SpaceSaving(int places) {
@@ -43,7 +39,7 @@ final class SpaceSaving {
     this.errors = new long[places];
   }
 
-  /** Scans the places: with a few dozen of them that is quicker than a map. */
+  /** Scans linearly, which beats a map for a few dozen slots. */
   void add(long key) {
     int place = 0;
     while (place < taken && keys[place] != key) {
@@ -57,7 +53,7 @@ final class SpaceSaving {
     counts[place]++;
   }
 
-  /** Looks on from where the last one was: where all are rare, the next one is as rare. */
+  /** Resumes at the last replacement: if all keys are rare, the next slot matches at once. */
   private int rarest() {
     for (int looked = 0; looked < keys.length; looked++) {
       rarest = (rarest + 1) % keys.length;
@@ -69,7 +65,7 @@ final class SpaceSaving {
     return rarest();
   }
 
-  /** All that are counted, the most frequent first. */
+  /** All tracked keys, most frequent first. */
   List<Counted> counted() {
     return IntStream.range(0, taken)
         .mapToObj(place -> new Counted(keys[place], counts[place], errors[place]))

@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
- * How many nodes the readers of a channel should spread over: its owner alone says so, from the
- * rate at which clients reach it. While they are spread it sees one part of them and takes the
- * others to be as large; a spread only shrinks once half of it would do, so that it does not flap.
+ * Decides over how many nodes a hot channel's readers should spread. Only the owner decides, from
+ * its own read rate. While readers are spread, it assumes that the other nodes see the same rate.
+ * To avoid flapping, a spread shrinks only when half the nodes would suffice.
  */
 public final class Spreading {
 
@@ -31,11 +31,11 @@ public final class Spreading {
   private volatile Map<ChannelId, Spread> spreads = Map.of();
 
   /**
-   * Advice from what clients ask this node.
+   * Creates the adviser.
    *
-   * @param clients the rates at which they ask
-   * @param awaited how often clients that are not here yet read a channel, a second: they are
-   *     spread before they come
+   * @param clients read rates of this node's clients
+   * @param awaited reads per second expected from remote regions, so that spreading starts before
+   *     they arrive
    */
   public Spreading(
       HotSettings settings,
@@ -52,7 +52,7 @@ public final class Spreading {
     this.ticker = ticker;
   }
 
-  /** How many nodes; 1 for almost every channel. Quick: asked for each answer. */
+  /** The advised number of nodes, usually 1. Called for each answer, so it must be fast. */
   public int nodes(ChannelId channel) {
     Spread now = spreads.get(channel);
     if (now == null ? isAlone() : isFresh(now)) {
@@ -81,7 +81,7 @@ public final class Spreading {
     return nodes;
   }
 
-  /** Whether there is nobody to spread over. */
+  /** Whether this node has no peers. */
   private boolean isAlone() {
     return table.get().filter(now -> now.members().size() > 1).isEmpty();
   }
@@ -90,7 +90,7 @@ public final class Spreading {
     return ticker.nanos() - spread.decidedNanos() < settings.lasting().toNanos();
   }
 
-  /** All members, if this node owns the channel; else it has nothing to say. */
+  /** The member count if this node owns the channel; otherwise 1. */
   private int most(ChannelId channel) {
     return table
         .get()

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Which channels something happens to most often, by the second, in bounded memory. Any thread;
- * those that meet wait for each other for some nanoseconds. Keeps no time by itself: {@link
- * #keepTime} is to be called every few milliseconds.
+ * Tracks the channels with the most events per second, in bounded memory. Thread-safe; locks are
+ * held for nanoseconds. One thread calls {@link #keepTime} every few milliseconds.
  */
 public final class TopChannels {
 
@@ -21,16 +20,16 @@ public final class TopChannels {
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
-   * One channel.
+   * One channel's rate.
    *
-   * @param perSecond how often at least, in the last whole second
+   * @param perSecond a lower bound, for the last full second
    */
   public record Rate(ChannelId channel, long perSecond) {}
 
   private final Ticker ticker;
   private final Stripe[] stripes = new Stripe[STRIPES];
 
-  /** Of the thread that keeps time. */
+  /** Used only by the timer thread. */
   private long sinceNanos;
 
   public TopChannels(Ticker ticker) {
@@ -39,17 +38,17 @@ public final class TopChannels {
     Arrays.setAll(stripes, i -> new Stripe());
   }
 
-  /** Counts one. */
+  /** Counts one event. */
   public void add(ChannelId channel) {
     stripe(channel).add(channel.value());
   }
 
-  /** How many were counted in all. */
+  /** Total events counted. */
   public long total() {
     return Arrays.stream(stripes).mapToLong(Stripe::total).sum();
   }
 
-  /** Ends the second if it is over; for one thread. */
+  /** Closes the one-second window when it is over. */
   public void keepTime() {
     long passed = ticker.nanos() - sinceNanos;
     if (passed >= WINDOW_NANOS) {
@@ -60,12 +59,12 @@ public final class TopChannels {
     }
   }
 
-  /** How often it happens to a channel, a second; 0 for one of the many that are not counted. */
+  /** The channel's rate; 0 if it is too rare to be tracked. */
   public long perSecond(ChannelId channel) {
     return stripe(channel).rates.getOrDefault(channel.value(), 0L);
   }
 
-  /** The first {@code limit} channels. */
+  /** The {@code limit} busiest channels. */
   public List<Rate> top(int limit) {
     return Arrays.stream(stripes)
         .flatMap(stripe -> stripe.rates.entrySet().stream())
@@ -79,7 +78,7 @@ public final class TopChannels {
     return stripes[(int) (channel.hash() & (STRIPES - 1))];
   }
 
-  /** Some of the channels: what is counted now, and what was in the last whole second. */
+  /** The current counts and last rates of the channels that share one lock. */
   private static final class Stripe {
 
     private SpaceSaving counting = new SpaceSaving(PLACES);

@@ -1,25 +1,22 @@
 package dev.weir.node.route;
 
-/** Which way a request took at this node. */
+/** How this node routed a request. */
 public enum Way {
-  /** It came to its channel's owner. */
+  /** This node owns the channel. */
   OWNED,
-  /** It was sent to the standby on purpose, and served there. */
+  /** The request was marked as forwarded, and this node served it as the standby. */
   STANDBY,
   /**
-   * It was sent on purpose to a node that does not own the channel by its own table, and served
-   * there: tables differ for the moment, and the price may be another query.
+   * The request was marked as forwarded, and this node is neither owner nor standby in its own
+   * table. This may cost an extra query.
    */
   FOREIGN,
-  /** It was sent on to the owner, which answered. */
+  /** Forwarded to the owner, which answered. */
   SENT_ON,
-  /** The owner could not be reached, and it was sent to the standby, which answered. */
+  /** Forwarded to the standby, which answered, because the owner was unreachable. */
   SENT_INSTEAD,
-  /**
-   * Neither owner nor standby could be reached, and it was served here: the price may be another
-   * query.
-   */
+  /** Served here because owner and standby were unreachable. This may cost an extra query. */
   FALLEN_BACK,
-  /** It has no owner: of no channel, or before the first table. */
+  /** The request has no channel, or the node has no range table yet. */
   UNROUTED
 }

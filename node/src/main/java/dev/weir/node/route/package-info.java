@@ -1,6 +1,5 @@
 /**
- * Whose channel is it: requests go to their channel's owner, in one hop at most; and which channels
- * are hot.
+ * Routes requests to their channel's owner in at most one hop, and detects hot channels.
  *
  * <p>Start at {@link dev.weir.node.route.Route}. Any thread may call; nothing blocks.
  */

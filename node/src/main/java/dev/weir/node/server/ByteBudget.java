@@ -2,7 +2,7 @@ package dev.weir.node.server;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The bytes that all connections of a node may take together for one purpose. Any thread. */
+/** A memory limit shared by all connections of a node. Thread-safe. */
 final class ByteBudget {
 
   private final long most;
@@ -12,7 +12,6 @@ final class ByteBudget {
     this.most = most;
   }
 
-  /** Takes bytes if there are so many left; whether there are. */
   boolean take(long bytes) {
     if (taken.addAndGet(bytes) <= most) {
       return true;
@@ -21,7 +20,7 @@ final class ByteBudget {
     return false;
   }
 
-  /** Counts bytes that are in use already, whether or not they are left; below 0 gives back. */
+  /** Counts bytes already in use, even beyond the limit. A negative value releases bytes. */
   void count(long bytes) {
     taken.addAndGet(bytes);
   }

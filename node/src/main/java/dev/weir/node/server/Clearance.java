@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the client of one connection may ask, looked at before anything is done about it; what it
- * may not is told to the log {@code dev.weir.audit}, once for each pass. Event loop only.
+ * Authorizes each request of one connection before it is processed. The first denial after each
+ * authentication is logged to {@code dev.weir.audit}. Event loop only.
  */
 final class Clearance {
 
@@ -39,9 +39,9 @@ final class Clearance {
   }
 
   /**
-   * Lets a question pass, or not. Credentials that it brings are judged, and count from here on.
+   * Checks that the client may send this. New credentials are verified and replace the old ones.
    *
-   * @throws WeirException UNAUTHENTICATED, FORBIDDEN; DRAINING if the client is to connect again
+   * @throws WeirException UNAUTHENTICATED, FORBIDDEN; DRAINING if the client must reconnect
    */
   void require(Query query) {
     if (guard.isOpen()) {
@@ -56,7 +56,7 @@ final class Clearance {
       case Query.Ask ask -> require(ask, rights -> rights.missingFor(ask.request()));
       case Query.NameMessage _, Query.LeaseWorker _, Query.ReturnWorker _ ->
           require(query, rights -> rights.missingFor(Role.WRITE));
-      // Nodes have every role. Numbers that are kept for them are not for applications.
+      // Nodes have every role. Applications must not lease the worker ids reserved for nodes.
       case Query.LeaseForNode _ -> require(query, rights -> rights.missingFor(Role.ADMIN));
       case Query.Ping _, Query.FollowTable _ -> require(query, rights -> Optional.empty());
     }
@@ -89,7 +89,7 @@ final class Clearance {
       pass = Optional.of(now);
       return now;
     } catch (WeirException e) {
-      // Once is enough: what was refused is not judged again for each request.
+      // Avoids verifying the refused credentials again for each request.
       pass = Optional.empty();
       audit.info(
           "{} ({}) may stay no longer: {}",
@@ -103,7 +103,7 @@ final class Clearance {
   private WeirException forbidden(Query query, String missing) {
     String subject = pass.map(Pass::subject).orElse("");
     String message = "'%s' lacks %s".formatted(subject, missing);
-    // Clients ask for a worker's number by themselves, whether they may write or not.
+    // Read-only clients also request a worker lease automatically.
     if (!noted && !(query instanceof Query.LeaseWorker)) {
       noted = true;
       audit.info("{} was refused something: {}", channel.remoteAddress(), message);
@@ -111,7 +111,7 @@ final class Clearance {
     return new WeirException(ErrorCode.FORBIDDEN, message);
   }
 
-  /** What the client has proved to TLS that it has. */
+  /** The client certificate that TLS has verified. */
   private Optional<X509Certificate> certificate() {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls == null) {

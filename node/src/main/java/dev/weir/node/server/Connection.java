@@ -23,22 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's connection: HELLO first, then requests and answers in any order, then perhaps a
- * drain.
+ * Handles one client connection: HELLO first, then requests and responses in any order.
  *
  * <pre>
  *   NEW ──HELLO──► OPEN ──drain──► DRAINING ──last answer──► closed
  *    └─2 s, or anything else─► refused, closed
  * </pre>
  *
- * <p>It is read no further while it has too many requests in flight or does not take its answers:
- * what a client costs is bounded, see {@link Unsent}.
+ * <p>Reading pauses while the client has too many requests in flight or does not read its
+ * responses. That bounds the memory per client; see {@link Unsent}.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
 
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
-  /** The id of what a node says of the connection rather than in answer to a request. */
+  /** The request id of frames that concern the whole connection. */
   private static final long NO_REQUEST = 0;
 
   private enum State {
@@ -57,7 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private State state = State.NEW;
   private boolean refused;
 
-  /** Whether it closes as soon as the client has taken its answers. */
+  /** Whether the connection closes as soon as the backlog is written. */
   private boolean closing;
 
   private long heardNanos;
@@ -103,7 +102,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     idleCutOff = channel.eventLoop().schedule(this::look, nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Closes it if nothing came for long and nothing is waited for. */
+  /** Closes the connection after the idle timeout, unless requests are in flight. */
   private void look() {
     long idleNanos = desk.config().idleTimeout().toNanos();
     long leftNanos = heardNanos + idleNanos - desk.ticker().nanos();
@@ -169,7 +168,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** One more request is under way, or one less. */
+  /** Called when the in-flight count changes. */
   private void requestsChanged() {
     steer();
     if (state == State.DRAINING && requests.count() == 0) {
@@ -177,21 +176,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** The client may have said all that it wanted: what it was answered at once goes out first. */
+  /** Flushes immediate responses first, because the client may be about to close its side. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     speaker.flush();
     heardNanos = desk.ticker().nanos();
   }
 
-  /** Whether the client may say this; else it was told that it may not. */
+  /** Sends the refusal before it returns false. */
   private boolean isCleared(RequestFrame request) {
     try {
       clearance.require(request.query());
       return true;
     } catch (WeirException e) {
       if (state == State.NEW || request.query() instanceof Query.Ping) {
-        // Whoever pings has nothing else to say: an idle client does not stay uncleared.
+        // A ping means the client is idle. An idle client without valid credentials is
+        // disconnected.
         refuse(state == State.NEW ? request.id() : NO_REQUEST, e.code(), e.getMessage());
       } else {
         speaker.refuse(request.id(), Optional.empty(), e);
@@ -241,7 +241,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         ErrorCode.DRAINING, "this node is about to stop; ask another", Duration.ZERO);
   }
 
-  /** No new requests from here on; closes when the last answer is out. Event loop only. */
+  /** Refuses new requests and closes after the last response. Event loop only. */
   void drain() {
     if (state == State.OPEN) {
       state = State.DRAINING;
@@ -256,7 +256,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     speaker.say(id, Optional.empty(), reply);
   }
 
-  /** Says why, and closes: this connection cannot go on. */
+  /** Sends the error and closes the connection. */
   private void refuse(long id, ErrorCode code, @Nullable String message) {
     if (refused) {
       return;
@@ -283,12 +283,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (channel.isWritable()) {
       goOn();
     } else {
-      // Whoever has filled the buffer may be in the middle of an answer: nothing is closed here.
+      // Do not close here: the write that filled the buffer may be in the middle of a response.
       steer();
     }
   }
 
-  /** The client may have taken some of its answers. */
+  /** Called when the client may have read some responses. */
   private void goOn() {
     if (!channel.isActive()) {
       return;
@@ -305,7 +305,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Reads on only while there is room for what reading brings. */
+  /** Applies backpressure: reads only while the connection can handle more requests. */
   private void steer() {
     boolean room =
         !refused

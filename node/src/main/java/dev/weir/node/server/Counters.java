@@ -3,7 +3,7 @@ package dev.weir.node.server;
 import dev.weir.messages.ErrorCode;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a server counts; read by its metrics. */
+/** The server's counters of responses and refusals. */
 final class Counters {
 
   private final LongAdder answered = new LongAdder();
@@ -19,10 +19,10 @@ final class Counters {
   }
 
   /**
-   * Some were sent.
+   * Counts sent responses.
    *
-   * @param shared how many of them held messages whose bytes others get as well
-   * @param bytes of these messages
+   * @param shared how many of them used messages encoded once for many clients
+   * @param bytes the size of those messages
    */
   void answered(int answers, int shared, long bytes) {
     answered.add(answers);
@@ -32,12 +32,11 @@ final class Counters {
     }
   }
 
-  /** A request was refused because of who asked it. */
   void uncleared() {
     uncleared.increment();
   }
 
-  /** A connection was refused or cut for this reason. */
+  /** Counts a connection that was refused or closed with this error. */
   void refused(ErrorCode code) {
     refused[code.ordinal()].increment();
   }

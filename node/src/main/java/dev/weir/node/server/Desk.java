@@ -7,10 +7,10 @@ import dev.weir.topology.RangeTable;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What all connections of a server share. */
+/** State shared by all connections of a server. */
 final class Desk {
 
-  /** Clients take a clock that is further ahead for a wrong one. */
+  /** Clients distrust a clock that is further ahead. */
   private static final long MAX_LEAD_MICROS = TimeUnit.MINUTES.toMicros(1);
 
   private final ServerConfig config;
@@ -59,8 +59,8 @@ final class Desk {
   }
 
   /**
-   * The time that answers carry. It never runs backwards, unless the machine's clock was far ahead
-   * and has been set right. Clients and other nodes must not follow the wrong time.
+   * The time sent with responses. It is monotonic, unless the system clock was far ahead and has
+   * been corrected. Clients and other nodes must not follow that wrong time.
    */
   long clockMicros() {
     long wall = clock.wallMicros();
@@ -76,17 +76,17 @@ final class Desk {
     return counters;
   }
 
-  /** Of answers that clients have not read. */
+  /** The budget for responses that clients have not read. */
   ByteBudget unsentBytes() {
     return unsentBytes;
   }
 
-  /** Of frames of which only a part has come. */
+  /** The budget for partially received frames. */
   ByteBudget halfReadBytes() {
     return halfReadBytes;
   }
 
-  /** The table that the node serves by, once it has one. */
+  /** The node's current range table, once it has one. */
   Optional<EncodedTable> table() {
     return table;
   }

@@ -7,9 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Those requests of one connection that get the very answer that was written last. They are
- * answered together, by their ids alone: of a thousand readers behind one connection the first gets
- * the bytes, for all of them. Event loop only.
+ * Collects a connection's requests that get the same answer as the one written last. One frame with
+ * their ids answers them all, so the messages are sent once. Event loop only.
  */
 final class Dittos {
 
@@ -17,24 +16,24 @@ final class Dittos {
   private @Nullable Shared<?> answer;
   private long answered;
 
-  /** This was written in answer to a request. */
+  /** Records the answer just written. */
   void begin(Shared<?> share, long id) {
     answer = share;
     answered = id;
   }
 
-  /** Whether a request gets what was written last; then it waits here to be told. */
+  /** Adds the request if it gets the answer written last. */
   @SuppressWarnings("ReferenceEquality")
   boolean take(Shared<?> share, long id) {
     return share == answer && ids.size() < Reply.Ditto.MAX_IDS && ids.add(id);
   }
 
-  /** The request that got the answer itself. */
+  /** The id of the request that got the full answer. */
   long answered() {
     return answered;
   }
 
-  /** Gives back who waits, and takes nobody from here on: something else is to be written. */
+  /** Returns the collected ids and stops collecting. Called before anything else is written. */
   List<Long> end() {
     answer = null;
     if (ids.isEmpty()) {

@@ -26,36 +26,30 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.time.Duration;
 
 /**
- * A node's door: lets connections in, however their bytes come, and tells all of them what all must
- * know. {@link WeirServer} brings those of sockets, {@link HandFedServer} those that are fed by
- * hand. Any thread; nothing blocks.
+ * Accepts connections, and broadcasts range tables and the drain signal to them. Connections come
+ * from {@link WeirServer} or {@link HandFedServer}. Thread-safe and non-blocking.
  */
 public final class Door {
 
   /** The event that tells a connection to drain. */
   static final Object DRAIN = new Object();
 
-  /** The event that tells a connection that the table is another. */
+  /** The event that announces a new range table. */
   static final Object TABLE = new Object();
 
-  /** How much is encoded for a connection before it takes some; other answers wait. */
+  /** Bounds a connection's encoded, unsent bytes. Further responses wait unencoded. */
   static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
   private final Desk desk;
   private final ChannelGroup connections =
       new DefaultChannelGroup("connections", GlobalEventExecutor.INSTANCE);
 
-  /** A door that nobody has come to yet, and that is open to everybody. */
+  /** Creates an acceptor without authentication. */
   public Door(
       ServerConfig config, Identity identity, Services services, HybridClock clock, Ticker ticker) {
     this(config, identity, services, Guard.open(), clock, ticker);
   }
 
-  /**
-   * A door that nobody has come to yet.
-   *
-   * @param guard judges whoever comes, and what he asks
-   */
   public Door(
       ServerConfig config,
       Identity identity,
@@ -74,12 +68,12 @@ public final class Door {
     return desk.ticker();
   }
 
-  /** All connections that are open. */
+  /** All open connections. */
   ChannelGroup group() {
     return connections;
   }
 
-  /** All that is said over a connection that is not taken. */
+  /** Encodes the only frame that a rejected connection gets. */
   ByteBuf refusal(ByteBufAllocator allocator, ErrorCode code, String message) {
     ResponseFrame frame =
         new ResponseFrame(0, desk.clockMicros(), new Reply.Refused(code, message, Duration.ZERO));
@@ -89,21 +83,20 @@ public final class Door {
     return bytes.writerIndex(size);
   }
 
-  /** Prepares a new connection, or refuses it when there are too many; one for each channel. */
+  /** Returns a handler that sets up a new connection, or rejects it at the connection limit. */
   ChannelHandler entrance() {
     return new Entrance();
   }
 
   /**
-   * Serves by this table from here on: clients that follow the table get it before the answers that
-   * were made after this call.
+   * Publishes a range table. Subscribed clients get it before any response created after this call.
    */
   public void serveBy(RangeTable table) {
     desk.serveBy(table);
     connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(TABLE));
   }
 
-  /** Connections open now. */
+  /** The number of open connections. */
   public int connections() {
     return connections.size();
   }
@@ -113,7 +106,7 @@ public final class Door {
     return desk.unsentBytes().taken();
   }
 
-  /** Bytes of frames of which only a part has come. */
+  /** Bytes held for partially received frames. */
   long halfReadBytes() {
     return desk.halfReadBytes().taken();
   }
@@ -122,10 +115,7 @@ public final class Door {
     return desk.isDraining();
   }
 
-  /**
-   * Takes no new connections and requests from here on; each connection is closed when the last
-   * answer in flight is out.
-   */
+  /** Refuses new connections and requests. Each connection closes after its last response. */
   public void drain() {
     desk.drain();
     connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(DRAIN));
@@ -186,7 +176,8 @@ public final class Door {
       ErrorCode code = desk.isDraining() ? ErrorCode.DRAINING : ErrorCode.TOO_MANY_CONNECTIONS;
       desk.counters().refused(code);
       if (channel.pipeline().get(SslHandler.class) != null) {
-        // To say it would take a handshake, of which there may be no more than connections.
+        // Sending the reason would need a handshake, and the connection limit also bounds
+        // handshakes.
         var _ = channel.close();
         return;
       }

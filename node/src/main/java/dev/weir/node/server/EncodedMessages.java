@@ -17,21 +17,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer's messages, whose bytes are made once, however many connections get them or a run of
- * them. The bytes live until this is closed and every frame that was made is released. For one
- * thread at a time.
+ * An answer's messages, encoded once for all connections that get some or all of them. The buffer
+ * lives until this object is closed and all its frames are released. Not thread-safe.
  */
 final class EncodedMessages implements AutoCloseable {
 
   private final ByteBuf bytes;
 
-  /** Where each message begins, and behind them where the last one ends. */
+  /** The offset of each message, followed by the end offset. */
   private final int[] starts;
 
   private final Pieces heads;
   private @Nullable Shared<?> latestShare;
 
-  /** What stands before it, addressed to nobody. */
+  /** The frame head for {@code latestShare}; each copy gets its own request id. */
   private byte[] latestHead = {};
 
   private EncodedMessages(ByteBuf bytes, int[] starts, Pieces heads) {
@@ -43,8 +42,8 @@ final class EncodedMessages implements AutoCloseable {
   /**
    * Encodes the messages of an answer.
    *
-   * @param answer for which {@link #canHold} says yes
-   * @throws WeirException INVALID_ARGUMENT if a value has no form on the wire
+   * @param answer must satisfy {@link #canHold}
+   * @throws WeirException INVALID_ARGUMENT if a value cannot be encoded
    */
   static EncodedMessages of(Answer answer, ByteBufAllocator allocator) {
     List<Message> messages =
@@ -66,22 +65,21 @@ final class EncodedMessages implements AutoCloseable {
     }
   }
 
-  /** Whether it is an answer of messages. */
+  /** Whether the answer consists of messages. */
   static boolean canHold(Answer answer) {
     return answer instanceof Page || answer instanceof Found;
   }
 
-  /** The bytes of all messages; still this object's own. */
+  /** The encoded messages. This object keeps ownership of the buffer. */
   ByteBuf bytes() {
     return bytes;
   }
 
   /**
-   * The frame that answers one reader.
+   * Builds the response frame for one request.
    *
-   * @param share what he gets; most readers in a row get the very same one
-   * @param reply how such a share is answered, but for its messages and whatever its id; asked once
-   *     for all who get the same one in a row
+   * @param share the request's answer; consecutive requests usually get the same instance
+   * @param reply supplies the frame without messages; called only when {@code share} changes
    */
   @SuppressWarnings("ReferenceEquality")
   SplitReply frame(Shared<?> share, long id, Supplier<ResponseFrame> reply) {

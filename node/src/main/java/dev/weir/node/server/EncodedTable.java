@@ -9,7 +9,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 
-/** A range table whose bytes are made once, however many connections get them. */
+/** A range table, encoded once for all connections. */
 final class EncodedTable {
 
   private final Reply.Table reply;
@@ -26,7 +26,7 @@ final class EncodedTable {
     return reply.table();
   }
 
-  /** A frame of its own before the shared body. */
+  /** Builds a frame from a new header and the shared body. */
   ByteBuf frame(ByteBufAllocator allocator, long id, long clockMicros) {
     ResponseFrame frame = new ResponseFrame(id, clockMicros, reply);
     int size = Codec.headerSizeOf(frame);

@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS before everything else that a connection passes. Signatures are made and checked on threads
- * of their own, half as many as there are processors: however many clients come at once, those who
- * are there are served.
+ * Puts TLS in front of each connection's handlers. Handshake cryptography runs on a pool sized to
+ * half the processors, so a connection storm cannot starve connected clients.
  */
 final class Encryption implements AutoCloseable {
 
@@ -28,13 +27,12 @@ final class Encryption implements AutoCloseable {
   private final Handshakes handshakes =
       new Handshakes(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 
-  /** Encryption of what goes through a door. */
   Encryption(Tls tls, Door door) {
     this.tls = tls;
     this.door = door;
   }
 
-  /** Leads to the door's own entrance. A handshake may take as long as HELLO. */
+  /** Wraps the acceptor's initializer. The handshake has the same timeout as HELLO. */
   ChannelHandler entrance() {
     ChannelHandler inner = door.entrance();
     return new ChannelInitializer<Channel>() {
@@ -48,10 +46,10 @@ final class Encryption implements AutoCloseable {
     };
   }
 
-  /** Whoever only looks whether the port is open closes without a word. */
+  /** Ignores connections that just close, such as port checks. */
   private void note(Channel channel, @Nullable Throwable failure) {
     if (failure instanceof NotSslRecordException) {
-      // Its message shows what was sent, which may be somebody's credentials.
+      // The exception's message contains the received bytes, which may be credentials.
       audit.info("{} speaks no TLS", channel.remoteAddress());
       tellInTheClear(channel);
     } else if (failure != null && !(failure instanceof ClosedChannelException)) {
@@ -59,7 +57,7 @@ final class Encryption implements AutoCloseable {
     }
   }
 
-  /** Whoever forgot TLS understands nothing else. The connection is closed after this. */
+  /** A client without TLS can read only plaintext. The connection closes afterwards. */
   private void tellInTheClear(Channel channel) {
     ChannelHandlerContext beforeTls = channel.pipeline().context(SslHandler.class);
     if (beforeTls != null) {

@@ -19,23 +19,24 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads frames from the stream of bytes: each comes out as a {@link RequestFrame}, or as the {@link
- * CodecException} that says why it is none. A length is checked before anything is kept for it, and
- * a frame that begins must end within a time in which the server reads: a slow sender costs no more
- * than it sent. All connections share one budget for what has come of unfinished frames. A frame
- * that does not fit in it passes unkept, and comes out as {@link NotKept}.
+ * Decodes the byte stream into a {@link RequestFrame} or a {@link CodecException} per frame. The
+ * length is checked before buffering, so a slow sender costs only the bytes it sent. A frame must
+ * complete within the frame timeout, which runs only while the server reads.
+ *
+ * <p>Partial frames of all connections share one budget. A frame that exceeds it is skipped and
+ * reported as {@link NotKept}.
  */
 final class FrameReader extends ByteToMessageDecoder {
 
-  /** A request that was read and not kept. */
+  /** A request that was skipped for lack of memory. */
   record NotKept(long id) {}
 
-  /** What each connection may have beside the budget, so that small frames are always taken. */
+  /** Each connection's allowance outside the budget, so that small frames are always accepted. */
   private static final int FREE_BYTES = Codec.LENGTH_BYTES + Codec.MAX_HELLO;
 
   private static final int ID_AT = Codec.LENGTH_BYTES + 2;
 
-  /** A look that comes late by this part of the time says that the process was stalled. */
+  /** A check that is late by a tenth of the timeout means that the process was paused. */
   private static final int STALL = 10;
 
   private final Desk desk;
@@ -44,18 +45,18 @@ final class FrameReader extends ByteToMessageDecoder {
   private Set<Feature> features = Set.of();
   private @Nullable ScheduledFuture<?> cutOff;
 
-  /** Since when the server reads, or does not. */
+  /** When reading was last paused or resumed. */
   private long resumedNanos;
 
-  /** Bytes of the budget. */
+  /** Bytes taken from the budget. */
   private int counted;
 
-  /** Bytes to come of a frame that is not kept. */
+  /** Remaining bytes of the frame being discarded. */
   private int passing;
 
   private long passingId;
 
-  /** The first bytes of a frame, copied: they came in a buffer much larger than they are. */
+  /** The start of a frame, copied out of a much larger buffer. */
   private @Nullable ByteBuf begun;
 
   FrameReader(Desk desk) {
@@ -64,7 +65,7 @@ final class FrameReader extends ByteToMessageDecoder {
     this.resumedNanos = desk.ticker().nanos();
   }
 
-  /** From here on frames may be as long as the protocol allows: the client said HELLO. */
+  /** Raises the frame limit to the protocol's maximum, after HELLO. */
   void trust() {
     maxLength = Codec.MAX_FRAME;
   }
@@ -74,7 +75,7 @@ final class FrameReader extends ByteToMessageDecoder {
     return features;
   }
 
-  /** The server pauses, or reads on after a pause. The time of a frame then begins anew. */
+  /** Restarts the frame timeout when reading pauses or resumes. */
   void resumed() {
     resumedNanos = desk.ticker().nanos();
   }
@@ -122,14 +123,14 @@ final class FrameReader extends ByteToMessageDecoder {
     }
   }
 
-  /** Frees a buffer that held other frames before these bytes: no budget counts it for them. */
+  /** Lets a large buffer be freed, because no budget accounts for it. */
   private void keepFew(ChannelHandlerContext context, ByteBuf in) {
     if (in.capacity() > 2 * FREE_BYTES) {
       begun = context.alloc().buffer(in.readableBytes()).writeBytes(in);
     }
   }
 
-  /** Takes more of the budget, or gives back; false if there is not so much left. */
+  /** Sets this connection's use of the budget; false if too little is left. */
   private boolean count(int bytes) {
     int more = bytes - counted;
     if (more > 0 && !desk.halfReadBytes().take(more)) {
@@ -180,7 +181,7 @@ final class FrameReader extends ByteToMessageDecoder {
         context.executor().schedule(() -> look(context, atNanos), delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Cuts the connection if the server has read for all of the time, and the frame is not whole. */
+  /** Closes the connection if the frame is incomplete after a full timeout of reading. */
   private void look(ChannelHandlerContext context, long dueNanos) {
     long now = desk.ticker().nanos();
     long leftNanos = resumedNanos + timeoutNanos - now;

@@ -17,8 +17,8 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * A channel between a node and whoever feeds it. Is read when the pipeline wants to read, and
- * written as far as the far end takes it, as a socket is. Event loop only.
+ * A Netty channel without a socket, with a socket's backpressure in both directions. Event loop
+ * only.
  */
 final class HandFedChannel extends AbstractChannel {
 
@@ -33,7 +33,7 @@ final class HandFedChannel extends AbstractChannel {
   private boolean reading;
   private boolean open = true;
 
-  /** Channels of a server differ by their numbers, and by nothing that is drawn. */
+  /** Uses {@code number} as the channel id, because random ids would break replay. */
   HandFedChannel(int number, String from, FarEnd end) {
     super(null, new Numbered(number));
     this.from = new LocalAddress(from);
@@ -88,7 +88,7 @@ final class HandFedChannel extends AbstractChannel {
     }
   }
 
-  /** Nothing comes any more. */
+  /** Signals the end of input. */
   void end() {
     ended = true;
     read0();

@@ -3,8 +3,8 @@ package dev.weir.node.server;
 import java.nio.ByteBuffer;
 
 /**
- * A node's end of a connection that is fed by hand. Whatever happens to it is looked at in the
- * server's next turn. For the server's one thread; nothing blocks.
+ * The node's end of an in-memory connection. Events take effect in the next {@link
+ * HandFedServer#turn}. Single-threaded and non-blocking.
  */
 public final class HandFedConnection {
 
@@ -16,29 +16,29 @@ public final class HandFedConnection {
     this.loop = loop;
   }
 
-  /** Some bytes have come, in the order in which they were sent; they are copied. */
+  /** Delivers a copy of the next bytes from the client. */
   public void receive(ByteBuffer bytes) {
     byte[] copy = new byte[bytes.remaining()];
     bytes.get(copy);
     loop.execute(() -> channel.receive(copy));
   }
 
-  /** The far end sends nothing any more: noticed once everything before was read. */
+  /** Signals the end of input, which the node sees after all earlier bytes. */
   public void end() {
     loop.execute(channel::end);
   }
 
-  /** The connection broke: noticed at once. */
+  /** Breaks the connection without waiting for unread bytes. */
   public void reset() {
     loop.execute(channel::reset);
   }
 
-  /** The far end has room again for what it left. */
+  /** Signals that the client can receive more bytes. */
   public void hasRoom() {
     loop.execute(channel::hasRoom);
   }
 
-  /** Bytes that have come and were not read, as the node has too much to do for this client. */
+  /** Bytes delivered but unread because of backpressure. */
   public int unread() {
     return channel.unread();
   }

@@ -14,8 +14,8 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An event loop without a thread: runs its tasks when it is given a turn, by the time that it is
- * shown. Who is not within its turn is not within the loop, as with any other.
+ * An event loop without a thread, driven by its caller and an injected clock. Code is "in the event
+ * loop" only during {@link #turn}.
  */
 final class HandFedLoop extends AbstractScheduledEventExecutor implements EventLoop {
 

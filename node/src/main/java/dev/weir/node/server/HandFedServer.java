@@ -3,9 +3,9 @@ package dev.weir.node.server;
 import dev.weir.messages.Ticker;
 
 /**
- * Connections without sockets: somebody brings the bytes of each and takes what is answered. All
- * that a connection of a socket passes is passed here too, on one event loop that has no thread:
- * {@link #turn} is it. For one thread; nothing blocks.
+ * A server without sockets or threads, for the simulator and tests. Its connections use the same
+ * handlers as real ones. The caller moves the bytes and drives the event loop with {@link #turn}.
+ * Single-threaded and non-blocking.
  */
 public final class HandFedServer implements AutoCloseable {
 
@@ -14,11 +14,10 @@ public final class HandFedServer implements AutoCloseable {
   private int accepted;
 
   /**
-   * A server at this door.
+   * Creates a server.
    *
-   * @param ticker of the node
-   * @param wanted told that a turn is needed, before the next of which it is not told again; quick,
-   *     takes no turn
+   * @param wanted called once when {@link #turn} becomes necessary; must be fast and must not run
+   *     the tasks itself
    */
   public HandFedServer(Door door, Ticker ticker, Runnable wanted) {
     this.door = door;
@@ -26,9 +25,9 @@ public final class HandFedServer implements AutoCloseable {
   }
 
   /**
-   * Lets somebody connect. As with a socket, whether the node takes him is known only later.
+   * Opens a connection. As with a socket, the node may still reject it later.
    *
-   * @param from what logs call him
+   * @param from the client's address in logs
    */
   public HandFedConnection accept(String from, FarEnd end) {
     HandFedChannel channel = new HandFedChannel(++accepted, from, end);
@@ -38,20 +37,17 @@ public final class HandFedServer implements AutoCloseable {
     return new HandFedConnection(channel, loop);
   }
 
-  /** Does what is to be done now, and whatever follows from it. */
+  /** Runs all due tasks, including those they submit. */
   public void turn() {
     loop.turn();
   }
 
-  /**
-   * Nanoseconds until a turn is due though nobody wants one: 0 if it is now, {@link Long#MAX_VALUE}
-   * if never.
-   */
+  /** Nanoseconds until the next task is due; {@link Long#MAX_VALUE} if there is none. */
   public long leftNanos() {
     return loop.leftNanos();
   }
 
-  /** Closes every connection at once, answers in flight or not. */
+  /** Closes all connections without waiting for responses. */
   @Override
   public void close() {
     var _ = door.group().close();

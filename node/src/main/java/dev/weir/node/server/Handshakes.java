@@ -11,15 +11,15 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which signatures are made and checked. The latest connection is first, because its
- * client has the most time left. Work of a closed connection is dropped. So a node that cannot
- * serve all clients that come at once serves as many as its threads can do.
+ * The thread pool for TLS handshakes. The newest task runs first, because its client has the most
+ * time left. Tasks of closed connections are dropped. In a connection storm, the threads thus work
+ * on handshakes that can still succeed.
  */
 final class Handshakes implements AutoCloseable {
 
   private final ExecutorService threads;
 
-  /** One task for each open connection at most: TLS waits for it before it has another one. */
+  /** At most one task per open connection, because TLS submits them one at a time. */
   private final SequencedMap<Channel, Runnable> waiting = new LinkedHashMap<>();
 
   Handshakes(int threads) {
@@ -27,7 +27,7 @@ final class Handshakes implements AutoCloseable {
         Executors.newFixedThreadPool(threads, new DefaultThreadFactory("weir-handshakes", true));
   }
 
-  /** Does the work of one connection. */
+  /** The executor for one connection. */
   Executor of(Channel channel) {
     channel.closeFuture().addListener(closed -> drop(channel));
     return task -> {
@@ -46,7 +46,7 @@ final class Handshakes implements AutoCloseable {
     waiting.remove(channel);
   }
 
-  /** Runs one task, if there is one left for this turn. */
+  /** Runs the newest task, if any is left. */
   private void runLatest() {
     Runnable task = latest();
     if (task != null) {

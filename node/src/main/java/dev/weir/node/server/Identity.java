@@ -3,5 +3,5 @@ package dev.weir.node.server;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 
-/** What a node says of itself when a client connects. */
+/** The node id and region that a node announces to connecting clients. */
 public record Identity(NodeId node, Region region) {}

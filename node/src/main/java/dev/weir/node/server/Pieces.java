@@ -3,7 +3,9 @@ package dev.weir.node.server;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-/** Small buffers cut from larger ones, which costs less than to ask for each. For one thread. */
+/**
+ * Slices small buffers from larger ones, which is cheaper than allocating each. Not thread-safe.
+ */
 final class Pieces implements AutoCloseable {
 
   private static final int AT_ONCE = 8_192;
@@ -16,7 +18,7 @@ final class Pieces implements AutoCloseable {
     this.rest = allocator.directBuffer(AT_ONCE);
   }
 
-  /** A buffer of this many bytes, whatever they are; whoever gets it releases it. */
+  /** Returns an uninitialized buffer, which the caller must release. */
   ByteBuf cut(int size) {
     if (!rest.isWritable(size)) {
       ByteBuf next = allocator.directBuffer(Math.max(size, AT_ONCE));
@@ -29,7 +31,7 @@ final class Pieces implements AutoCloseable {
     return rest.retain().slice(at, size);
   }
 
-  /** Nothing is cut any more; what was cut lives on. */
+  /** Existing slices stay valid. */
   @Override
   public void close() {
     rest.release();

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The requests of one connection that are under way: from when they were read until they are
- * answered. Event loop only. To the rooms of the node this is who asks, for all of them: gone with
- * the connection, and told on its event loop.
+ * Submits one connection's requests to the pipeline and tracks them until they are answered. It is
+ * their {@link Caller}: gone when the connection closes, and completed on its event loop. Event
+ * loop only.
  */
 final class Requests implements Caller {
 
@@ -45,14 +45,10 @@ final class Requests implements Caller {
   private final Runnable changed;
   private int count;
 
-  /** Whether one is being passed on: if it is answered at once, that waits for its turn. */
+  /** True during {@link #pass}, so that synchronous responses are deferred. */
   private boolean passing;
 
-  /**
-   * None yet.
-   *
-   * @param changed told of each change of their number
-   */
+  /** {@code changed} runs whenever the in-flight count changes. */
   Requests(Desk desk, Channel channel, Speaker speaker, Runnable changed) {
     this.desk = desk;
     this.channel = channel;
@@ -75,8 +71,8 @@ final class Requests implements Caller {
   }
 
   /**
-   * Passes one on to whom it is for. No answer is said before this returns: it would make room, for
-   * which more would be read, and so on, ever deeper.
+   * Submits a request. No response is written before this returns, because that would resume
+   * reading and recurse without bound.
    */
   void pass(RequestFrame frame) {
     count++;
@@ -126,8 +122,7 @@ final class Requests implements Caller {
   }
 
   /**
-   * One that was passed on. Many wait at once: what each of them keeps is a few numbers, not its
-   * frame or request.
+   * The callback of a submitted request. Many may wait, so it retains neither frame nor request.
    */
   private final class Asked implements BiConsumer<Served<?>, Throwable> {
 
@@ -159,7 +154,7 @@ final class Requests implements Caller {
     }
   }
 
-  /** Ends one, on the event loop, from whatever thread knows what became of it. */
+  /** Runs {@code end} on the event loop. Called on any thread. */
   private void finish(Runnable end) {
     if (channel.eventLoop().inEventLoop() && !passing) {
       end.run();
@@ -182,14 +177,14 @@ final class Requests implements Caller {
         speaker.refuse(id, read, failure);
       }
     } catch (RuntimeException | OutOfMemoryError e) {
-      // Without the connection its client knows that nothing will come, and asks again.
+      // Closing tells the client that no response will come, so it retries.
       log.error("request {} cannot even be refused", id, e);
       var _ = channel.close();
     }
     changed.run();
   }
 
-  /** Whatever goes wrong on the way, a request that was read is answered. */
+  /** Every request gets a response, even if writing its answer fails. */
   private void sayOrRefuse(long id, Optional<ChannelId> read, Runnable success) {
     try {
       success.run();

@@ -4,16 +4,17 @@ import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 
 /**
- * Where a node listens, and what a connection may cost.
+ * The listen address and connection limits.
  *
- * @param listen the address to bind; port 0 takes a free one
- * @param connections at once, 1 to 1,000,000; one more is refused with {@code TOO_MANY_CONNECTIONS}
- * @param inFlight requests of one connection before it is read no further, 1 to 65,536
- * @param helloTimeout until HELLO is there
+ * @param listen the address to bind; port 0 picks a free port
+ * @param connections maximum open connections, 1 to 1,000,000; further ones get {@code
+ *     TOO_MANY_CONNECTIONS}
+ * @param inFlight requests per connection at which reading pauses, 1 to 65,536
+ * @param helloTimeout from connecting to HELLO
  * @param frameTimeout from a frame's first byte to its last
- * @param idleTimeout without any byte, and nothing in flight, until a connection is closed; clients
- *     ping more often
- * @param unwritableTimeout a connection that does not read its answers is closed after this time
+ * @param idleTimeout closes a connection without traffic or requests in flight; clients ping more
+ *     often
+ * @param unwritableTimeout closes a connection that does not read its responses
  * @param memory the limits for clients that read or send slowly
  */
 public record ServerConfig(
@@ -34,26 +35,25 @@ public record ServerConfig(
   public static final Duration DEFAULT_UNWRITABLE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The limits of what a node keeps for clients that read or send slowly, in bytes.
+   * Memory limits for slow clients, in bytes. Requests beyond them are refused as overload.
    *
-   * @param unsentEach answers that one client has not read; a read beyond it is refused as overload
-   * @param unsent the same of all clients
-   * @param halfRead frames of which only a part has come, of all clients; one beyond it is refused
-   *     as overload
+   * @param unsentEach unread responses of one client; only reads are refused
+   * @param unsent unread responses of all clients
+   * @param halfRead partially received frames of all clients
    */
   public record Memory(long unsentEach, long unsent, long halfRead) {
 
-    /** A client that pauses briefly gets all its pages afterwards. */
+    /** Large enough that a client still gets all its pages after a brief pause. */
     private static final long MOST_EACH = 32L << 20;
 
-    /** A quarter of the process's memory for what is not read, an eighth for what is not sent. */
+    /** A quarter of the heap size for unread responses, an eighth for partial frames. */
     static Memory ofProcess() {
       long all = Runtime.getRuntime().maxMemory();
       return new Memory(Math.min(MOST_EACH, all / 4), all / 4, all / 8);
     }
   }
 
-  /** With as much memory for slow clients as suits the process. */
+  /** Derives the memory limits from the heap size. */
   public ServerConfig(
       NodeAddress listen,
       int connections,
@@ -95,7 +95,6 @@ public record ServerConfig(
         DEFAULT_UNWRITABLE_TIMEOUT);
   }
 
-  /** The same with other memory for slow clients. */
   ServerConfig with(Memory other) {
     return new ServerConfig(
         listen,

@@ -10,15 +10,15 @@ import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 
 /**
- * What a server offers its clients.
+ * The services that a server calls to answer its clients.
  *
- * @param messages the first room behind the door; its stages may complete on any thread
- * @param naming gives a message's name that sorts after a time in microseconds since 1970
- * @param leasing gives workers' numbers
- * @param spreading advice about a channel that is hot; asked for each answer, so it must be quick
- * @param away the share of channels, in percent, that clients of several regions are to take to
- *     other ones: 0 for none, to 100 for all; asked for each answer, so it must be quick
- * @param times told of each request for messages when it is answered
+ * @param messages the request pipeline; may complete on any thread
+ * @param naming generates a message id that sorts after a time in Unix microseconds
+ * @param leasing leases worker ids
+ * @param spreading advice for hot channels; called for each response, so it must be fast
+ * @param away percentage of channels that multi-region clients should send to other regions; called
+ *     for each response, so it must be fast
+ * @param times records the latency of each pipeline request
  */
 public record Services(
     Room messages,
@@ -28,7 +28,6 @@ public record Services(
     IntSupplier away,
     Times times) {
 
-  /** The same with another share of channels that clients are to take to other regions. */
   public Services withAway(IntSupplier share) {
     return new Services(messages, naming, leasing, spreading, share, times);
   }

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notes when each thread of a group was last free: one that something blocks answers nobody, while
- * all else of the process seems well. For any thread.
+ * Detects a blocked event loop, which serves no client while the process looks healthy.
+ * Thread-safe.
  */
 final class SignsOfLife {
 
@@ -19,7 +19,7 @@ final class SignsOfLife {
   private final Map<EventExecutor, Long> lastNanos = new ConcurrentHashMap<>();
   private final Ticker ticker;
 
-  /** Asks the threads for signs from now on, until the group ends. */
+  /** Schedules a heartbeat on each thread until the group shuts down. */
   SignsOfLife(EventExecutorGroup threads, Ticker ticker) {
     this.ticker = ticker;
     for (EventExecutor thread : threads) {
@@ -34,7 +34,7 @@ final class SignsOfLife {
     lastNanos.put(thread, ticker.nanos());
   }
 
-  /** For how long the one that has been silent for longest has been so. */
+  /** The longest time since any thread's last heartbeat. */
   Duration longestSilence() {
     long now = ticker.nanos();
     return Duration.ofNanos(

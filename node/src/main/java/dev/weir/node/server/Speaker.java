@@ -26,9 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a connection writes: replies, and before them the range table, if the client follows it and
- * does not have the one by which they were made. Answers of messages are encoded as the client
- * takes them. Event loop only.
+ * Writes one connection's responses. A subscribed client first gets the current range table if it
+ * lacks it. Messages are encoded only as fast as the client reads. Event loop only.
  */
 final class Speaker {
 
@@ -41,17 +40,16 @@ final class Speaker {
   private static final String UNREAD =
       "the client has not read its answers, and this node keeps no more of them";
 
-  /** The hint of refusals for want of memory: ask again after this time. */
+  /** The retry-after time of refusals for lack of memory. */
   static final Duration BACK_OFF = Duration.ofMillis(100);
 
   private final Desk desk;
   private final Channel channel;
   private final Unsent unsent;
 
-  /** Made once, for it is a task again and again. */
+  /** Allocated once, because it is scheduled often. */
   private final Runnable flush = this::flush;
 
-  /** Who gets what was written last. */
   private final Dittos dittos = new Dittos();
 
   /** Whether the client has named {@link Feature#DITTO}; else each request gets a full answer. */
@@ -59,7 +57,7 @@ final class Speaker {
 
   private boolean flushing;
 
-  /** Not counted yet: what was written since the last flush. */
+  /** Counts since the last flush, not yet added to the metrics. */
   private int answers;
 
   private int sharedAnswers;
@@ -67,11 +65,7 @@ final class Speaker {
   private boolean following;
   private Optional<Epoch> known = Optional.empty();
 
-  /**
-   * A speaker that has said nothing.
-   *
-   * @param changed told now and then, while the client has not read everything, that it may have
-   */
+  /** {@code changed} runs periodically while the client has unread responses. */
   Speaker(Desk desk, Channel channel, Runnable changed) {
     this.desk = desk;
     this.channel = channel;
@@ -81,7 +75,7 @@ final class Speaker {
   /**
    * Answers HELLO.
    *
-   * @param features that the client has named
+   * @param features the features that the client supports
    */
   void welcome(long id, Reply.Welcome welcome, Set<Feature> features) {
     if (!channel.isActive()) {
@@ -93,14 +87,14 @@ final class Speaker {
     answers++;
   }
 
-  /** The client wants each table that is newer than this. */
+  /** Subscribes the client to range tables newer than {@code newest}. */
   void follow(Optional<Epoch> newest) {
     following = true;
     known = newest;
     sendTable();
   }
 
-  /** Sends the node's table to a client that follows it and does not have it. */
+  /** Sends the range table to a subscribed client that lacks it. */
   void sendTable() {
     Optional<EncodedTable> table = desk.table();
     if (following
@@ -118,18 +112,17 @@ final class Speaker {
   }
 
   /**
-   * Says what was served: as bytes that others get as well, wherever it can be, and but once to
-   * those of this connection who get the same in a row, if the client understands this. If the
-   * client has too much to read already, it waits, or is refused.
+   * Writes an answer, reusing shared bytes where possible. Consecutive identical answers are sent
+   * once if the client supports that. If the client is behind, the answer is queued or refused.
    *
-   * @param read the channel, if it was a read, of which there may be advice
+   * @param read the channel of a read, for spreading advice
    */
   void say(long id, Optional<ChannelId> read, Served<?> served) {
     if (!channel.isActive() || isRepeated(id, served)) {
       return;
     }
     if (unsent.isBehind()) {
-      // Perhaps the client takes all that was written since the last flush.
+      // A flush may be enough to clear the buffer.
       flush();
     }
     if (!unsent.isBehind() || !Unsent.canWait(served)) {
@@ -139,7 +132,7 @@ final class Speaker {
     }
   }
 
-  /** Says what has waited, as much as the client takes. */
+  /** Writes queued answers while the connection is writable. */
   void goOn() {
     sendTable();
     Unsent.Kept next = unsent.first();
@@ -164,22 +157,19 @@ final class Speaker {
     }
   }
 
-  /** Whether answers wait for the client to read. */
   boolean isKeeping() {
     return unsent.isKeeping();
   }
 
-  /** The client takes more, or nothing more. */
   void writabilityChanged() {
     unsent.writabilityChanged();
   }
 
-  /** The connection is closed. */
   void close() {
     unsent.close();
   }
 
-  /** Whether the client gets the very answer that was written last; then it will be told so. */
+  /** If the answer is the one written last, adds the request to its repeats and returns true. */
   private boolean isRepeated(long id, Served<?> served) {
     if (served instanceof Shared<?> shared && EncodedMessages.canHold(shared.whole().answer())) {
       sendTable();
@@ -208,14 +198,14 @@ final class Speaker {
     }
   }
 
-  /** Says what became of a request. */
+  /** Writes a reply, bypassing the backlog. */
   void say(long id, Optional<ChannelId> read, Reply reply) {
     if (channel.isActive()) {
       var _ = isSaid(id, read, reply);
     }
   }
 
-  /** Writes a reply; false if it cannot be encoded, and the client was told so. */
+  /** Writes a reply. If it cannot be encoded, writes an error and returns false. */
   private boolean isSaid(long id, Optional<ChannelId> read, Reply reply) {
     sendTable();
     ByteBuf bytes;
@@ -232,7 +222,7 @@ final class Speaker {
     return isSaid;
   }
 
-  /** Says why a request was not served. */
+  /** Writes an error response. */
   void refuse(long id, Optional<ChannelId> read, Throwable failure) {
     WeirException known = WeirException.of(failure);
     if (known.code() == ErrorCode.INTERNAL) {
@@ -241,7 +231,7 @@ final class Speaker {
     say(id, read, new Reply.Refused(known.code(), known.getMessage(), known.retryAfter()));
   }
 
-  /** Empty if everybody was told before, or the messages have no form on the wire. */
+  /** Empty if the shared bytes are already released or the messages cannot be encoded. */
   private Optional<SplitReply> split(long id, Optional<ChannelId> read, Shared<?> shared) {
     try {
       return shared
@@ -255,7 +245,7 @@ final class Speaker {
     }
   }
 
-  /** The answer without its messages: no list of a part's messages is ever made. */
+  /** The answer without its messages, which avoids building a list for each part. */
   private static Reply headOf(Shared<?> shared) {
     Answer head = FOUND;
     if (shared.whole().answer() instanceof Page whole) {
@@ -268,7 +258,7 @@ final class Speaker {
     return new Reply.Answered(head, shared.receipt());
   }
 
-  /** Two writes, which go out in one: joining the buffers before would only cost one more. */
+  /** Both buffers go out in one flush. Joining them would cost another buffer. */
   private void write(SplitReply split) {
     answers++;
     sharedAnswers++;
@@ -277,7 +267,7 @@ final class Speaker {
     write(split.messages());
   }
 
-  /** Sends it with all that is written before the event loop has done what it is at. */
+  /** Schedules one flush for everything written during the event loop's current work. */
   private void write(ByteBuf bytes) {
     endDittos();
     var _ = channel.write(bytes, channel.voidPromise());
@@ -288,8 +278,8 @@ final class Speaker {
   }
 
   /**
-   * Tells those who get what was written last, before anything else is. If that cannot be said, the
-   * connection ends: its client then knows that they are not answered, and asks again.
+   * Writes the ids of repeated answers, which must precede any other frame. On failure the
+   * connection closes, so the client retries them.
    */
   private void endDittos() {
     long answered = dittos.answered();
@@ -305,7 +295,6 @@ final class Speaker {
     }
   }
 
-  /** Sends what is written. */
   void flush() {
     if (flushing) {
       endDittos();
@@ -319,16 +308,16 @@ final class Speaker {
     }
   }
 
-  /** Sends everything that is written; whether no answer waits for the client to read. */
+  /** Flushes everything written, and returns whether the backlog is empty. */
   boolean finish() {
     while (flushing) {
-      // What the client takes makes room, for which more is written.
+      // A flush frees buffer space, which may trigger more writes.
       flush();
     }
     return !unsent.isKeeping();
   }
 
-  /** The share of channels that clients are asked to take elsewhere, in percent. */
+  /** The percentage of channels that clients should send to other regions. */
   private int away() {
     return Math.min(desk.services().away().getAsInt(), ResponseFrame.MAX_AWAY);
   }

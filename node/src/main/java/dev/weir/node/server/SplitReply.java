@@ -3,9 +3,6 @@ package dev.weir.node.server;
 import io.netty.buffer.ByteBuf;
 
 /**
- * The frame of one reader, of which the messages are the same bytes for others. Whoever has it
- * releases both.
- *
- * @param head what stands before the messages
+ * A response frame with its own head and shared message bytes. The holder releases both buffers.
  */
 record SplitReply(ByteBuf head, ByteBuf messages) {}

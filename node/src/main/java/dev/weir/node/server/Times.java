@@ -2,16 +2,15 @@ package dev.weir.node.server;
 
 import org.jspecify.annotations.Nullable;
 
-/** Told how long requests took. Any thread; quick. */
+/** Records request latencies. Called on any thread; must be fast. */
 @FunctionalInterface
 public interface Times {
 
   /**
-   * One was answered.
+   * Records an answered request.
    *
-   * @param request its class
-   * @param nanos since it was read
-   * @param failure why it was refused; null if it was served
+   * @param nanos time since the request was read
+   * @param failure null on success
    */
   void took(Class<?> request, long nanos, @Nullable Throwable failure);
 }

@@ -25,27 +25,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The answers that one client has not read: bytes that its socket had no room for, and behind them
- * answers that are not encoded yet. Both count for the connection and for the node. A client that
- * takes nothing for {@link ServerConfig#unwritableTimeout} is cut off. Event loop only.
+ * The responses that one client has not read: encoded bytes, followed by a queue of unencoded
+ * answers. Both count against the connection's and the node's memory limits. A client that reads
+ * nothing for {@link ServerConfig#unwritableTimeout} is disconnected. Event loop only.
  *
- * <p>An answer that its socket takes at once costs a few reads of fields here, and no counting.
+ * <p>A response that the socket accepts at once costs only a few field reads here.
  */
 final class Unsent {
 
   private static final Logger log = LoggerFactory.getLogger(Unsent.class);
 
-  /** Between two looks at a client that has not read everything. */
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /** What an answer takes beside its messages, and a message beside its body. */
+  /** Estimated bytes per answer and per message, excluding bodies. */
   private static final int OVERHEAD = 128;
 
   /**
    * An answer that is not encoded yet.
    *
    * @param read the channel, if it was a read
-   * @param bytes that it takes; of several in a row that are the same the last one has them
+   * @param bytes its memory; in a run of identical answers, the last one is charged
    */
   record Kept(long id, Optional<ChannelId> read, Served<?> served, long bytes) {}
 
@@ -58,41 +57,37 @@ final class Unsent {
   /** Encoded bytes that were left after the latest flush. */
   private long encodedBytes;
 
-  /** When the client was last seen to have taken something. */
+  /** When the client last made progress. */
   private long takenNanos;
 
-  /** What was left at the last look; more than can be if the client has taken all since. */
+  /** Bytes pending at the last check; {@code Long.MAX_VALUE} if the buffer has emptied since. */
   private long leftThen;
 
   private long progressThen;
 
-  /** When it was last seen that the client takes more, or that this changed. */
+  /** When the channel was last seen writable, or its writability changed. */
   private long writableNanos;
 
   private boolean watching;
 
-  /**
-   * Nothing yet.
-   *
-   * @param changed told now and then, while there is something, that the client may have read
-   */
+  /** {@code changed} runs periodically while responses are pending. */
   Unsent(Desk desk, Channel channel, Runnable changed) {
     this.desk = desk;
     this.channel = channel;
     this.changed = changed;
   }
 
-  /** Whether the next answer of messages must wait until the client has read others. */
+  /** Whether the next answer with messages must be queued. */
   boolean isBehind() {
     return !kept.isEmpty() || !hasRoom();
   }
 
-  /** Whether another answer may be encoded. While the node keeps too much, each client has one. */
+  /** While the node's budget is exhausted, each client may have only one encoded answer pending. */
   boolean hasRoom() {
     return channel.isWritable() && (!desk.unsentBytes().isSpent() || count() == 0);
   }
 
-  /** Whether an answer can wait. An answer to a write is small, and never refused. */
+  /** Whether an answer may be queued. Answers to writes are small and never queued or refused. */
   static boolean canWait(Served<?> served) {
     return switch (wholeOf(served)) {
       case Page _, Found _, ChannelPage _, ChannelNames _ -> true;
@@ -100,7 +95,7 @@ final class Unsent {
     };
   }
 
-  /** Keeps an answer until the client has read; false if it and the others take too much. */
+  /** Returns false if a memory limit would be exceeded. */
   boolean keep(long id, Optional<ChannelId> read, Served<?> served) {
     Kept last = kept.peekLast();
     boolean isSame = last != null && isSame(wholeOf(last.served()), wholeOf(served));
@@ -120,12 +115,12 @@ final class Unsent {
     return true;
   }
 
-  @SuppressWarnings("ReferenceEquality") // Equal ones take their memory twice.
+  @SuppressWarnings("ReferenceEquality") // Only the same instance shares memory.
   private static boolean isSame(Answer one, Answer other) {
     return one == other;
   }
 
-  /** The answer whose memory is kept, which is all of a page for those who get a part of it. */
+  /** The answer retained in memory. A part retains its whole page. */
   private static Answer wholeOf(Served<?> served) {
     return served instanceof Shared<?> shared ? shared.whole().answer() : served.answer();
   }
@@ -148,24 +143,21 @@ final class Unsent {
     return bytes;
   }
 
-  /** Whether answers wait. */
   boolean isKeeping() {
     return !kept.isEmpty();
   }
 
-  /** The one that waits for longest, if any does. */
   @Nullable Kept first() {
     return kept.peek();
   }
 
-  /** The first one waits no longer. */
   void removeFirst() {
     Kept first = kept.remove();
     keptBytes -= first.bytes();
     desk.unsentBytes().count(-first.bytes());
   }
 
-  /** The socket was given all that is encoded: what it had no room for is counted. */
+  /** Counts the bytes that the socket did not accept, and starts checking for progress. */
   void flushed() {
     long left = count();
     if (left == 0) {
@@ -182,7 +174,7 @@ final class Unsent {
 
   private void lookLater() {
     if (channel.isWritable()) {
-      // TLS fills the buffer a task before this is told of it, and a look may come in between.
+      // TLS fills the buffer one task before the writability event, and a check may run in between.
       writableNanos = desk.ticker().nanos();
     }
     leftThen = encodedBytes;
@@ -190,7 +182,6 @@ final class Unsent {
     var _ = channel.eventLoop().schedule(this::look, LOOK.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** There is room for more, or none any more. */
   void writabilityChanged() {
     writableNanos = desk.ticker().nanos();
   }
@@ -217,7 +208,7 @@ final class Unsent {
     }
   }
 
-  /** The encoded bytes that are left, an answer of which a part was taken as a whole. */
+  /** Updates and returns the pending encoded bytes. A partly sent response counts in full. */
   private long count() {
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     long left = buffer == null ? 0 : buffer.totalPendingWriteBytes();
@@ -228,13 +219,13 @@ final class Unsent {
     return left;
   }
 
-  /** How much was taken of the first answer that is left. */
+  /** Bytes sent of the first pending response. */
   private long progress() {
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     return buffer == null ? 0 : buffer.currentProgress();
   }
 
-  /** The connection is closed: nothing is kept any more. */
+  /** Returns all memory to the budget. */
   void close() {
     desk.unsentBytes().count(-encodedBytes - keptBytes);
     encodedBytes = 0;

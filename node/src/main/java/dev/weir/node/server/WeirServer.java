@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens for clients, and leads them to the node's door.
+ * Listens on a TCP port and hands connections to the {@link Door}.
  *
- * <p>{@link #start}, {@link #drain} and {@link #close} block and are for one thread.
+ * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
  */
 public final class WeirServer implements AutoCloseable {
 
@@ -35,9 +35,9 @@ public final class WeirServer implements AutoCloseable {
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
 
   /**
-   * Bytes that are read of a connection at once, some thirty requests; then it is the turn of what
-   * else the thread serves. Of all that a client had sent during a pause, the last would be refused
-   * because the database had not answered the first: its answers come in on this thread, too.
+   * About thirty requests, after which the event loop serves its other sockets. Database responses
+   * arrive on the same thread. Reading a whole burst at once would delay them and get the burst's
+   * last requests refused.
    */
   private static final int BITE = 2_048;
 
@@ -47,13 +47,13 @@ public final class WeirServer implements AutoCloseable {
   private final Optional<Encryption> encryption;
   private @Nullable Channel listener;
 
-  /** A server that is not listening yet, will not encrypt, and has threads of its own. */
+  /** Creates a plaintext server with its own event loops. */
   public WeirServer(Door door) {
     this(door, Optional.empty(), Loops.start("weir-server"));
   }
 
   /**
-   * A server that is not listening yet.
+   * Creates a server that is not listening yet.
    *
    * @param loops serve the connections; closed with the server
    */
@@ -64,15 +64,14 @@ public final class WeirServer implements AutoCloseable {
     this.signs = new SignsOfLife(loops.group(), door.ticker());
   }
 
-  /** Where it leads. */
   Door door() {
     return door;
   }
 
   /**
-   * Listens.
+   * Starts listening.
    *
-   * @return where, with the port that was chosen
+   * @return the address with the bound port
    * @throws WeirException {@code PORT_TAKEN}
    */
   public NodeAddress start() {
@@ -107,14 +106,14 @@ public final class WeirServer implements AutoCloseable {
     return new AdaptiveRecvByteBufAllocator(BITE / 32, BITE / 2, BITE).maxMessagesPerRead(1);
   }
 
-  /** For how long the one of its threads that has been busy or blocked for longest has been so. */
+  /** The longest time for which any event loop is currently busy or blocked. */
   public Duration longestSilence() {
     return signs.longestSilence();
   }
 
   /**
-   * Takes no new connections and requests, waits for the answers in flight, and closes every
-   * connection; after {@code limit} also those that still wait.
+   * Refuses new connections and requests, waits up to {@code limit} for pending responses, then
+   * closes all connections.
    */
   public void drain(Duration limit) {
     if (listener != null) {

@@ -1,11 +1,10 @@
 /**
- * The door: connections, frames, limits, drain.
+ * The server for the wire protocol: connections, frames, backpressure and draining, built on Netty.
  *
- * <p>Start at {@link dev.weir.node.server.Door}, then {@link dev.weir.node.server.Connection}. The
- * bytes come through sockets, {@link dev.weir.node.server.WeirServer}, or by hand, {@link
- * dev.weir.node.server.HandFedServer}; both lead through the same pipeline. The only package that
- * knows Netty. A connection lives on one event loop; everything in it is touched by that thread
- * alone, and nothing there blocks.
+ * <p>Start at {@link dev.weir.node.server.Door}, then {@link dev.weir.node.server.Connection}.
+ * {@link dev.weir.node.server.WeirServer} (sockets) and {@link dev.weir.node.server.HandFedServer}
+ * (simulation) use the same handlers. A connection is confined to one event loop, where nothing may
+ * block.
  */
 @NullMarked
 package dev.weir.node.server;

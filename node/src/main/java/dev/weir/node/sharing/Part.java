@@ -5,15 +5,15 @@ import dev.weir.messages.Slice;
 import java.util.Optional;
 
 /**
- * What of a page one reader asked for: a run of its messages, with cursors of its own.
+ * The consecutive messages of a page that one read gets, with their own cursors.
  *
- * @param from the first message's place on the page
- * @param to the place behind the last message
+ * @param from start index, inclusive
+ * @param to end index, exclusive
  */
 public record Part(
     int from, int to, Optional<Slice.Before> older, Optional<Slice.After> newer, boolean partial) {
 
-  /** The page that the reader gets; copies references to the messages. */
+  /** Builds the read's page. Copies only references. */
   Page of(Page whole) {
     return new Page(whole.messages().subList(from, to), older, newer, partial);
   }

@@ -7,16 +7,16 @@ import dev.weir.messages.Served;
 import java.util.Optional;
 
 /**
- * One reader's share of an answer that many get: all of it, or part of a page.
+ * One waiter's view of an answer that many waiters get.
  *
- * @param whole what they all get, or get a part of
- * @param part of a page; empty for all of the answer
+ * @param whole the common answer
+ * @param part the waiter's part of the page; empty for the whole answer
  */
 public record Shared<A extends Answer>(Whole whole, Optional<Part> part, Receipt receipt)
     implements Served<A> {
 
   @Override
-  @SuppressWarnings("unchecked") // Whoever shares an answer knows what was asked.
+  @SuppressWarnings("unchecked") // The creator guarantees the answer type.
   public A answer() {
     return part.isPresent() ? (A) part.get().of((Page) whole.answer()) : (A) whole.answer();
   }

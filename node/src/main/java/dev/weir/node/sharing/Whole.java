@@ -5,10 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The answer that many get, and for as long as they are being told what was made of it once: its
- * bytes.
- */
+/** An answer for many waiters, with its encoded form cached until all of them are completed. */
 public final class Whole implements AutoCloseable {
 
   private final Answer answer;
@@ -26,13 +23,14 @@ public final class Whole implements AutoCloseable {
   }
 
   /**
-   * Uses what is made of the answer, which is made now if nobody came before.
+   * Applies {@code use} to the encoded form, which the first call creates. Both functions run under
+   * the lock and must be fast.
    *
-   * @param make quick, calls nobody; closed when everybody was told
-   * @param use quick, calls nobody, keeps nothing that is not its own
-   * @return empty once everybody was told: whoever comes so late makes something of its own
+   * @param make encodes the answer; its result is closed with this object
+   * @param use must retain any buffer that it keeps
+   * @return empty after {@link #close}; the caller then encodes its own copy
    */
-  @SuppressWarnings("unchecked") // One server makes and uses.
+  @SuppressWarnings("unchecked") // Only the server calls this, always with the same type.
   public synchronized <T extends AutoCloseable, R> Optional<R> use(
       Function<Answer, T> make, Function<T, R> use) {
     if (closed) {
@@ -44,7 +42,7 @@ public final class Whole implements AutoCloseable {
     return Optional.of(use.apply((T) made));
   }
 
-  /** What fails for one fails for all: a thousand tries would only cost more of what is short. */
+  /** Remembers a failure, because a thousand retries would worsen a memory shortage. */
   private AutoCloseable makeOnce(Function<Answer, ? extends AutoCloseable> make) {
     if (defect != null) {
       throw defect;
@@ -63,7 +61,7 @@ public final class Whole implements AutoCloseable {
     }
   }
 
-  /** Everybody was told. */
+  /** Releases the encoded form. */
   @Override
   public synchronized void close() {
     closed = true;

@@ -1,6 +1,5 @@
 /**
- * One answer for many: the words in which whoever gathers readers, and whoever sends answers, speak
- * of it.
+ * Answers that coalescing hands to many waiters and the server encodes once.
  *
  * <p>Start at {@link dev.weir.node.sharing.Shared}. Any thread may call.
  */

@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads that serve sockets, one for each processor. Nothing that runs on them may block.
+ * Netty event loops, by default one per processor. Nothing that runs on them may block.
  *
- * <p>Whoever is given loops closes them when he needs them no more; {@link #lent} gives some that
- * then stay open. Safe for any thread.
+ * <p>A component closes the loops that it is given. Use {@link #lent} to share them. Thread-safe.
  */
 public final class Loops implements AutoCloseable {
 
-  /** What {@link #here} says on any other thread. */
+  /** Returned by {@link #here} on any other thread. */
   public static final int ELSEWHERE = -1;
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
@@ -43,12 +42,12 @@ public final class Loops implements AutoCloseable {
     this.lent = lent;
   }
 
-  /** Starts the threads, which are named after {@code name}. */
+  /** Starts one thread per processor, named after {@code name}. */
   public static Loops start(String name) {
     return start(name, Runtime.getRuntime().availableProcessors());
   }
 
-  /** The same with so many threads, for sockets that have little to do. */
+  /** Starts a given number of threads, for lightly used sockets. */
   public static Loops start(String name, int threads) {
     Transport transport = Transport.best();
     EventLoopGroup group =
@@ -64,38 +63,35 @@ public final class Loops implements AutoCloseable {
     return new Loops(transport, group, List.copyOf(each), number, false);
   }
 
-  /** The same threads, for somebody whose {@link #close} does not end them. */
+  /** A view of the same threads whose {@link #close} does nothing. */
   public Loops lent() {
     return new Loops(transport, group, each, number, true);
   }
 
-  /** What kind of sockets they serve. */
   public Transport transport() {
     return transport;
   }
 
-  /** All of them. */
   public EventLoopGroup group() {
     return group;
   }
 
-  /** How many there are. */
   public int count() {
     return each.size();
   }
 
-  /** One of them, from 0. */
+  /** The loop with this zero-based index. */
   public EventLoop loop(int which) {
     return each.get(which);
   }
 
-  /** The number of the calling thread, or {@link #ELSEWHERE} if it is none of them. */
+  /** The index of the calling thread's loop, or {@link #ELSEWHERE}. */
   public int here() {
     Integer own = number.getIfExists();
     return own == null ? ELSEWHERE : own;
   }
 
-  /** Ends the threads, and waits for that, for seconds at most. */
+  /** Stops the threads and waits up to five seconds for them. */
   @Override
   public void close() {
     if (!lent) {

@@ -11,7 +11,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 
-/** The way bytes travel: Linux's own epoll where it is, the JDK's NIO elsewhere. */
+/** The Netty transport: epoll where available, otherwise NIO. */
 public enum Transport {
   EPOLL(EpollServerSocketChannel.class, EpollSocketChannel.class),
   NIO(NioServerSocketChannel.class, NioSocketChannel.class);
@@ -28,12 +28,12 @@ public enum Transport {
     return Epoll.isAvailable() ? EPOLL : NIO;
   }
 
-  /** Sockets that wait for others. */
+  /** The channel class for listening sockets. */
   public Class<? extends ServerChannel> listener() {
     return listener;
   }
 
-  /** Sockets that go to others. */
+  /** The channel class for outgoing connections. */
   public Class<? extends Channel> caller() {
     return caller;
   }

@@ -1,8 +1,8 @@
 /**
- * The threads that serve sockets, and what kind of sockets this system has.
+ * Netty event loops and transports.
  *
- * <p>Start at {@link dev.weir.node.sockets.Loops}. Clients come in through the same threads that
- * the database is asked by.
+ * <p>Start at {@link dev.weir.node.sockets.Loops}. Client connections and database connections
+ * share the same threads.
  */
 @NullMarked
 package dev.weir.node.sockets;

@@ -21,22 +21,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Writes messages, and with them that their buckets hold something, and acknowledges them when both
- * are kept: a message without its index entry would not be found.
+ * Writes messages and their bucket index entries. A write is acknowledged once both are stored,
+ * because reads find messages through the index.
  *
- * <p>An index entry is sent together with the bucket's messages or after them, never before: {@link
+ * <p>An index entry is sent with the bucket's messages or after them, never before: {@link
  * EmptyMarks} removes older entries of a bucket that is still empty.
  */
 final class Appends {
 
-  /** What a message takes in a batch besides its body, about. */
+  /** Approximate size of a message in a batch, without its body. */
   private static final int ROW_BYTES = 64;
 
   private final Database database;
   private final InsertMessage insertMessage;
   private final InsertBucket insertBucket;
 
-  /** What is in the index of this region, and what is in that of every region. */
+  /** The buckets known to be indexed in the local region, and those indexed in every region. */
   private final Map<Durability, KnownBuckets> known = new EnumMap<>(Durability.class);
 
   private final WriteLimits limits;
@@ -117,7 +117,7 @@ final class Appends {
     return database.write(batch.build(), call);
   }
 
-  /** Messages of one bucket in pieces: a batch of one partition is a single write for a replica. */
+  /** Splits one bucket's messages into batches. A replica applies each as a single write. */
   private List<List<BoundStatement>> cut(ChannelId channel, List<Message> messages) {
     List<List<BoundStatement>> pieces = new ArrayList<>();
     List<BoundStatement> piece = new ArrayList<>();

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds work in the background that any read may find to be due: a few at a time, and the same one
- * not again for a while, whether it succeeded or not.
+ * Limits the background tasks that reads trigger. Only a few run at once, and each key runs at most
+ * once in ten minutes, whatever the outcome.
  */
 final class Attempts<K> {
 
@@ -23,7 +23,7 @@ final class Attempts<K> {
     this.wall = wall;
   }
 
-  /** Whether the work may begin now; then {@link #end} must follow. */
+  /** Returns whether the task may start. If so, the caller must call {@link #end}. */
   boolean begin(K key) {
     long now = wall.millis();
     Optional<Long> last = startedAtMillis.get(key);

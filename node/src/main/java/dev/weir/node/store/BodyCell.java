@@ -11,19 +11,21 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The cell {@code body} of a message: content, payload and the time of the last edit in one. */
+/**
+ * Codec of the {@code body} column, which holds content, payload and last edit time in one cell.
+ */
 record BodyCell(UserDefinedType type) {
 
   private static final int CONTENT = 0;
   private static final int PAYLOAD = 1;
   private static final int EDITED_AT = 2;
 
-  /** The cell as the statement's marker {@code body} takes it. */
+  /** Returns the codec for the statement's {@code body} bind marker. */
   static BodyCell of(PreparedStatement statement) {
     return new BodyCell((UserDefinedType) statement.getVariableDefinitions().get("body").getType());
   }
 
-  /** A body that was never edited: the field of the edit's time stays null within the cell. */
+  /** Encodes an unedited body; the edit time stays null. */
   UdtValue appended(Body body) {
     return type.newValue()
         .setString(CONTENT, body.content())
@@ -34,11 +36,7 @@ record BodyCell(UserDefinedType type) {
     return appended(body).setLong(EDITED_AT, atMicros);
   }
 
-  /**
-   * What a cell holds.
-   *
-   * @param editedAtMicros the time of the last edit, if there was any
-   */
+  /** A decoded cell. */
   record Fields(Body body, OptionalLong editedAtMicros) {
 
     Optional<Instant> editedAt() {
@@ -49,9 +47,9 @@ record BodyCell(UserDefinedType type) {
   }
 
   /**
-   * Reads a cell as CQL writes it: each field behind its length, which is negative for null; the
-   * last ones may be missing. The driver's own way takes most of the time of reading a page, as it
-   * looks for a codec by the whole type, again for each row.
+   * Decodes a cell. Each field follows its length, which is negative for null; trailing fields may
+   * be missing. The driver's decoder looks up a codec for every row, which would dominate the cost
+   * of a page.
    */
   static Fields read(ByteBuffer cell) {
     ByteBuffer rest = cell.slice();

@@ -2,5 +2,5 @@ package dev.weir.node.store;
 
 import dev.weir.topology.ChannelId;
 
-/** A bucket of a channel, as a key. */
+/** The partition key of the messages table. */
 record BucketKey(ChannelId channel, Bucket bucket) {}

@@ -11,17 +11,17 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A row as Cassandra keeps it: cells that win one by one, the latest timestamp first; on a tie a
- * deletion beats a value, and of two values the one with the greater bytes wins. Merging is
- * associative, commutative and idempotent, so the order in which writes arrive does not matter.
+ * A message row with Cassandra's conflict resolution. For each cell the latest timestamp wins. On a
+ * tie a deletion beats a value, and greater bytes beat lesser ones. Merging is associative,
+ * commutative and idempotent, so write order does not matter.
  *
- * @param author who wrote it, as the append wrote it
- * @param body what it says, as the append or the latest edit wrote it
- * @param deletedAtMicros the row's tombstone; {@link #NEVER} if it has none
+ * @param author written by the append
+ * @param body written by the append or the latest edit
+ * @param deletedAtMicros the row tombstone, or {@link #NEVER}
  */
 public record Cells(Optional<Author> author, Optional<Text> body, long deletedAtMicros) {
 
-  /** The timestamp of a tombstone that does not exist. */
+  /** The deletion time of a row without a tombstone. */
   public static final long NEVER = Long.MIN_VALUE;
 
   /** The cell {@code author_id}. */
@@ -46,7 +46,6 @@ public record Cells(Optional<Author> author, Optional<Text> body, long deletedAt
     return new Cells(Optional.empty(), Optional.empty(), atMicros);
   }
 
-  /** What is left of both. */
   public Cells merge(Cells other) {
     long deleted = Math.max(deletedAtMicros, other.deletedAtMicros);
     return new Cells(
@@ -55,7 +54,7 @@ public record Cells(Optional<Author> author, Optional<Text> body, long deletedAt
         deleted);
   }
 
-  /** The message, if it exists: a row without an author is deleted, whatever else it holds. */
+  /** Returns the message, if any. A row without an author counts as deleted. */
   public Optional<Message> message(MessageId id) {
     if (author.isEmpty() || body.isEmpty()) {
       return Optional.empty();
@@ -91,7 +90,7 @@ public record Cells(Optional<Author> author, Optional<Text> body, long deletedAt
     return order >= 0 ? body : other.body;
   }
 
-  /** The cell's bytes as CQL writes a user-defined type: each field behind its length. */
+  /** Serializes the cell as a CQL user-defined type: each field follows its length. */
   private static byte[] bytes(Text text) {
     byte[] content = text.body.content().getBytes(StandardCharsets.UTF_8);
     ByteBuffer payload = text.body.payload().view();

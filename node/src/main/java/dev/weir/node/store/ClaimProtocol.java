@@ -9,39 +9,36 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Gives channels to an import. Two imports that write into one channel at once would give one id to
- * two messages: an id is a time and a place in a file, and neither import sees the other's messages
- * yet. So at most one running import has a channel.
+ * Grants each channel to at most one running import. Imported ids derive from a time and a file
+ * position, so concurrent imports could give two messages the same id.
  *
- * <p>An import claims many channels with few statements, and without transactions. It does this, in
- * this order, each step at a quorum:
+ * <p>The protocol claims many channels with few statements and no transaction. Each step uses a
+ * quorum. The import:
  *
  * <pre>
- *   1. writes that it runs
- *   2. reads whether another running import has one of the channels
- *   3. writes which channels it wants
- *   4. reads the same as in step 2 again
+ *   1. registers as running
+ *   2. checks that no other running import has claimed one of the channels
+ *   3. writes its claims
+ *   4. repeats step 2
  * </pre>
  *
- * <p>Step 2 keeps an import that is refused from disturbing the one that has the channel. Of two
- * imports that want one channel at the same moment, whichever comes to step 4 last has the other's
- * step 3 before it, and is refused. If both are refused, the one with the lower number gives up at
- * once and the other one asks again.
+ * <p>Step 2 keeps a rejected import from disturbing the holder. If two imports race, the last to
+ * reach step 4 sees the other's claim and is rejected. If both are rejected, the one with the lower
+ * id gives up and the other retries.
  *
- * <p>An import in another region is noticed once its rows have arrived in this one.
+ * <p>An import in a remote region is detected only once its rows have replicated.
  */
 public final class ClaimProtocol {
 
   /** The rows that the protocol reads and writes, each at a quorum. No method blocks. */
   public interface Table {
 
-    /** The imports that run. */
     CompletionStage<List<UUID>> runningImports(Call call);
 
-    /** Those of these channels that an import has claimed. */
+    /** Returns the subset of {@code channels} that the import has claimed. */
     CompletionStage<List<ChannelId>> claimed(UUID importId, List<ChannelId> channels, Call call);
 
-    /** Writes that an import wants channels. */
+    /** Writes an import's claims. */
     CompletionStage<?> insert(ImportChannels claim, Call call);
   }
 

@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the database can serve at all: Weir's tables are there, and a quorum of the replicas that
- * were probed last. Slowness is no concern of this class. Safe for any thread.
+ * Tracks whether the database can serve: Weir's tables exist and the last probe found a quorum.
+ * Latency is not considered. Thread-safe.
  */
 final class Condition {
 
@@ -16,7 +16,7 @@ final class Condition {
   private final String keyspace;
   private volatile Optional<String> shortage = Optional.empty();
 
-  /** Without metadata the driver goes on, and nobody knows what there is. */
+  /** Tells a dropped keyspace from metadata that the driver never loaded. */
   private volatile boolean wasThere;
 
   Condition(CqlSession session, String keyspace) {
@@ -24,7 +24,7 @@ final class Condition {
     this.keyspace = keyspace;
   }
 
-  /** A quorum was asked. An answer that is late, or none, says nothing of their number. */
+  /** Records a probe's result. A timeout says nothing about the replica count and is ignored. */
   void probed(@Nullable Throwable failure) {
     if (failure == null) {
       shortage = Optional.empty();
@@ -33,12 +33,12 @@ final class Condition {
     }
   }
 
-  /** What the replicas that were probed last lack for a quorum. */
+  /** Describes the missing replicas, if the last probe found no quorum. */
   Optional<String> shortage() {
     return shortage;
   }
 
-  /** What is gone of the schema, by the driver's metadata, which follow every change. */
+  /** Describes a missing keyspace or table, according to the driver's live metadata. */
   Optional<String> missing() {
     Optional<KeyspaceMetadata> known = session.getMetadata().getKeyspace(keyspace);
     if (known.isEmpty()) {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tries a lightweight transaction before a node serves. Without them no worker's number can be
- * leased, and no message named. ScyllaDB 6.0 to 2025.3 refuses them in a keyspace with tablets.
+ * Checks at startup that the keyspace supports lightweight transactions, which worker leases need.
+ * ScyllaDB 6.0 to 2025.3 rejects them in keyspaces with tablets.
  */
 final class ConditionalWrites {
 
@@ -27,9 +27,9 @@ final class ConditionalWrites {
   private ConditionalWrites() {}
 
   /**
-   * Blocks. A database that does not answer is not refused: it may later.
+   * Blocks. An unresponsive database passes the check, because it may recover.
    *
-   * @throws WeirException CONFIG_INVALID if the database refuses the statement
+   * @throws WeirException CONFIG_INVALID if the database rejects the statement
    */
   static void tryOne(CqlSession session, String keyspace) {
     try {

@@ -4,7 +4,7 @@ import dev.weir.messages.Call;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** A region's numbers in its database. */
+/** The {@code worker_leases} rows of one region. */
 final class CqlLeases implements LeaseTable {
 
   private final int region;

@@ -39,8 +39,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Messages in a region's Scylla or Cassandra. The only part of Weir that speaks CQL: one statement
- * or a few a request, no cache of messages, no retry.
+ * Stores messages in a region's ScyllaDB or Cassandra. Each request runs one or a few statements.
+ * The store caches no messages and never retries.
  */
 public final class CqlStore implements Store, AutoCloseable {
 
@@ -101,14 +101,14 @@ public final class CqlStore implements Store, AutoCloseable {
   }
 
   /**
-   * Connects to the region's database and brings its schema up to date. Blocks, for seconds.
+   * Connects to the region's database and migrates its schema. Blocks for seconds.
    *
-   * @param wall the node's clock: dates index entries, and refuses writes from the future
-   * @param ticker the ticker of the deadlines that requests bring
+   * @param wall timestamps index entries and detects writes dated in the future
+   * @param ticker the time source of request deadlines
    * @param loops serve the connections; closed with the store
-   * @param registry gets the driver's metrics
-   * @throws WeirException DATABASE_UNREACHABLE, or CONFIG_INVALID for a keyspace that does not
-   *     exist or has no lightweight transactions, or SCHEMA_TOO_NEW
+   * @param registry receives the driver's metrics
+   * @throws WeirException DATABASE_UNREACHABLE; SCHEMA_TOO_NEW; CONFIG_INVALID if the keyspace is
+   *     missing or lacks lightweight transactions
    */
   public static CqlStore open(
       StoreSettings settings,
@@ -230,26 +230,26 @@ public final class CqlStore implements Store, AutoCloseable {
     return answer(() -> imports.note(request, decisive(call)));
   }
 
-  /** A quorum says who may write, whatever level the caller asks for. */
+  /** Import claims need a quorum, whatever the caller's read level. */
   private static Call decisive(Call call) {
     return call.at(ReadLevel.SESSION);
   }
 
   /**
-   * The numbers of a region's workers, in the same database. Blocks.
+   * Opens the table of worker leases. Blocks.
    *
-   * @param region in message ids, 0 to 7: a number of this region's database alone
+   * @param region the region number in message ids, 0 to 7; unique to this region's database
    */
   public LeaseTable leases(int region) {
     return new CqlLeases(database, region);
   }
 
-  /** What operators ordered of regions, kept in the same database. Blocks. */
+  /** Opens the table of region overrides. Blocks. */
   public OrderTable regionOrders() {
     return new RegionOrders(database, ticker, ORDER_TIMEOUT);
   }
 
-  /** The time by the clock of a database node, another one each time. */
+  /** Reads the clock of a database node; successive calls reach different nodes. */
   public CompletionStage<Instant> clock(Deadline deadline) {
     return answer(() -> clock.ask(Call.by(deadline)));
   }
@@ -270,12 +270,12 @@ public final class CqlStore implements Store, AutoCloseable {
     return database.consistency(level).name();
   }
 
-  /** A table of Weir's that is gone, and how it comes back. Does not block. */
+  /** Describes a missing table and how to restore it. Does not block. */
   public Optional<String> missing() {
     return condition.missing();
   }
 
-  /** What the region's replicas lack for a quorum, as the latest probe found. Does not block. */
+  /** Describes the missing replicas, if the last probe found no quorum. Does not block. */
   public Optional<String> shortage() {
     return condition.shortage();
   }
@@ -291,7 +291,7 @@ public final class CqlStore implements Store, AutoCloseable {
     database.close();
   }
 
-  /** Every failure as a {@link WeirException} in the stage, unwrapped. */
+  /** Runs {@code work} and reports any failure as an unwrapped {@link WeirException}. */
   private static <A> CompletionStage<A> answer(Supplier<CompletionStage<A>> work) {
     CompletableFuture<A> answer = new CompletableFuture<>();
     try {

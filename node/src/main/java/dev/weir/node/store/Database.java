@@ -23,12 +23,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs statements: at the right consistency, within what is left of a request's deadline, and with
- * errors that say what became of them.
+ * Executes statements with the call's consistency level and deadline, and translates driver errors.
  */
 final class Database implements AutoCloseable {
 
-  /** What needs replicas of other regions. */
   private static final Set<ConsistencyLevel> FAR =
       Set.of(DefaultConsistencyLevel.ALL, DefaultConsistencyLevel.EACH_QUORUM);
 
@@ -42,9 +40,9 @@ final class Database implements AutoCloseable {
   private final Replication replication;
 
   /**
-   * Statements of these sessions.
+   * Creates an executor.
    *
-   * @param usual the durability of writes that name none
+   * @param usual the durability of writes that specify none
    */
   Database(Sessions sessions, Ticker ticker, Duration requestTimeout, Durability usual) {
     this.far = new FarLimit(ticker);
@@ -55,25 +53,25 @@ final class Database implements AutoCloseable {
     this.replication = new Replication(sessions.first());
   }
 
-  /** Prepares a statement. Blocks: only while the store opens. */
+  /** Blocks, so call it only while the store opens. */
   PreparedStatement prepare(String cql) {
     return sessions.prepare(cql);
   }
 
-  /** Reads from as many replicas as the caller's level takes. */
+  /** Reads at the call's read level. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> read(T statement, Call call) {
     return readWithin(statement, call, call.deadline().leftNanos(ticker));
   }
 
-  /** As {@link #read}, but takes no longer than {@code nanos}. */
+  /** Like {@link #read}, with a timeout of {@code nanos}. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> readWithin(
       T statement, Call call, long nanos) {
     return run(statement, consistency(call.level()), nanos, error -> readFailure(error, call));
   }
 
   /**
-   * All rows of a read that has few. The database may end a page early, also an empty one: ScyllaDB
-   * does so after 10,000 deleted rows.
+   * Reads all pages of a small result. A page may be short or empty: ScyllaDB ends one after 10,000
+   * tombstones.
    */
   <T extends Statement<T>> CompletionStage<List<Row>> rows(T statement, Call call) {
     return collected(statement, call, new ArrayList<>());
@@ -90,16 +88,14 @@ final class Database implements AutoCloseable {
         });
   }
 
-  /**
-   * The same read from where a page ended. The driver's own way takes the full time for each page.
-   */
+  /** The driver's own paging is not used, because it restarts the timeout for each page. */
   static <T extends Statement<T>> T further(T statement, AsyncResultSet page) {
     return statement.setPagingState(page.getExecutionInfo().getPagingState());
   }
 
   /**
-   * What a read of this level takes: any replica, a quorum of the region, or for every acknowledged
-   * write all replicas there are, unless a quorum of this region has met each of them.
+   * EVENTUAL: one replica. SESSION: a local quorum. STRONG: all replicas, or a local quorum if
+   * there is only one region.
    */
   ConsistencyLevel consistency(ReadLevel level) {
     return switch (level) {
@@ -112,12 +108,12 @@ final class Database implements AutoCloseable {
     };
   }
 
-  /** Whether several data centres keep the keyspace. */
+  /** Whether the keyspace has replicas in several data centres. */
   boolean spansRegions() {
     return replication.spansRegions();
   }
 
-  /** Writes to a quorum of the region, or of every region, as the call or the deployment says. */
+  /** Writes to a quorum of the local region or of every region, by the call's durability. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> write(T statement, Call call) {
     ConsistencyLevel level =
         switch (durability(call)) {
@@ -127,14 +123,13 @@ final class Database implements AutoCloseable {
     return run(statement, level, call.deadline().leftNanos(ticker), DriverErrors::ofWrite);
   }
 
-  /** What must hold before a write of this call is acknowledged. */
   Durability durability(Call call) {
     return call.durability().orElse(usual);
   }
 
   /**
-   * Writes to a quorum of the region if a condition holds: a lightweight transaction, in one order
-   * with all others of its partition in this region. On a timeout it may still be applied later.
+   * Runs a lightweight transaction, serialized per partition within the local region. After a
+   * timeout it may still be applied.
    */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> writeIf(T statement, Call call) {
     return run(
@@ -144,13 +139,13 @@ final class Database implements AutoCloseable {
         DriverErrors::ofWrite);
   }
 
-  /** Reads from every replica of every region; fails if one of them is away. */
+  /** Reads from all replicas of all regions; fails if one is down. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> readEverywhere(T statement) {
     return run(
         statement, DefaultConsistencyLevel.ALL, requestTimeout.toNanos(), DriverErrors::ofRead);
   }
 
-  /** Writes to a quorum of the region, for nobody who waits. */
+  /** Writes to a local quorum, with the default timeout. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> writeUnattended(T statement) {
     return run(
         statement,
@@ -160,8 +155,8 @@ final class Database implements AutoCloseable {
   }
 
   /**
-   * Ends a read that nobody waits for any more. Asked before each of its statements; never for a
-   * write, of which a part may be done.
+   * Aborts a cancelled read; called before each of its statements. Writes are never aborted,
+   * because they may be partly applied.
    *
    * @throws WeirException DEADLINE_EXCEEDED
    */
@@ -173,7 +168,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** What is left of a call's time; zero or less when it is over. */
+  /** Time until the call's deadline; zero or negative once it has passed. */
   long leftNanos(Call call) {
     return call.deadline().leftNanos(ticker);
   }
@@ -228,12 +223,10 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** What is known of whether the database can serve. */
   Condition condition(String keyspace) {
     return new Condition(sessions.first(), keyspace);
   }
 
-  /** Nodes that a connection stands to. */
   long connectedNodes() {
     return sessions.connectedNodes();
   }

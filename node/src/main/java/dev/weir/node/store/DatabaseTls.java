@@ -9,19 +9,19 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 /**
- * How connections to the database are encrypted.
+ * TLS settings for database connections.
  *
- * @param tls {@code database.tls.authorities}, {@code .certificate} and {@code .key}; {@linkplain
- *     Tls#refresh read} before the first connection, and again by the owner when the files change
- * @param verifiesHosts {@code database.tls.verify-hosts}: whether a certificate must name the
- *     address of its database node
+ * @param tls {@code database.tls.authorities}, {@code .certificate} and {@code .key}; the owner
+ *     {@linkplain Tls#refresh loads} them before the first connection and when the files change
+ * @param verifiesHosts {@code database.tls.verify-hosts}: whether a certificate must name its
+ *     database node's address
  */
 public record DatabaseTls(Tls tls, boolean verifiesHosts) {
 
-  /** Databases of 2018 to 2020 speak TLS 1.2 alone. */
+  /** Database releases of 2018 to 2020 support only TLS 1.2. */
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
-  /** Makes the node's end of each new connection, of the files as they were read last. */
+  /** Creates the engine of each new connection from the most recently loaded files. */
   SslEngineFactory engines() {
     return new SslEngineFactory() {
       @Override
@@ -31,13 +31,13 @@ public record DatabaseTls(Tls tls, boolean verifiesHosts) {
 
       @Override
       public void close() {
-        // Holds nothing.
+        // Nothing to release.
       }
     };
   }
 
   private SSLEngine engine(SocketAddress database) {
-    // getHostString asks no name server, which would block the connection's thread.
+    // getHostString avoids a DNS lookup, which would block the event loop.
     SSLEngine engine =
         database instanceof InetSocketAddress address
             ? tls.context().createSSLEngine(address.getHostString(), address.getPort())

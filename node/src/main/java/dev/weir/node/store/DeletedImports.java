@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Which messages were deleted, as data that no compaction drops. Every deletion costs this second
- * write, because an import that keeps ids can bring back any message.
+ * Records deletions as live rows, which outlast tombstones. Every deletion pays for this second
+ * write, because an import that keeps ids could restore any message.
  */
 final class DeletedImports {
 
@@ -44,14 +44,13 @@ final class DeletedImports {
                 + " WHERE channel_id = ? AND message_id >= ? LIMIT ?");
   }
 
-  /** A deletion of these, acknowledged once it is kept for imports as well. */
+  /** Records the ids. Completes once both the record and {@code deletion} are stored. */
   <A> CompletionStage<A> with(
       ChannelId channel, List<MessageId> ids, CompletionStage<A> deletion, Call call) {
     CompletionStage<?> record = keep(channel, ids, call);
     return Writes.all(List.of(() -> deletion, () -> record), 2).thenCompose(done -> deletion);
   }
 
-  /** Keeps that these were deleted: one write of one partition. */
   private CompletionStage<AsyncResultSet> keep(ChannelId channel, List<MessageId> ids, Call call) {
     BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
     for (MessageId id : ids) {
@@ -61,9 +60,9 @@ final class DeletedImports {
   }
 
   /**
-   * Keeps that everything below an id was deleted: one value a channel. Not before it is true: the
-   * value never falls, and imports leave out everything below it. Imports in other regions must
-   * hear of it as well.
+   * Records that everything below an id is deleted. Call it only after the deletion: the bound
+   * never decreases, and imports skip all ids below it. The write goes to every region, because
+   * imports may run anywhere.
    */
   CompletionStage<AsyncResultSet> keepBelow(ChannelId channel, MessageId bound, Call call) {
     return database.write(
@@ -75,14 +74,14 @@ final class DeletedImports {
         call.kept(Durability.EVERY_REGION));
   }
 
-  /** The id below which everything was deleted, if anybody did so. */
+  /** Reads the id below which everything was deleted, if any. */
   CompletionStage<Optional<MessageId>> below(ChannelId channel, Call call) {
     return database
         .read(selectBelow.bind().setLong(0, channel.value()), call.at(ReadLevel.SESSION))
         .thenApply(DeletedImports::bound);
   }
 
-  /** What was deleted from an id on. */
+  /** Reads one page of deletions, starting at an id. */
   CompletionStage<ImportDeletions> from(ChannelId channel, MessageId from, Call call) {
     CompletionStage<AsyncResultSet> below =
         database.read(selectBelow.bind().setLong(0, channel.value()), call);

@@ -25,16 +25,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Deletes messages: one by one, or everything below an id with one range tombstone a bucket.
+ * Deletes single messages, or everything below an id with one range tombstone per bucket.
  *
- * <p>An import may write at the same time, and into buckets that are in no index yet. So the later
- * of the two finds what the earlier one has written:
+ * <p>A concurrent import may write into buckets that are not indexed yet. Each side writes and then
+ * reads, so the later one sees the earlier one:
  *
  * <pre>
- *   deletion                                    import
- *   1. tombstones in the buckets of the index   1. messages, and their buckets into the index
- *   2. "everything below was deleted"           2. reads whether everything below was deleted
- *   3. tombstones in buckets that are new       3. if so: tombstones in its buckets
+ *   deletion                                import
+ *   1. deletes in the indexed buckets       1. writes messages and index entries
+ *   2. records the deletion bound           2. reads the deletion bound
+ *   3. deletes in newly indexed buckets     3. deletes below it in its buckets
  * </pre>
  */
 final class Deletions {
@@ -121,15 +121,14 @@ final class Deletions {
   }
 
   /**
-   * Deletes in the newest buckets of the index that are not among {@code deleted}, and adds them to
-   * it. Answers what the index has, up to one bucket more than a request handles.
+   * Deletes in the newest indexed buckets that are not in {@code deleted}, and adds them to that
+   * set. Returns the indexed buckets, at most one more than a request handles.
    *
-   * <p>The index is read as {@link ReadLevel#STRONG}, whatever the caller's level: another region
-   * may have acknowledged a message in a bucket of which this one has not heard. A message that is
-   * being written may be in no index yet. So the two newest buckets are always deleted in: more
-   * than two cannot be written to at a time.
+   * <p>The index is read at {@link ReadLevel#STRONG}, because an entry may exist only in a remote
+   * region. The two newest buckets are always included, because a live append may not be indexed
+   * yet.
    *
-   * <p>Also for a caller that is gone: what it asked for, it meant.
+   * <p>The sweep continues if the caller disconnects.
    */
   private CompletionStage<List<Bucket>> sweep(
       DeleteBulk request, MessageId bound, Set<Bucket> deleted, Call call) {
@@ -168,8 +167,8 @@ final class Deletions {
   }
 
   /**
-   * Deletes what an import has written although everything below an id was deleted meanwhile. The
-   * deletion is dated at that id: this covers all messages below it.
+   * Deletes imported messages below the channel's deletion bound. The tombstone has the bound's
+   * timestamp, which covers every lower id.
    */
   CompletionStage<Void> overtake(AppendAll imported, Call call) {
     List<MessageId> ids = imported.messages().stream().map(Message::id).toList();
@@ -209,8 +208,8 @@ final class Deletions {
   }
 
   /**
-   * All buckets but the newest of them may leave the index now. They lie wholly below the bound,
-   * and any message that could still arrive in them is dated before the deletion: dead on arrival.
+   * Also removes all buckets but the newest from the index. They lie wholly below the bound, so the
+   * tombstone covers any message that arrives late.
    */
   private BulkProgress progress(DeleteBulk request, List<Bucket> found) {
     List<Bucket> buckets = handled(found);

@@ -2,7 +2,7 @@ package dev.weir.node.store;
 
 import java.util.NavigableSet;
 
-/** Which way a walk goes through a channel. */
+/** The order in which a scan reads a channel. */
 enum Direction {
   /** Newest first. */
   DOWN {
@@ -96,27 +96,27 @@ enum Direction {
     }
   };
 
-  /** The last id that there can be in this direction. */
+  /** The last possible id in this direction. */
   abstract long farthest();
 
-  /** What of a bucket lies on a walk from one id to another, both included; possibly nothing. */
+  /** The part of a bucket between two ids, both inclusive; may be empty. */
   abstract Window within(Bucket bucket, long from, long to);
 
-  /** The first part of a window, {@code span} ids. */
+  /** The first {@code span} ids of a range. */
   abstract Window part(Window window, long span);
 
-  /** The first part of a window, up to the next border within it; all of it if there is none. */
+  /** The range up to its first split point, or all of it. */
   abstract Window first(Window window, NavigableSet<Long> borders);
 
-  /** The lowest id of the upper one of two parts: this window, and the one that follows it. */
+  /** The split point between this range and the next: the lowest id of the upper one. */
   abstract long border(Window window);
 
-  /** What is left of a window that was read to {@code edge}. */
+  /** The rest of a range after {@code edge}. */
   abstract Window beyond(Window window, long edge);
 
-  /** Where a window ends. */
+  /** The last id of a range in this direction. */
   abstract long end(Window window);
 
-  /** Whether the window begins where its bucket does. */
+  /** Whether the range starts where its bucket starts, in this direction. */
   abstract boolean isWhole(Window window);
 }

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * Refuses writes dated further ahead than clocks may drift: a far tombstone would silently eat
- * every later write to its row.
+ * Rejects writes dated further ahead than the allowed clock drift. A tombstone in the future would
+ * silently hide later writes to its row.
  */
 public record Doomstones(InstantSource wall, Duration clockDrift) {
 

@@ -19,39 +19,38 @@ import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 
 /**
- * Says what a driver's error means for the request: above all, whether a write may have been kept.
+ * Translates driver errors into {@link WeirException}s that say whether a write may have been
+ * applied.
  *
- * <p>In doubt it may have been: a timeout, a failed replica and a broken connection all leave a
- * write somewhere between lost and applied.
+ * <p>After a timeout, a replica failure or a broken connection, the outcome is unknown.
  */
 final class DriverErrors {
 
-  /** What became of a statement that failed. */
+  /** What happened to a failed statement. */
   enum Fate {
-    /** It was never executed: nobody could take it. */
+    /** Not executed: no node could accept it. */
     UNTOUCHED,
-    /** It was never executed: the database has too much to do. */
+    /** Not executed: the database is overloaded. */
     OVERLOADED,
-    /** It was refused as wrong. */
+    /** Rejected as invalid. */
     REFUSED,
-    /** It may have been executed. */
+    /** Possibly executed. */
     UNKNOWN
   }
 
-  /** A reason that replicas give since version 5 of CQL's protocol. */
+  /** A failure reason code of CQL protocol version 5. */
   private static final int TOO_MANY_TOMBSTONES = 1;
 
-  /** As Cassandra and ScyllaDB say it. */
+  /** Matches the messages of both Cassandra and ScyllaDB. */
   private static final Pattern GONE =
       Pattern.compile("(?i)(table|keyspace) \\S+ does not exist|unconfigured (table|columnfamily)");
 
   private DriverErrors() {}
 
-  /** The failure of a read: nothing was changed, whatever happened. */
   static WeirException ofRead(Throwable error) {
     return switch (unwrap(error)) {
       case WeirException known -> known;
-      // ScyllaDB gives no reason, and says so of replicas that have too much to do.
+      // ScyllaDB reports overloaded replicas as a read failure without a reason.
       case ReadFailureException failure when failure.getReasonMap().isEmpty() ->
           overloaded(failure);
       case Throwable cause ->
@@ -63,7 +62,6 @@ final class DriverErrors {
     };
   }
 
-  /** The failure of a write. */
   static WeirException ofWrite(Throwable error) {
     return switch (unwrap(error)) {
       case WeirException known -> known;
@@ -78,23 +76,21 @@ final class DriverErrors {
     };
   }
 
-  /** A write that may have been kept. */
+  /** The error for a write that may have been applied. */
   static WeirException unknown(String message, Throwable cause) {
     return new WeirException(ErrorCode.OUTCOME_UNKNOWN, message, cause);
   }
 
-  /** Whether a read of less may succeed where this one did not. */
   static boolean asksForLess(Throwable error) {
     return rootOf(error) instanceof ReadFailureException || isTimeout(error);
   }
 
-  /** Whether a replica gave up because of deleted rows: only asking for less mends that. */
+  /** Whether a replica hit its tombstone limit. Only a smaller range can then succeed. */
   static boolean isOfTombstones(Throwable error) {
     return rootOf(error) instanceof ReadFailureException failure
         && failure.getReasonMap().containsValue(TOO_MANY_TOMBSTONES);
   }
 
-  /** Whether nobody answered in time, which asking for less may mend, or not. */
   static boolean isTimeout(Throwable error) {
     Throwable root = rootOf(error);
     return root instanceof ReadTimeoutException || root instanceof DriverTimeoutException;
@@ -117,7 +113,8 @@ final class DriverErrors {
       case OverloadedException _,
           RequestThrottlingException _,
           BusyConnectionException _,
-          // ScyllaDB's limit for a partition, as drivers are told that do not know it.
+          // ScyllaDB reports its per-partition rate limit this way to drivers without the
+          // extension.
           InvalidConfigurationInQueryException _ ->
           Fate.OVERLOADED;
       case QueryValidationException _, IllegalArgumentException _ -> Fate.REFUSED;
@@ -133,7 +130,7 @@ final class DriverErrors {
         .orElse(Fate.UNTOUCHED);
   }
 
-  /** The driver's error below what was made of it. */
+  /** Unwraps the driver's original error. */
   static Throwable rootOf(Throwable error) {
     Throwable cause = unwrap(error);
     return cause instanceof WeirException && cause.getCause() != null ? cause.getCause() : cause;
@@ -151,18 +148,17 @@ final class DriverErrors {
         ErrorCode.UNAVAILABLE, "the database could not serve a " + what + ": " + why, cause);
   }
 
-  /** Says how many are needed, and how many there are. */
   static String tooFewReplicas(UnavailableException missing) {
     return "too few replicas are alive: %s needs %d, and there are %d"
         .formatted(missing.getConsistencyLevel(), missing.getRequired(), missing.getAlive());
   }
 
   private static WeirException refused(String what, Throwable cause) {
-    // Somebody dropped it: no defect of the node, and nothing was changed.
+    // A dropped table is no defect of the node, and nothing was written.
     return isGone(cause) ? unavailable(what, cause) : defect(cause);
   }
 
-  /** Whether the database does not know a table, or the keyspace. */
+  /** Whether the error reports a missing table or keyspace. */
   static boolean isGone(Throwable cause) {
     return GONE.matcher(String.valueOf(cause.getMessage())).find();
   }

@@ -7,24 +7,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Takes buckets without messages out of a channel's index, so that no read walks them again. In the
- * background; a failure leaves the work to a later read.
+ * Removes empty buckets from a channel's index, so that reads skip them. Runs in the background;
+ * after a failure, a later read triggers it again.
  *
- * <p>A mark must never hide a message:
+ * <p>A removal must never hide a message:
  *
  * <pre>
- *  1. reader: asks all replicas of all regions, at R by its clock: the bucket is empty
- *  2. writer: message; index entry dated W, with it or later   (W by the writer's clock)
- *  3. reader: deletes the index entry as of R - drift
+ *  1. reader: at time R, finds the bucket empty on all replicas of all regions
+ *  2. writer: writes a message and, with it or later, an index entry with timestamp W
+ *  3. reader: deletes the index entry with timestamp R - drift
  * </pre>
  *
- * <p>The entry survives because W &gt; R - drift, as long as clocks differ by less than the drift
- * less what a statement may take. A message that was acknowledged before R, in whatever region, is
- * seen in step 1, or the reader gets no answer and sets no mark.
+ * <p>The entry survives because W &gt; R - drift, provided that clock skew plus the statement
+ * timeout stays below the drift. A message acknowledged before R in any region is seen in step 1.
+ * If step 1 fails, nothing is removed.
  */
 final class EmptyMarks {
 
-  /** How long ago a bucket must have ended. See {@link KnownBuckets} for why. */
+  /** Minimum time since the bucket's end; {@link KnownBuckets} relies on it. */
   static final Duration AFTER_END = Duration.ofDays(1);
 
   private static final long MICROS_PER_MILLI = 1_000;
@@ -46,7 +46,8 @@ final class EmptyMarks {
   }
 
   /**
-   * A read found nothing in the bucket, and a newer one in the index: the newest one always stays.
+   * Reports a bucket that a read found empty. The index must hold a newer bucket, because the
+   * newest entry always stays.
    */
   void foundEmpty(ChannelId channel, Bucket bucket) {
     if (hasLongEnded(bucket) && attempts.begin(new BucketKey(channel, bucket))) {
@@ -62,8 +63,7 @@ final class EmptyMarks {
   }
 
   /**
-   * Everything in the bucket was deleted, and so was everything that could still arrive in it;
-   * likewise a newer one is in the index.
+   * Reports a bucket that a range tombstone covers entirely. The index must hold a newer bucket.
    */
   void purged(ChannelId channel, Bucket bucket) {
     if (hasLongEnded(bucket) && attempts.begin(new BucketKey(channel, bucket))) {
@@ -71,7 +71,7 @@ final class EmptyMarks {
     }
   }
 
-  /** Deletes the index entry, unless it was written since {@code startMillis}, drift allowed. */
+  /** Deletes the index entry, unless it was written after {@code startMillis} minus the drift. */
   CompletionStage<Boolean> mark(ChannelId channel, Bucket bucket, long startMillis) {
     long atMicros = (startMillis - clockDrift.toMillis()) * MICROS_PER_MILLI - 1;
     return deleteBucket.ask(channel, bucket, atMicros).thenApply(done -> true);

@@ -6,17 +6,15 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Bounds the statements that wait for replicas of other regions. While one of those is away and not
- * yet known to be, each holds a thread of this region's database until that gives up: some hundred
- * of them, and it serves nobody any more.
+ * An adaptive limit on statements that wait for replicas in remote regions. During an undetected
+ * outage, each one holds a thread of the local database. A few hundred would stall it.
  *
- * <p>The limit grows by one with each answer while it is used, and is halved by each that does not
- * come, as TCP's window is. Where it was halved below what it began with, each answer doubles it,
- * and when none has failed for a while it is what it began with: so a few who come together after
- * an outage are not refused for want of traffic before them. The place of a statement that we gave
- * up is not free before the database has given it up, too.
+ * <p>Like TCP's window, the limit grows by one per success while in use, and halves on each
+ * failure. Below its initial value it doubles per success, and resets after a period without
+ * failures. A burst after an outage is therefore admitted. A statement that times out in the driver
+ * keeps its permit until the database has timed out too.
  *
- * <p>Any thread; locked for less than a microsecond.
+ * <p>Thread-safe; the lock is held for less than a microsecond.
  */
 public final class FarLimit {
 
@@ -24,15 +22,15 @@ public final class FarLimit {
   private static final int FIRST = 16;
   private static final int MOST = 512;
 
-  /** What Cassandra gives a read if nothing else is said; writes less. */
+  /** Cassandra's default read timeout; its write timeout is shorter. */
   private static final Duration HELD = Duration.ofSeconds(5);
 
-  /** After as long without a failure, nothing is held against those who come. */
+  /** A reduced limit returns to its initial value after this long without a failure. */
   private static final Duration FORGIVEN = Duration.ofSeconds(8);
 
   private final Ticker ticker;
 
-  /** When the database has given up what we have, in nanoseconds on the ticker. */
+  /** Ticker times at which the permits of timed-out statements become free. */
   private final Queue<Long> held = new ArrayDeque<>();
 
   private int limit = FIRST;
@@ -43,7 +41,7 @@ public final class FarLimit {
     this.ticker = ticker;
   }
 
-  /** Takes a place if one is free; then one of the others is to be told. */
+  /** Takes a permit if one is free. The caller must then report exactly one outcome. */
   public synchronized boolean enter() {
     long now = ticker.nanos();
     while (!held.isEmpty() && held.peek() - now <= 0) {
@@ -59,7 +57,7 @@ public final class FarLimit {
     return true;
   }
 
-  /** All replicas that were needed answered. */
+  /** All required replicas answered. */
   public synchronized void answered() {
     if (limit < FIRST) {
       limit = Math.min(FIRST, 2 * limit);
@@ -69,20 +67,19 @@ public final class FarLimit {
     waiting--;
   }
 
-  /** The database said that they did not. */
+  /** The coordinator reported a failure. */
   public synchronized void refused() {
     waiting--;
     limit = Math.max(LEAST, limit / 2);
     failedNanos = ticker.nanos();
   }
 
-  /** Not even the database answered. */
+  /** The coordinator did not answer. */
   public synchronized void unanswered() {
     refused();
     held.add(ticker.nanos() + HELD.toNanos());
   }
 
-  /** How many may wait now. */
   public synchronized int limit() {
     return limit;
   }

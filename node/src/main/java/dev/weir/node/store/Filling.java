@@ -4,13 +4,13 @@ import dev.weir.messages.Message;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A page, or one side of it, while it fills: bounded in messages and in bytes of bodies. */
+/** Collects the messages of a page, or of one side of it, up to a count and a size. */
 final class Filling {
 
-  /** What became of a message that was offered. */
+  /** The result of offering a message. */
   enum Outcome {
     TAKEN,
-    /** The page has as many messages as were asked for: one more exists. */
+    /** The page has reached its message limit, and a further message exists. */
     FULL,
     /** The message would make the page too large for a frame. */
     TOO_LARGE
@@ -26,7 +26,7 @@ final class Filling {
     this.maxBytes = maxBytes;
   }
 
-  /** Takes the message if it fits; the first one always does. */
+  /** Adds the message if it fits. The first message always fits. */
   Outcome offer(Message message) {
     if (isFull()) {
       return Outcome.FULL;
@@ -48,7 +48,7 @@ final class Filling {
     return limit - messages.size();
   }
 
-  /** In the order in which they were taken. */
+  /** The messages in the order in which they were added. */
   List<Message> messages() {
     return messages;
   }

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Reads pages: asks the channel's index once, and walks the buckets that hold something. A channel
- * that was idle for years costs two reads like any other; one that is busy costs one, once it is
- * known that its newest bucket is enough.
+ * Reads history pages: looks up the channel's bucket index, then scans the buckets that it lists. A
+ * page typically costs two reads, even in a channel that was idle for years. It costs one if the
+ * newest bucket is known to fill it.
  */
 final class HistoryReads {
 
@@ -29,10 +29,12 @@ final class HistoryReads {
   private final InstantSource wall;
   private final Duration clockDrift;
 
-  /** A stretch, and whether the index had any bucket in its direction, be it beyond its end. */
+  /** A scan's result, and whether the index has any bucket in the scan's direction. */
   private record Side(Stretch stretch, boolean indexed) {}
 
-  /** What a side may take: messages, bytes, and its share of what a request may cost. */
+  /**
+   * The limits of one scan: messages, bytes, and {@code 1 / shares} of the request's read limits.
+   */
   private record Portion(int limit, int bytes, int shares) {}
 
   HistoryReads(Reading reading, SelectBuckets index, InstantSource wall, Duration clockDrift) {
@@ -73,8 +75,8 @@ final class HistoryReads {
   }
 
   /**
-   * A page that was cut before it met a message may stand in the future, at the end of a bucket
-   * that is still written to; whoever follows the channel from there must not miss what arrives.
+   * Moves the newer cursor of an empty partial page out of the future. A follower would otherwise
+   * skip messages that still arrive in the current bucket.
    */
   private Page followable(Page page) {
     MessageId settled = settled();
@@ -87,12 +89,15 @@ final class HistoryReads {
         : page;
   }
 
-  /** Nothing is written up to here any more. */
+  /** The id up to which no live append can still arrive. */
   private MessageId settled() {
     return MessageId.floor(wall.millis() - clockDrift.toMillis());
   }
 
-  /** What the index said of the end of the channel also says whether it ever held a message. */
+  /**
+   * The scan starts at the channel's end, so its index read also shows whether the channel is
+   * empty.
+   */
   private CompletionStage<Page> since(ChannelId channel, MessageId id, Portion portion, Call call) {
     if (id.value() == Long.MAX_VALUE) {
       return nothing(id)
@@ -134,7 +139,7 @@ final class HistoryReads {
             .thenApply(side -> new Side(inThePast(side.stretch, id), side.indexed));
   }
 
-  /** Who asks every replica repairs the index on the way, so it is not left out. */
+  /** STRONG reads always read the index, because that read also repairs it. */
   private CompletionStage<Side> side(Walk.Start start, Portion portion) {
     Optional<Bucket> only =
         start.call().level() == ReadLevel.STRONG
@@ -143,7 +148,7 @@ final class HistoryReads {
     return only.isPresent() ? within(only.get(), start, portion) : byIndex(start, portion);
   }
 
-  /** Asks the newest bucket alone; and the index as well, if it did not hold all that was hoped. */
+  /** Scans only the newest bucket, and falls back to the index if that is not enough. */
   private CompletionStage<Side> within(Bucket only, Walk.Start start, Portion portion) {
     Walk walk = walk(start, portion);
     return walk.through(List.of(only), false)
@@ -198,8 +203,8 @@ final class HistoryReads {
   }
 
   /**
-   * A walk that was cut may stand in the present or beyond it, at the end of a bucket that is still
-   * written to; its cursor must not skip what arrives there.
+   * Moves the edge of a partial upward scan out of the future, so that its cursor skips no new
+   * message.
    */
   private Stretch inThePast(Stretch up, MessageId from) {
     if (!up.isCut()) {

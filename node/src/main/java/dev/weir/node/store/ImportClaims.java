@@ -22,22 +22,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Which imports run, and which channels each of them has: the tables of {@link ClaimProtocol}. */
+/** The tables of {@link ClaimProtocol}: running imports and their claimed channels. */
 final class ImportClaims implements ClaimProtocol.Table {
 
   private static final int PLACE = 0;
   private static final int CHANNELS_PER_STATEMENT = 100;
 
-  /** Imports at once, of which each is asked for what it has. */
+  /** Page size for the list of running imports. */
   private static final int MAX_RUNNING = 1_000;
 
-  /** For an import that was killed: nobody else removes what it has claimed. */
+  /** Expires the claims of a killed import, which nothing else removes. */
   private static final int TTL_SECONDS = 90 * 24 * 3_600;
 
   /**
-   * How far ahead the end of an import is dated: it counts also if the import's last word went
-   * through a node whose clock is ahead of this one's. An import that has ended never runs again,
-   * because each run draws another number.
+   * An import's end is dated this far ahead, so that it beats a heartbeat written by a node with a
+   * faster clock. This is safe because each run has a new id.
    */
   private static final Duration END_AHEAD = Duration.ofHours(1);
 
@@ -80,7 +79,7 @@ final class ImportClaims implements ClaimProtocol.Table {
             "SELECT DISTINCT channel_id, below FROM deleted_imports WHERE channel_id IN ?");
   }
 
-  /** Notes that an import runs, for a minute. */
+  /** Registers the import as running for one minute. */
   CompletionStage<?> running(UUID importId, Call call) {
     return database.write(
         start
@@ -92,7 +91,7 @@ final class ImportClaims implements ClaimProtocol.Table {
         call);
   }
 
-  /** Frees all that an import has. */
+  /** Unregisters the import and releases its claims. */
   CompletionStage<?> ended(UUID importId, Call call) {
     long atMicros = endMicros();
     return database
@@ -101,17 +100,17 @@ final class ImportClaims implements ClaimProtocol.Table {
             done -> database.write(release.bind().setLong(0, atMicros).setUuid(1, importId), call));
   }
 
-  /** The date of what an import says while it runs. */
+  /** The write timestamp of a running import. */
   long nowMicros() {
     return wall.millis() * MICROS_PER_MILLI;
   }
 
-  /** The date of an import's end. */
+  /** The write timestamp of an import's end. */
   long endMicros() {
     return nowMicros() + END_AHEAD.toMillis() * MICROS_PER_MILLI;
   }
 
-  /** Claims all channels or refuses; answers those in which something was deleted. */
+  /** Claims all channels or fails. Returns the channels that have deletions. */
   CompletionStage<ChannelPage> claim(ImportChannels request, Call call) {
     return new ClaimProtocol(this)
         .claim(request, call)

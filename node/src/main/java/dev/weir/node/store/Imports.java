@@ -16,12 +16,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far imports came, for those that continue an interrupted one. {@link ImportClaims} says which
- * of them runs and has a channel.
+ * Stores the progress of imports, so that an interrupted one can resume. {@link ImportClaims}
+ * tracks which imports are running.
  */
 final class Imports {
 
-  /** Seconds after which an import that says nothing does not run any more. */
+  /** An import counts as running for this long after its last heartbeat. */
   static final int LIFE_SECONDS = 60;
 
   private static final Duration YIELDING = Duration.ofMillis(250);
@@ -46,9 +46,9 @@ final class Imports {
   }
 
   /**
-   * The refusal of an import.
+   * The error for a channel that another import holds.
    *
-   * @param mayYield whether the other one may be about to give up: then to ask again soon may help
+   * @param mayYield whether the other import may give up soon, so that a retry may succeed
    */
   static WeirException underWay(ChannelId channel, boolean mayYield) {
     return new WeirException(
@@ -62,7 +62,7 @@ final class Imports {
       return write(request, call).thenApply(done -> new Acknowledged());
     }
     UUID previous = request.previous().get();
-    // The import's own row is there if this was asked before and the answer was lost.
+    // The import's own row exists if this request is a retry after a lost response.
     return read(previous, call)
         .thenCombine(
             read(request.importId(), call),

@@ -42,12 +42,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Messages in memory, with the outcomes of Cassandra: cells with timestamps, tombstones and its
- * rules for ties. For tests, and for a simulator: every stage that it returns is complete, and it
- * starts no thread. Safe for use by several threads. Bounded by nothing but memory.
+ * An in-memory store with Cassandra's timestamps, tombstones and tie-breaking, for tests and
+ * simulation. It returns completed stages, starts no thread and has no size limit. Thread-safe.
  *
- * <p>A deletion of everything below an id covers what arrives later with an older id and an older
- * time; in a database such a late message may also stay.
+ * <p>A range deletion also covers late writes with a lower id and an older timestamp. In a real
+ * database such a message may survive.
  */
 public final class InMemoryStore implements Store {
 
@@ -217,8 +216,8 @@ public final class InMemoryStore implements Store {
   }
 
   /**
-   * Drops every tombstone, as compactions of a database do after {@code gc_grace_seconds}: what is
-   * written again at its old time is there again.
+   * Drops all tombstones, like compaction after {@code gc_grace_seconds}. A repeated append then
+   * restores its message.
    */
   public void purgeTombstones() {
     synchronized (lock) {

@@ -6,17 +6,17 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * Remembers which buckets this node has put into the index, so that not every message costs two
- * writes. Only for buckets that nobody may take out again: those that last, or ended less than half
- * a day ago. A bucket may be marked empty a day after its end, so clocks may differ by half a day
- * before a message could end up in a bucket that nobody finds.
+ * Caches the buckets that this node has indexed, which saves most appends a second write.
+ *
+ * <p>Only buckets that are current or ended less than 12 hours ago are cached. Cleanup starts 24
+ * hours after a bucket's end, so the cache tolerates 12 hours of clock skew.
  */
 final class KnownBuckets {
 
   /** How long after its end a bucket is still trusted to stay in the index. */
   static final Duration TRUSTED_AFTER_END = Duration.ofHours(12);
 
-  /** Entries are written anew after this, lest a database that lost one stays without it. */
+  /** Entries are rewritten at this interval, in case the database has lost one. */
   private static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
 
   private final Recent<BucketKey, Long> writtenAtMillis;
@@ -35,7 +35,7 @@ final class KnownBuckets {
     return written.isPresent() && wall.millis() - written.get() < REFRESHED_AFTER.toMillis();
   }
 
-  /** The bucket's entry was acknowledged; it was sent at {@code sentAtMillis}. */
+  /** Records an acknowledged index entry. */
   void wrote(ChannelId channel, Bucket bucket, long sentAtMillis) {
     if (isTrusted(bucket)) {
       writtenAtMillis.put(new BucketKey(channel, bucket), sentAtMillis);

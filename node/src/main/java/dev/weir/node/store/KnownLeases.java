@@ -11,15 +11,15 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What this node last saw of each number: where to try, never whether it succeeded. Numbers that
- * the node itself is trying for count as taken. For any thread.
+ * Caches the last seen lease of each worker number. The cache only picks candidates; the database
+ * decides. Numbers that this node is trying to lease count as taken. Thread-safe.
  */
 final class KnownLeases {
 
   /**
-   * A number that seems free.
+   * A worker number that appears to be free.
    *
-   * @param last who had it before, if anybody
+   * @param last its previous lease, if any
    */
   record Free(int worker, Optional<LeaseRow> last) {}
 
@@ -27,33 +27,33 @@ final class KnownLeases {
 
   private static final long FAILED_PLACE = 1L << Integer.SIZE;
 
-  /** For so long, numbers whose replicas could not be asked are tried last. */
+  /** A number with unavailable replicas is tried last for this long. */
   private static final long FAILED_MICROS = TimeUnit.SECONDS.toMicros(10);
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object lock = new Object();
 
   private final Map<Integer, LeaseRow> rows = new HashMap<>();
   private final Set<Integer> tried = new HashSet<>();
 
-  /** Number → when its replicas could not be asked, in microseconds. */
+  /** For each number, when its replicas were last unavailable, in microseconds. */
   private final Map<Integer, Long> failed = new HashMap<>();
 
-  /** A row was read; it may be older than what is known. */
+  /** Records a row, unless a newer one is cached. */
   void saw(int worker, LeaseRow row) {
     synchronized (lock) {
       rows.merge(worker, row, (old, read) -> old.isNewerThan(read) ? old : read);
     }
   }
 
-  /** There is no row. */
+  /** Records that the number has no row. */
   void sawNone(int worker) {
     synchronized (lock) {
       rows.remove(worker);
     }
   }
 
-  /** The replicas of a number could not be asked. */
+  /** Records that the number's replicas are unavailable. */
   void failed(int worker, long nowMicros) {
     synchronized (lock) {
       failed.put(worker, nowMicros);
@@ -61,11 +61,11 @@ final class KnownLeases {
   }
 
   /**
-   * One of the numbers that seem free, for this caller alone until {@link #done}. Each holder tries
-   * them in an order of its own, the same at every node: if an answer was lost, the holder meets
-   * its own row when it asks again.
+   * Reserves an apparently free number until {@link #done}. Each holder has its own order of
+   * candidates, the same on every node. A retry after a lost response therefore finds the holder's
+   * own row.
    *
-   * @param bound greater than every number that this caller may have
+   * @param bound the exclusive upper bound of the number
    */
   Optional<Free> tryFor(UUID holder, long nowMicros, int bound) {
     synchronized (lock) {
@@ -87,7 +87,7 @@ final class KnownLeases {
     }
   }
 
-  /** The place of a number in a holder's order; behind all others if it failed lately. */
+  /** A number's position in the holder's order; recently failed numbers come last. */
   private long place(UUID holder, int worker) {
     int rank = rank(holder, worker);
     return failed.containsKey(worker) ? FAILED_PLACE + rank : rank;
@@ -97,7 +97,7 @@ final class KnownLeases {
     return new SplittableRandom(holder.getLeastSignificantBits() + worker).nextInt();
   }
 
-  /** What was last seen of a number, if a holder has it. */
+  /** The cached row of a number, if it belongs to the holder. */
   Optional<LeaseRow> of(UUID holder, int worker) {
     synchronized (lock) {
       return Optional.ofNullable(rows.get(worker)).filter(row -> row.holder().equals(holder));
@@ -110,7 +110,7 @@ final class KnownLeases {
     }
   }
 
-  /** The number that a holder seems to have, if it does not know it itself. */
+  /** The number of the holder's unexpired lease, if one is cached. */
   OptionalInt of(UUID holder, long nowMicros) {
     synchronized (lock) {
       return rows.entrySet().stream()

@@ -5,14 +5,14 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import java.util.Optional;
 
 /**
- * What a lightweight transaction on a number came to.
+ * The result of a lightweight transaction on a lease.
  *
- * @param standing what is in the way; empty if it was applied, or if there is no row
+ * @param standing the conflicting row; empty if the change was applied or no row exists
  */
 public record LeaseOutcome(boolean applied, Optional<LeaseRow> standing) {
 
   static LeaseOutcome of(AsyncResultSet result) {
-    // Asked first: the driver no longer knows once the row was consumed.
+    // The driver cannot report this once the row is consumed.
     boolean applied = result.wasApplied();
     Row row = result.one();
     if (applied || row == null || !row.getColumnDefinitions().contains("holder")) {

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What the database holds of a worker's number.
+ * The stored lease of a worker number.
  *
- * @param holder who had it last
- * @param sinceMicros from when names of this holder may be dated
- * @param untilMicros from when they may not, and another may have the number
+ * @param holder the latest holder
+ * @param sinceMicros the earliest time that the holder's ids may carry
+ * @param untilMicros the exclusive end of the lease
  */
 public record LeaseRow(UUID holder, long sinceMicros, long untilMicros) {
 
@@ -21,27 +21,26 @@ public record LeaseRow(UUID holder, long sinceMicros, long untilMicros) {
         : Optional.of(new LeaseRow(holder, row.getLong("since"), row.getLong("until")));
   }
 
-  /** Whether another may have the number. */
+  /** Whether the lease has expired. */
   public boolean isOver(long nowMicros) {
     return untilMicros <= nowMicros;
   }
 
-  /** Whether the database held this later than another row of the same number. */
+  /** Whether this is a later version of the same row. */
   boolean isNewerThan(LeaseRow other) {
     return sinceMicros > other.sinceMicros
         || (sinceMicros == other.sinceMicros && untilMicros > other.untilMicros);
   }
 
   /**
-   * The row once its holder has given the number back. Its {@code since} rises, so that the row is
-   * {@linkplain #isNewerThan newer}.
+   * The row after an early release. {@code since} increases, so that the row is {@linkplain
+   * #isNewerThan newer}.
    */
   LeaseRow endedAt(long atMicros) {
     long end = Math.max(atMicros, sinceMicros + 1);
     return new LeaseRow(holder, end, end);
   }
 
-  /** The lease that this row is for its holder. */
   WorkerLease lease(int region, int worker) {
     return new WorkerLease(region, worker, sinceMicros, untilMicros);
   }

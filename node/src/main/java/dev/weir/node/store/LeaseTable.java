@@ -5,22 +5,20 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The rows of one region's numbers, and the three ways to change them: each atomic, in one order
- * for each number. A stage that fails leaves it open whether, and when, the change is made.
+ * One region's worker leases. Changes are atomic and serialized per worker number. After a failure,
+ * a change may still be applied at any time.
  */
 public interface LeaseTable {
 
-  /** Writes a row where there is none. */
+  /** Inserts the row if none exists. */
   CompletionStage<LeaseOutcome> insert(int worker, LeaseRow wanted, Call call);
 
-  /** Writes a row over one that is as it was read: of the next holder, or of the same one. */
+  /** Replaces the row if it still equals {@code last}. */
   CompletionStage<LeaseOutcome> take(int worker, LeaseRow last, LeaseRow wanted, Call call);
 
-  /**
-   * Moves the end of the holder's own row, unless it began after {@code wanted} or ends after it.
-   */
+  /** Extends the holder's own lease, unless it starts or ends later than {@code wanted}. */
   CompletionStage<LeaseOutcome> renew(int worker, LeaseRow wanted, Call call);
 
-  /** Every row there is, perhaps out of date. */
+  /** Reads all rows; they may be stale. */
   CompletionStage<Map<Integer, LeaseRow>> read(Call call);
 }

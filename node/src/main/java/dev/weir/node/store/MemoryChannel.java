@@ -15,19 +15,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** A channel of the in-memory store. Not safe for use by several threads. */
+/** One channel of the in-memory store. Not thread-safe. */
 final class MemoryChannel implements Paging.Rows {
 
   private static final Cells NOTHING = new Cells(Optional.empty(), Optional.empty(), Cells.NEVER);
 
   private final NavigableMap<MessageId, Cells> rows = new TreeMap<>();
 
-  /**
-   * Range tombstones: everything below the key is deleted at the value. Higher key, lower value.
-   */
+  /** Range tombstones: exclusive upper id to deletion time. Times decrease as ids increase. */
   private final NavigableMap<MessageId, Long> deletedBelow = new TreeMap<>();
 
-  /** Deletions as imports see them: they outlive their tombstones. */
+  /** The deletion log for imports, which outlasts tombstones. */
   private final NavigableSet<MessageId> deletedImports = new TreeSet<>();
 
   private Optional<MessageId> importsDeletedBelow = Optional.empty();
@@ -101,7 +99,7 @@ final class MemoryChannel implements Paging.Rows {
     return messages(rows.tailMap(new MessageId(from), true)).iterator();
   }
 
-  /** The size of a part of the map is not asked for: the map would count its entries. */
+  /** Avoids {@code size()}, which takes linear time on a submap. */
   private static Stream<Message> messages(Map<MessageId, Cells> rows) {
     var entries =
         Spliterators.spliteratorUnknownSize(rows.entrySet().iterator(), Spliterator.ORDERED);

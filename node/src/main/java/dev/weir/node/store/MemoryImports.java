@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** What {@link Imports} keeps, in memory. Not safe for use by several threads. */
+/** Import progress and channel claims of the in-memory store. Not thread-safe. */
 final class MemoryImports {
 
   private static final long LIFE_NANOS = Duration.ofSeconds(Imports.LIFE_SECONDS).toNanos();

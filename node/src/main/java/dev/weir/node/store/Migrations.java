@@ -23,16 +23,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Brings a keyspace to the schema that this version knows, step by step.
+ * Migrates a keyspace to the current schema.
  *
- * <p>Any number of nodes may do so at once, without a lock: each statement does nothing if its work
- * is done, and a table's id is derived from its name ({@code ${messages.id}}), so two coordinators
- * that create it at the same moment create the same table. With random ids, Cassandra would keep
- * both and serve neither.
+ * <p>Nodes may migrate concurrently without a lock. Each statement is idempotent, and each table's
+ * id derives from its name ({@code ${messages.id}}). With random ids, concurrent coordinators would
+ * create two conflicting tables.
  */
 final class Migrations {
 
-  /** The steps, in order; what was released is never changed. */
+  /** The steps in order. A released step never changes. */
   static final List<String> STEPS =
       List.of(
           "001-messages.cql",
@@ -43,9 +42,8 @@ final class Migrations {
           "006-channel-names.cql");
 
   /**
-   * Steps up to this one are recorded by their number. Those after it only add tables, which older
-   * nodes do not touch, and are recorded by their number below zero: a node refuses a keyspace with
-   * a higher number than it knows, and an older node must still start.
+   * Later steps only add tables, and are recorded under negative versions. A node rejects a version
+   * higher than it knows, and older nodes must still start.
    */
   private static final int LAST_NUMBERED = 3;
 
@@ -58,7 +56,7 @@ final class Migrations {
       ) WITH id = ${schema_migrations.id}
       """;
 
-  /** The names of all tables that the steps make. */
+  /** All tables that the steps create. */
   static final List<String> TABLES =
       STEPS.stream()
           .flatMap(step -> SchemaTable.of(read(step)).stream())
@@ -83,11 +81,11 @@ final class Migrations {
   }
 
   /**
-   * Applies what is missing. Blocks until all members of the database agree on the schema.
+   * Applies the missing steps. Blocks until the database reaches schema agreement.
    *
-   * @throws WeirException SCHEMA_TOO_NEW if a newer version of Weir has changed the schema;
-   *     CONFIG_INVALID if another program's table has the name of one of Weir's, and then nothing
-   *     was changed; UNAVAILABLE if a table is gone that was there
+   * @throws WeirException SCHEMA_TOO_NEW if a newer Weir has changed the schema; CONFIG_INVALID,
+   *     before any change, if a foreign table has one of Weir's names; UNAVAILABLE if a table was
+   *     dropped
    */
   void apply() {
     refuseForeign();
@@ -120,7 +118,9 @@ final class Migrations {
     return step <= LAST_NUMBERED ? step : -step;
   }
 
-  /** Looks before anything is changed: a table that exists is not made, and a step half done. */
+  /**
+   * Runs before any change, because {@code IF NOT EXISTS} would silently accept a foreign table.
+   */
   private void refuseForeign() {
     Map<String, Map<String, String>> present = tables();
     Stream.concat(Stream.of(HISTORY), STEPS.stream().map(Migrations::read))
@@ -138,7 +138,7 @@ final class Migrations {
   }
 
   private void refuseMissing(Set<Integer> versions) {
-    // Read after the versions: a step is recorded when all members know its tables.
+    // Read after the versions, because a step is recorded only after schema agreement.
     Set<String> present = tables().keySet();
     for (int step = 1; step <= STEPS.size(); step++) {
       if (versions.contains(recorded(step))) {
@@ -152,7 +152,7 @@ final class Migrations {
     }
   }
 
-  /** Says that a table is gone, and how it comes back. */
+  /** Describes a missing table and how to restore it. */
   static String missing(String keyspace, String table) {
     int step = 1;
     while (SchemaTable.of(read(STEPS.get(step - 1))).stream()
@@ -174,7 +174,7 @@ final class Migrations {
     return tables;
   }
 
-  /** What was applied. */
+  /** The versions of the applied steps. */
   private Set<Integer> versions() {
     Set<Integer> versions = new HashSet<>();
     for (Row row : execute(SimpleStatement.newInstance("SELECT version FROM schema_migrations"))) {

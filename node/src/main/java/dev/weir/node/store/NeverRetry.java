@@ -9,12 +9,12 @@ import com.datastax.oss.driver.api.core.servererrors.WriteType;
 import com.datastax.oss.driver.api.core.session.Request;
 
 /**
- * Keeps the driver from retrying: one layer of Weir retries, under one budget, and it has to know
- * what each try came to. Instantiated by the driver, by name.
+ * Disables the driver's retries. Weir retries in one layer, under one budget, and needs the outcome
+ * of every attempt.
  */
 public final class NeverRetry implements RetryPolicy {
 
-  /** The constructor that the driver looks for. */
+  /** Called by the driver through reflection. */
   public NeverRetry(DriverContext context, String profile) {}
 
   @Override

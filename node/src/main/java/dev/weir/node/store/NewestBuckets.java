@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers of channels that were read which bucket is their newest and how much is in it, so that
- * a read may ask that bucket beside the index, or in its place. These are only hints: one that is
- * wrong, or was forgotten for another channel's, costs a read and never hides a message.
+ * Remembers each channel's newest bucket and its size, so that a read can prefetch that bucket or
+ * skip the index. A wrong or evicted hint costs one read and never hides a message.
  *
- * <p>The index is not asked where no other bucket can matter: nothing is in a bucket of the future,
- * so whatever begins in the present one, and ends there or fills its page there, needs no other.
- * Near the border of two buckets it is always asked, as clocks may differ. A channel that was not
- * read before is taken for one like those before it: where nearly all of them filled their page
- * from the present bucket, the index is asked only if this one does not.
+ * <p>Future buckets are empty. A scan therefore needs no index if it starts in the current bucket
+ * and ends or fills its page there. Shortly before a bucket boundary the index is always read,
+ * because clocks may differ.
+ *
+ * <p>A channel without a hint tries the current bucket first if that sufficed for nearly all recent
+ * such channels.
  */
 final class NewestBuckets {
 
@@ -26,28 +26,28 @@ final class NewestBuckets {
   private static final int MEMORY = 16;
 
   /**
-   * What was seen of a channel, which has an entry in the index and so is not empty.
+   * The hint for a channel that has an index entry.
    *
-   * @param messages so many, at least, were in the bucket
+   * @param messages a lower bound of the bucket's message count
    */
   private record Seen(ChannelId channel, Bucket bucket, int messages) {}
 
   private final AtomicReferenceArray<@Nullable Seen> slots = new AtomicReferenceArray<>(SLOTS);
   private final InstantSource wall;
 
-  /** Of strangers lately, the share whose page the present bucket filled; updates may get lost. */
+  /** Moving share of first reads that the current bucket filled. Lost updates are harmless. */
   private volatile int busyStrangers;
 
   NewestBuckets(InstantSource wall) {
     this.wall = wall;
   }
 
-  /** The bucket that a walk down from the end of a channel will probably need first. */
+  /** The bucket that a newest-first scan probably reads first. */
   Bucket likely(ChannelId channel) {
     return find(channel).map(Seen::bucket).orElseGet(() -> at(wall.millis()));
   }
 
-  /** The one bucket that a walk needs, if it is probably enough for so many messages. */
+  /** The current bucket, if it probably satisfies the scan alone. */
   Optional<Bucket> only(Walk.Start start, int limit) {
     Optional<Seen> found = find(start.channel());
     Bucket present = at(wall.millis());
@@ -67,7 +67,7 @@ final class NewestBuckets {
         : Optional.empty();
   }
 
-  /** Whether a walk that begins in the newest bucket there can be, or beyond, ends in it. */
+  /** Whether a scan that starts in or above the newest possible bucket needs no other. */
   static boolean endsWithin(Bucket newest, Walk.Start start) {
     return start.direction() == Direction.UP || start.to() >= newest.first();
   }
@@ -76,7 +76,7 @@ final class NewestBuckets {
     return at(wall.millis() + KnownBuckets.TRUSTED_AFTER_END.toMillis()).equals(present);
   }
 
-  /** This is the newest bucket, and a walk that wanted so many messages met so many in it. */
+  /** Records the newest bucket, and how many messages a scan saw there. */
   void holds(ChannelId channel, Bucket newest, int messages, int wanted) {
     if (find(channel).isEmpty()) {
       boolean busy = messages > wanted && newest.equals(at(wall.millis()));
@@ -93,7 +93,7 @@ final class NewestBuckets {
     }
   }
 
-  /** The index says which bucket is the newest. */
+  /** Records the newest bucket according to the index. */
   void exists(ChannelId channel, Bucket newest) {
     if (find(channel).filter(seen -> seen.bucket.equals(newest)).isEmpty()) {
       holds(channel, newest, 0);

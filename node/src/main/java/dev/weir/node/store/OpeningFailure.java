@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
-/** Says why a store could not be opened, and which setting is to blame. */
+/** Explains why the store could not be opened, and which setting to check. */
 final class OpeningFailure {
 
   private final StoreConnection connection;
@@ -33,15 +33,15 @@ final class OpeningFailure {
   }
 
   /**
-   * What the driver's error means.
+   * Translates a driver error.
    *
-   * @return CONFIG_INVALID if the node must be told otherwise, UNAVAILABLE if replicas are missing,
-   *     DATABASE_UNREACHABLE for all that may pass
+   * @return CONFIG_INVALID for wrong settings, UNAVAILABLE for missing replicas,
+   *     DATABASE_UNREACHABLE for other possibly transient failures
    */
   WeirException of(DriverException error) {
     List<Throwable> causes = causesOf(error);
     if (error instanceof QueryValidationException && DriverErrors.isGone(error)) {
-      // A member of the database that has just started hears of new tables late.
+      // A database node that has just started may not know new tables yet.
       return new WeirException(
           ErrorCode.UNAVAILABLE,
           "a member of the database does not know keyspace '%s' as others do: %s"
@@ -68,7 +68,7 @@ final class OpeningFailure {
         .orElseGet(() -> unreachable(error.getMessage() + hint(causes), error));
   }
 
-  /** Without a certificate of the node's, the database ends the connection after the handshake. */
+  /** A database that requires TLS or a client certificate just closes the connection. */
   private String hint(List<Throwable> causes) {
     boolean closed =
         first(
@@ -150,7 +150,7 @@ final class OpeningFailure {
     return causes.stream().filter(wanted).findFirst();
   }
 
-  /** The error and all below it: the driver keeps one for each node that it tried. */
+  /** The error and all its causes, including the driver's error for each node. */
   private static List<Throwable> causesOf(Throwable error) {
     List<Throwable> causes = new ArrayList<>();
     Set<Throwable> met = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -9,30 +9,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes pages of walks: the one place where cursors are chosen. A cursor towards the past continues
- * where the walk stood. A cursor towards the present starts at the newest message of the page,
- * never beyond it, so that a follower gets every message with a greater id. Messages with a lower
- * id may be kept later: the client reads the latest part of the channel again to find them.
+ * Turns scan results into pages and chooses their cursors.
+ *
+ * <p>The older cursor continues where the scan stopped. The newer cursor starts at the page's
+ * newest message, so a follower gets every greater id. Lower ids may be stored late; the client
+ * finds them by rereading the channel's end.
  */
 final class Pages {
 
   private Pages() {}
 
-  /** The page of a walk down from the end of the channel. */
+  /** The page of a downward scan from the channel's end. */
   static Page newest(Stretch down) {
     return down.messages().isEmpty() && !down.isCut()
         ? Page.EMPTY
         : downwards(down, before(down.edge()));
   }
 
-  /** The page of a walk down from below {@code id}. */
+  /** The page of a downward scan from below {@code id}. */
   static Page before(MessageId id, Stretch down) {
     return downwards(down, before(id.value()));
   }
 
   /**
-   * The page of a walk down from the end of the channel to above {@code id}. Where the walk ended
-   * for lack of messages above the id, the id itself is the next one that nobody looked at.
+   * The page of a downward scan from the channel's end to above {@code id}. If the scan got that
+   * far, the older cursor continues with {@code id} itself.
    */
   static Page since(MessageId id, Stretch down) {
     long seen = down.end() == Stretch.End.NOTHING_FURTHER ? next(id.value()) : down.edge();
@@ -44,7 +45,7 @@ final class Pages {
         down.isCut());
   }
 
-  /** The page of a walk up from above {@code id}. */
+  /** The page of an upward scan from above {@code id}. */
   static Page after(MessageId id, Stretch up) {
     long oldest =
         up.messages().isEmpty() ? next(id.value()) : up.messages().getFirst().id().value();
@@ -56,8 +57,8 @@ final class Pages {
   }
 
   /**
-   * The page of a walk down from {@code id} and one up from above it. Together they may be larger
-   * than a frame: then the upper one gives way.
+   * Joins a downward scan from {@code id} and an upward scan from above it. The upper part is
+   * trimmed to fit the frame.
    */
   static Page around(MessageId id, Stretch down, Stretch up) {
     Stretch upper = fitting(up, id, Page.MAX_BYTES - bytes(down.messages()));

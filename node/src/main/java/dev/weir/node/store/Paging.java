@@ -8,18 +8,15 @@ import dev.weir.messages.Slice;
 import java.util.Iterator;
 import java.util.List;
 
-/**
- * Makes the page of a request out of rows that are at hand, as the database's walks would: the same
- * cursors, and the same limits of messages and bytes. For stores in memory.
- */
+/** Builds pages from rows in memory, with the same cursors and limits as the CQL store. */
 public final class Paging {
 
   private static final int HALF_PAGE_BYTES = Page.MAX_BYTES / 2;
 
-  /** The messages of one channel, those that are deleted left out. */
+  /** The live messages of one channel. */
   public interface Rows {
 
-    /** Whether nothing is there: then there is nowhere that a cursor could lead. */
+    /** Whether the channel is empty; its page then has no cursors. */
     boolean isEmpty();
 
     /** The messages at or below an id, newest first. */
@@ -31,7 +28,6 @@ public final class Paging {
 
   private Paging() {}
 
-  /** The page. */
   public static Page page(History request, Rows rows) {
     if (rows.isEmpty()) {
       return Page.EMPTY;

@@ -3,24 +3,22 @@ package dev.weir.node.store;
 import java.util.ArrayList;
 
 /**
- * What one read of a page may cost the database. A page that would cost more ends early and says
- * so.
+ * Limits on the database work for one page. A page that reaches a limit is returned as partial.
  *
  * @param maxBucketReads {@code database.reads.max-bucket-reads}: reads of message partitions, 2 to
- *     256; the index costs one or two more
- * @param concurrency {@code database.reads.concurrency}: buckets read at once after the first one
- *     did not fill the page, 1 to 16
- * @param rowBudget {@code database.reads.row-budget}: rows, whether they hold a message or only an
- *     edit of a deleted one, 1,100 to 100,000
- * @param fetchRows {@code database.reads.fetch-rows}: rows fetched at once, 16 to 1,001; times the
- *     largest body it is the memory that one read may take
- * @param scrubs {@code database.reads.scrubs}: edits without their message that one read removes in
- *     the background, 0 to 1,000
+ *     256; the index adds one or two
+ * @param concurrency {@code database.reads.concurrency}: buckets read in parallel after the first,
+ *     1 to 16
+ * @param rowBudget {@code database.reads.row-budget}: rows read, including orphan edits, 1,100 to
+ *     100,000
+ * @param fetchRows {@code database.reads.fetch-rows}: rows per fetch, 16 to 1,001; bounds a read's
+ *     memory, together with the largest body
+ * @param scrubs {@code database.reads.scrubs}: orphan edits that one read removes in the
+ *     background, 0 to 1,000
  */
 public record ReadLimits(
     int maxBucketReads, int concurrency, int rowBudget, int fetchRows, int scrubs) {
 
-  /** The limits if nothing else is said. */
   public static final ReadLimits DEFAULT = new ReadLimits(16, 2, 4_000, 256, 8);
 
   public ReadLimits {
@@ -33,7 +31,6 @@ public record ReadLimits(
     StoreSettings.refuse(problems);
   }
 
-  /** The same with another number of bucket reads. */
   public ReadLimits withMaxBucketReads(int reads) {
     return new ReadLimits(reads, concurrency, rowBudget, fetchRows, scrubs);
   }

@@ -1,6 +1,6 @@
 package dev.weir.node.store;
 
-/** What walks read with, and whom they tell what they found. */
+/** The collaborators that all scans share. */
 record Reading(
     Database database,
     SelectWindow windows,

@@ -4,10 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Remembers something about the keys that were used most recently, and forgets the others. Safe for
- * use by several threads.
- */
+/** A bounded map that evicts the least recently used key. Thread-safe. */
 final class Recent<K, V> {
 
   private static final float LOAD_FACTOR = 0.75f;
@@ -33,7 +30,7 @@ final class Recent<K, V> {
     }
   }
 
-  /** What is remembered about the key; {@code value} from now on, if nothing was. */
+  /** Returns the key's value, storing {@code value} first if there is none. */
   V getOrPut(K key, V value) {
     synchronized (lock) {
       V known = entries.putIfAbsent(key, value);

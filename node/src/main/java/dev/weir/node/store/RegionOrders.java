@@ -9,7 +9,7 @@ import dev.weir.node.orders.Orders;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The orders of regions in this region's database: read and written at a quorum of its own. */
+/** The {@code region_orders} table, which holds the latest override of each region. */
 final class RegionOrders implements OrderTable {
 
   private final SelectOrders select;

@@ -11,12 +11,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Whether more than one data centre keeps replicas of the keyspace: what another one acknowledged
- * may be missing in ours. Follows the driver's metadata, so that a keyspace which is altered while
- * nodes run is noticed without a restart.
+ * Tracks whether the keyspace has replicas in several data centres. It follows the driver's
+ * metadata, so an altered keyspace needs no restart.
  *
- * <p>Any thread. The driver replaces its metadata as a whole, so what was made of it is good for as
- * long as it is the same object.
+ * <p>Thread-safe. The driver's metadata is immutable, so the result is cached by its identity.
  */
 final class Replication {
 
@@ -32,7 +30,7 @@ final class Replication {
     this.known = learn(session.getMetadata());
   }
 
-  /** Whether replicas are in several data centres, or nobody can tell. Quick, never blocks. */
+  /** Also true if the replication is unknown. Does not block. */
   boolean spansRegions() {
     Metadata now = session.getMetadata();
     Known last = known;
@@ -53,9 +51,9 @@ final class Replication {
   }
 
   /**
-   * Whether a keyspace replicated like this spans data centres.
+   * Whether these replication settings span data centres.
    *
-   * @param present the cluster's data centres: a strategy that names none may use them all
+   * @param present the cluster's data centres; a strategy that names none may use them all
    */
   static boolean spansRegions(Map<String, String> replication, Set<String> present) {
     Map<String, String> named =

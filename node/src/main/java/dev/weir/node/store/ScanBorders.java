@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Remembers where reads of a bucket had to end, because the database could not read more at once.
- * Later reads end there too, instead of failing first.
+ * Remembers where scans had to split a bucket that the database could not read at once. Later scans
+ * split there too, instead of failing first.
  *
- * <p>A border is the lowest id of what lies above it.
+ * <p>A split point is the lowest id of the upper part.
  */
 final class ScanBorders {
 
-  /** Why the database could not read more. */
+  /** The reason for a split, which determines how long it is remembered. */
   enum Cause {
-    /** Deleted rows stay in the way until the database purges them, after days. */
+    /** Tombstones remain for days. */
     DELETED_ROWS(Duration.ofHours(1)),
-    /** The database may be as quick as before in a moment. */
+    /** The database may recover at any moment. */
     SLOWNESS(Duration.ofMinutes(1));
 
     private final Duration lasts;
@@ -33,7 +33,7 @@ final class ScanBorders {
 
   private final Ticker ticker;
 
-  /** When each border of a bucket is forgotten, in nanoseconds of the ticker. */
+  /** For each bucket: split point to expiry time, in ticker nanoseconds. */
   private final Recent<BucketKey, ConcurrentSkipListMap<Long, Long>> buckets =
       new Recent<>(MAX_BUCKETS);
 
@@ -41,7 +41,7 @@ final class ScanBorders {
     this.ticker = ticker;
   }
 
-  /** The first part of a window, up to the next border; all of it if there is none. */
+  /** The range up to its first split point, or all of it. */
   Window first(ChannelId channel, Window window, Direction direction) {
     return buckets
         .get(new BucketKey(channel, window.bucket()))
@@ -53,13 +53,12 @@ final class ScanBorders {
         .orElse(window);
   }
 
-  /** Reads of this bucket end at a border from now on. */
   void add(ChannelId channel, Bucket bucket, long border, Cause cause) {
     ConcurrentSkipListMap<Long, Long> borders =
         buckets.getOrPut(new BucketKey(channel, bucket), new ConcurrentSkipListMap<>());
     borders.put(border, ticker.nanos() + cause.lasts.toNanos());
     if (borders.size() > MAX_BORDERS) {
-      // Never the new one: the walk that met it would fail there again.
+      // Never evict the new split point, or the scan would fail there again.
       Map.Entry<Long, Long> lowest = borders.firstEntry();
       var _ =
           lowest != null && lowest.getKey() == border

@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table that a step of the schema makes.
+ * A table that a migration step creates.
  *
- * @param columns name → type
+ * @param columns name to type
  */
 record SchemaTable(String name, Map<String, String> columns) {
 
@@ -22,7 +22,7 @@ record SchemaTable(String name, Map<String, String> columns) {
   private static final Pattern COLUMN =
       Pattern.compile("^ +(\\w+) ([\\w<>]+)(?: PRIMARY KEY| static)?,?$", Pattern.MULTILINE);
 
-  /** Those that the CQL of a step makes. */
+  /** Parses the tables of a step. */
   static List<SchemaTable> of(String cql) {
     List<SchemaTable> tables = new ArrayList<>();
     Matcher table = TABLE.matcher(cql);
@@ -38,10 +38,10 @@ record SchemaTable(String name, Map<String, String> columns) {
   }
 
   /**
-   * How a table of the same name differs; empty if it can be this one. Later versions may have
-   * added columns.
+   * Describes how an existing table conflicts with this one. Extra columns are allowed, because
+   * later versions may add some.
    *
-   * @param present the columns of that table
+   * @param present the existing table's columns
    */
   Optional<String> difference(Map<String, String> present) {
     return columns.entrySet().stream()
@@ -54,7 +54,7 @@ record SchemaTable(String name, Map<String, String> columns) {
                 : "it has no column " + column.getKey());
   }
 
-  /** Databases write types with parameters in several ways. */
+  /** Parameterized types are not compared, because databases spell them differently. */
   private static boolean isSame(String type, @Nullable String present) {
     return type.equals(present) || (present != null && type.contains("<"));
   }

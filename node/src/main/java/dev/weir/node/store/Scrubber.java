@@ -10,18 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Removes half rows: edits that met a deletion, and would be read and thrown away for ever. In the
- * background; a failure leaves the work to a later read.
+ * Removes orphan edits: rows left by an edit of a deleted message, which every read would fetch and
+ * discard. Runs in the background; after a failure, a later read triggers it again.
  *
- * <p>Half a row may also be a message whose append is still on its way: from another region, from
- * an import that runs after live edits. Its removal would then eat the message. The edit's own time
- * says nothing about that, since imports bring old edits. So a half row is only removed when this
- * node has known it unchanged for long, when no replica of any region has the message, and with the
- * edit's own write time: a later edit stays.
+ * <p>Such a row may also await its append, from a remote region or a later import. Removing it
+ * would then delete the message. The edit's timestamp is no guide, because imports carry old edits.
+ * A row is therefore removed only if this node has seen it unchanged for {@code scrubAfter} and no
+ * replica has the message. The tombstone has the edit's timestamp, so a later edit survives.
  */
 final class Scrubber {
 
-  /** Half rows that are remembered; of more, none grows old enough before it is forgotten. */
+  /** With more orphan edits than this, entries may be evicted before they are old enough. */
   private static final int MAX_SIGHTINGS = 10_000;
 
   private record HalfRow(ChannelId channel, MessageId id, long editedAtMicros) {}
@@ -45,7 +44,7 @@ final class Scrubber {
     this.attempts = new Attempts<>(wall);
   }
 
-  /** A read found a half row: whether its removal was begun. */
+  /** Reports a row that was read. Returns whether its removal was started. */
   boolean found(ChannelId channel, StoredRow row) {
     OptionalLong edited = row.loneEditMicros();
     if (edited.isEmpty()) {

@@ -22,17 +22,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Opens sessions of the driver, set up so that a region's database that is gone is noticed within
- * two seconds, and that no other region's replicas ever answer in its place.
+ * Opens driver sessions that detect a dead database within two seconds and never fail over to a
+ * remote region.
  */
 final class SessionOpener {
 
   private static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
   /**
-   * A connection is given up two seconds after the last sign of life, not sooner: a database that
-   * collects its garbage for a second and a half is back sooner than all of its connections would
-   * be. That nobody waits for it until then is the breakers' business.
+   * With the interval, closes a connection after two seconds of silence. A shorter GC pause ends
+   * sooner than reconnecting would. Circuit breakers protect requests in the meantime.
    */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(1);
 
@@ -42,8 +41,8 @@ final class SessionOpener {
   private static final int REQUESTS_PER_CONNECTION = 2_048;
 
   /**
-   * A caller who gives up leaves a place taken until the database answers. With the driver's 256, a
-   * pause of half a second under load closes the connection, and everything on it fails.
+   * A timed-out request holds its stream id until the database answers. With the driver's default
+   * of 256, a 500 ms pause under load closes the connection and fails all its requests.
    */
   private static final int ABANDONED_PER_CONNECTION = REQUESTS_PER_CONNECTION - 1;
 
@@ -68,9 +67,9 @@ final class SessionOpener {
   }
 
   /**
-   * Opens a session in the keyspace, which is created if it is missing and may be. Blocks.
+   * Opens a session, and creates the keyspace if it is missing and the settings allow it. Blocks.
    *
-   * @param sockets gives a new builder of such a session each time
+   * @param sockets supplies a new builder on each call
    */
   CqlSession open(Supplier<CqlSessionBuilder> sockets) {
     try {
@@ -90,7 +89,7 @@ final class SessionOpener {
     }
   }
 
-  /** A session that failed to open leaves gauges of what is gone. */
+  /** A session that failed to open leaves stale gauges. */
   private void forgetMetrics() {
     registry.getMeters().stream()
         .filter(meter -> meter.getId().getName().startsWith(METRIC_PREFIX))
@@ -118,7 +117,7 @@ final class SessionOpener {
       try {
         change(session, create + WITHOUT_TABLETS);
       } catch (QueryValidationException _) {
-        // The database knows no tablets, or demands them.
+        // The database either lacks tablets or requires them.
         change(session, create);
       }
     }
@@ -168,9 +167,9 @@ final class SessionOpener {
         .withDuration(DefaultDriverOption.CONTROL_CONNECTION_AGREEMENT_TIMEOUT, START_TIMEOUT)
         .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, REQUESTS_PER_CONNECTION)
         .withInt(DefaultDriverOption.CONNECTION_MAX_ORPHAN_REQUESTS, ABANDONED_PER_CONNECTION)
-        // The driver would warn of more than four.
+        // By default the driver warns about more than four sessions.
         .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
-        // A session that has forgotten a statement cannot prepare it anew where the database has.
+        // A session can only re-prepare statements that are still in its cache.
         .withBoolean(DefaultDriverOption.PREPARED_CACHE_WEAK_VALUES, false)
         .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
         .withInt(DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC, 0)

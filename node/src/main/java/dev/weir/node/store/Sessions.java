@@ -17,20 +17,18 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sessions of the driver, one for each thread that serves sockets: whoever reads a request on such
- * a thread also sends its statements and gets their answers there, and no other thread need wake
- * up.
+ * One driver session per event loop, so that a request and its statements stay on one thread.
  *
- * <p>Each session has a connection to each database node, of ScyllaDB to each of its shards. There
- * are {@value #MOST} sessions at most, and threads beyond share them. Where they would have more
- * than {@value #MOST_CONNECTIONS} connections to one database node, there is one session, whose
- * connections are spread over the threads.
+ * <p>Each session connects to every database node, and on ScyllaDB to every shard. There are at
+ * most {@value #MOST} sessions; further loops share them. If they would exceed {@value
+ * #MOST_CONNECTIONS} connections per database node, a single session spreads its connections over
+ * all loops.
  */
 final class Sessions implements AutoCloseable {
 
   static final int MOST = 8;
 
-  /** To one database node: it also serves the connections of all other Weir nodes. */
+  /** Per database node, which also serves all other Weir nodes. */
   static final int MOST_CONNECTIONS = 64;
 
   private final Loops loops;
@@ -45,7 +43,8 @@ final class Sessions implements AutoCloseable {
   }
 
   /**
-   * Opens them in the keyspace, which is created if it is missing and may be. Blocks.
+   * Opens the sessions, and creates the keyspace if it is missing and the settings allow it.
+   * Blocks.
    *
    * @param loops closed with the sessions
    */
@@ -53,7 +52,7 @@ final class Sessions implements AutoCloseable {
     return open(connection, loops, registry, InetAddress::getAllByName);
   }
 
-  /** The same, where names are looked up in another way. */
+  /** Opens the sessions with a custom host resolver. */
   static Sessions open(
       StoreConnection connection, Loops loops, MeterRegistry registry, Contacts.Hosts hosts) {
     Sessions sessions = new Sessions(connection, loops, hosts);
@@ -80,7 +79,7 @@ final class Sessions implements AutoCloseable {
     }
   }
 
-  /** Of the database node that has the most of them; 1 for Cassandra. */
+  /** The highest shard count of any database node; 1 for Cassandra. */
   private int shards() {
     return first().getMetadata().getNodes().values().stream()
         .map(Node::getShardingInfo)
@@ -90,7 +89,7 @@ final class Sessions implements AutoCloseable {
         .orElse(1);
   }
 
-  /** Any one of them, for what is no request. */
+  /** The session for schema and metadata work. */
   CqlSession first() {
     return each.getFirst();
   }
@@ -100,13 +99,13 @@ final class Sessions implements AutoCloseable {
     return each.get(Math.floorMod(loops.here(), each.size())).executeAsync(statement);
   }
 
-  /** Prepares a statement for all of them. Blocks. */
+  /** Prepares a statement in all sessions. Blocks. */
   PreparedStatement prepare(String cql) {
     each.stream().skip(1).forEach(session -> session.prepare(cql));
     return first().prepare(cql);
   }
 
-  /** Nodes that the session with the fewest of them is connected to. */
+  /** The lowest count of connected nodes among the sessions. */
   long connectedNodes() {
     return each.stream().mapToLong(Sessions::connectedNodes).min().orElse(0);
   }

@@ -9,19 +9,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where a region's database is, and who asks it.
+ * Connection settings for a region's database.
  *
- * @param contactPoints {@code database.contact-points}: 1 to 64 addresses of the region's database
- * @param localDatacenter {@code database.local-datacenter}: the database's name for the region;
- *     only its replicas are asked
- * @param keyspace {@code database.keyspace}: lower-case letters, digits and underscores, a letter
- *     first, at most 48
- * @param createReplication {@code database.create-replication}: data centre → replicas (1 to 9) of
- *     a keyspace that does not exist yet; empty: a missing keyspace is an error
- * @param requestTimeout {@code database.request-timeout}: what one statement may take at most, 50
- *     ms to 30 s; a request whose deadline is nearer gives less
- * @param login {@code database.username} and {@code database.password}, if the database asks
- * @param tls how connections are encrypted; empty for none
+ * @param contactPoints {@code database.contact-points}: 1 to 64 addresses
+ * @param localDatacenter {@code database.local-datacenter}: the database's name for the local
+ *     region
+ * @param keyspace {@code database.keyspace}: up to 48 lower-case letters, digits and underscores,
+ *     starting with a letter
+ * @param createReplication {@code database.create-replication}: replicas (1 to 9) per data centre
+ *     for creating a missing keyspace; if empty, a missing keyspace is an error
+ * @param requestTimeout {@code database.request-timeout}: the timeout of one statement, 50 ms to 30
+ *     s; a nearer deadline shortens it
+ * @param login {@code database.username} and {@code database.password}
+ * @param tls empty disables TLS
  */
 public record StoreConnection(
     List<NodeAddress> contactPoints,
@@ -32,19 +32,17 @@ public record StoreConnection(
     Optional<Login> login,
     Optional<DatabaseTls> tls) {
 
-  /** What one statement may take if nothing else is said. */
   public static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The most contact points. */
   public static final int MAX_CONTACT_POINTS = 64;
 
-  /** The most replicas in one data centre. */
+  /** Per data centre. */
   public static final int MAX_REPLICAS = 9;
 
   private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
   private static final Pattern DATACENTER = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
-  /** A user of the database. Never printed. */
+  /** Database credentials. {@code toString} omits the password. */
   public record Login(String username, String password) {
     @Override
     public String toString() {
@@ -82,17 +80,17 @@ public record StoreConnection(
     StoreSettings.refuse(problems);
   }
 
-  /** Whether a keyspace may be called so. */
+  /** Whether the name is valid for a keyspace. */
   public static boolean isKeyspace(String name) {
     return KEYSPACE.matcher(name).matches();
   }
 
-  /** Whether a data centre may be called so. */
+  /** Whether the name is valid for a data centre. */
   public static boolean isDatacenter(String name) {
     return DATACENTER.matcher(name).matches();
   }
 
-  /** A connection with the defaults, to a keyspace that exists. */
+  /** Default settings for an existing keyspace. */
   public static StoreConnection of(
       List<NodeAddress> contactPoints, String localDatacenter, String keyspace) {
     return new StoreConnection(
@@ -105,19 +103,17 @@ public record StoreConnection(
         Optional.empty());
   }
 
-  /** The same, creating the keyspace with these replicas if it does not exist. */
+  /** Returns a copy that creates a missing keyspace with this replication. */
   public StoreConnection creating(Map<String, Integer> replication) {
     return new StoreConnection(
         contactPoints, localDatacenter, keyspace, replication, requestTimeout, login, tls);
   }
 
-  /** The same with another limit for a statement. */
   public StoreConnection timingOutAfter(Duration timeout) {
     return new StoreConnection(
         contactPoints, localDatacenter, keyspace, createReplication, timeout, login, tls);
   }
 
-  /** The same as this user. */
   public StoreConnection as(Login user) {
     return new StoreConnection(
         contactPoints,
@@ -129,7 +125,6 @@ public record StoreConnection(
         tls);
   }
 
-  /** The same, encrypted. */
   public StoreConnection encryptedBy(DatabaseTls encryption) {
     return new StoreConnection(
         contactPoints,

@@ -1,6 +1,6 @@
 package dev.weir.node.store;
 
-/** What a store counts about itself: the contract of its metrics. */
+/** The events that a store counts. The names are metric tags. */
 public enum StoreEvent {
   /** A read of a channel's index partition. */
   INDEX_READ,
@@ -8,19 +8,19 @@ public enum StoreEvent {
   BUCKET_READ,
   /** A read of one message. */
   ROW_READ,
-  /** A read that asked all replicas before something was scrubbed or marked. */
+  /** A read of all replicas before an orphan edit or an empty bucket is removed. */
   CONFIRMING_READ,
-  /** A read was repeated over a shorter time, because the database could not answer it. */
+  /** A failed read was retried over a smaller range. */
   READ_NARROWED,
   /** A page ended at a limit before it was full. */
   PARTIAL_PAGE,
-  /** An edit without its message was removed. */
+  /** An orphan edit was removed. */
   HALF_ROW_SCRUBBED,
-  /** An edit without its message should have been removed; a later read tries again. */
+  /** Removing an orphan edit failed; a later read tries again. */
   SCRUB_FAILED,
-  /** A bucket without messages left the index. */
+  /** An empty bucket was removed from the index. */
   BUCKET_MARKED_EMPTY,
-  /** A bucket without messages should have left the index; a later read tries again. */
+  /** Removing an empty bucket failed; a later read tries again. */
   MARK_FAILED,
   /** An entry of a channel's index was written. */
   INDEX_WRITE,

@@ -1,13 +1,12 @@
 package dev.weir.node.store;
 
 /**
- * Hears what a store does, so that metrics and tests can count it. Called on the path of requests:
- * must neither block nor throw.
+ * Receives store events for metrics and tests. Runs on the request path, so it must not block or
+ * throw.
  */
 @FunctionalInterface
 public interface StoreEvents {
 
-  /** Hears nothing. */
   StoreEvents NONE = event -> {};
 
   void happened(StoreEvent event);

@@ -8,18 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How the store works: {@code database.*} in a node's configuration.
+ * The {@code database.*} settings of a node.
  *
- * @param connection {@code database.*}: where the database is
- * @param reads {@code database.reads.*}: what one read may cost
- * @param writes {@code database.writes.*}: how large writes are cut
- * @param clockDrift {@code limits.clock-drift}: how far clocks of nodes and clients may differ, 1 s
- *     to 1 h. Writes dated further ahead are refused; a bucket that is taken out of the index
- *     yields to every index entry of this long before. Longer than {@code database.request-timeout}
- * @param scrubAfter {@code database.scrub-after}: how long this node must have known an edit
- *     without its message before it is removed, 1 min to 365 days. Longer than any message may
- *     arrive after an edit of it, as imports into a live system do
- * @param durability {@code database.durability}: of writes that name none
+ * @param clockDrift {@code limits.clock-drift}: the allowed clock skew among nodes and clients, 1 s
+ *     to 1 h; must exceed {@code database.request-timeout}. Writes dated further ahead are
+ *     rejected, and bucket cleanup spares index entries younger than this
+ * @param scrubAfter {@code database.scrub-after}: how long this node must have seen an orphan edit
+ *     before removing it, 1 min to 365 days. Must exceed the time by which an imported message can
+ *     trail its edit
+ * @param durability {@code database.durability}: the default for writes
  */
 public record StoreSettings(
     StoreConnection connection,
@@ -29,10 +26,8 @@ public record StoreSettings(
     Duration scrubAfter,
     Durability durability) {
 
-  /** How far clocks may differ if nothing else is said. */
   public static final Duration DEFAULT_CLOCK_DRIFT = Duration.ofSeconds(60);
 
-  /** How long a lone edit must be known to be removed if nothing else is said. */
   public static final Duration DEFAULT_SCRUB_AFTER = Duration.ofDays(1);
 
   public StoreSettings {
@@ -48,7 +43,6 @@ public record StoreSettings(
     refuse(problems);
   }
 
-  /** The defaults. */
   public static StoreSettings of(StoreConnection connection) {
     return new StoreSettings(
         connection,
@@ -59,17 +53,14 @@ public record StoreSettings(
         Durability.REGION);
   }
 
-  /** The same with other limits of reads. */
   public StoreSettings with(ReadLimits other) {
     return new StoreSettings(connection, other, writes, clockDrift, scrubAfter, durability);
   }
 
-  /** The same with other limits of writes. */
   public StoreSettings with(WriteLimits other) {
     return new StoreSettings(connection, reads, other, clockDrift, scrubAfter, durability);
   }
 
-  /** The same with another durability of writes that name none. */
   public StoreSettings with(Durability other) {
     return new StoreSettings(connection, reads, writes, clockDrift, scrubAfter, other);
   }

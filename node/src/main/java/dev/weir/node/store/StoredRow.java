@@ -11,17 +11,17 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the messages table: a message, or half of one. An edit that meets a deletion leaves a
- * body without its author; such a row is no message.
+ * A row of the messages table: a message or an orphan edit. An orphan edit is a body without an
+ * author, left by editing a deleted message.
  *
- * @param loneEditMicros the time of the edit that a half row consists of
+ * @param loneEditMicros the edit time, if the row is an orphan edit
  */
 record StoredRow(MessageId id, Optional<Message> message, OptionalLong loneEditMicros) {
 
-  /** What a statement selects to make rows of, in this order. */
+  /** The columns that {@link #of} expects, in order. */
   static final String COLUMNS = "message_id, author_id, body";
 
-  /** Numbers are read as they lie there: the driver would look for a codec for each of them. */
+  /** Decodes raw bytes, which avoids the driver's codec lookup for each value. */
   static StoredRow of(Row row) {
     MessageId id = new MessageId(number(row.getBytesUnsafe(0)));
     ByteBuffer author = row.getBytesUnsafe(1);

@@ -4,21 +4,20 @@ import dev.weir.messages.Message;
 import java.util.List;
 
 /**
- * What a walk through a channel in one direction found.
+ * The result of scanning a channel in one direction.
  *
- * @param messages in the order of the walk
- * @param end why the walk ended
- * @param edge the last id that the walk has seen to: nothing up to it is missing from the messages
+ * @param messages in scan order
+ * @param edge the id up to which {@code messages} is complete
  */
 record Stretch(List<Message> messages, End end, long edge) {
 
-  /** Why a walk ended. */
+  /** Why a scan ended. */
   enum End {
-    /** There is nothing further in its direction. */
+    /** No further message exists in this direction. */
     NOTHING_FURTHER,
-    /** It has as many messages as were asked for; more may follow. */
+    /** The requested count is reached; more may follow. */
     FULL,
-    /** It met a limit of rows, bytes, reads or time; more may follow. */
+    /** A limit on rows, bytes, reads or time is reached; more may follow. */
     CUT
   }
 

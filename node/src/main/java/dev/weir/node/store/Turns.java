@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets so many pieces of work be under way at once; the others wait in order, or are refused. */
+/** Limits concurrent asynchronous tasks. Further tasks wait in a bounded FIFO queue. */
 final class Turns {
 
   private final int atOnce;
   private final int waiting;
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object lock = new Object();
 
   private final Queue<Supplier<CompletionStage<?>>> queue = new ArrayDeque<>();
@@ -26,7 +26,7 @@ final class Turns {
     this.waiting = waiting;
   }
 
-  /** Begins {@code work} when it is its turn; fails with OVERLOADED if too many wait. */
+  /** Starts or queues {@code work}. Fails with OVERLOADED if the queue is full. */
   <T> CompletionStage<T> take(Supplier<CompletionStage<T>> work) {
     CompletableFuture<T> outcome = new CompletableFuture<>();
     Supplier<CompletionStage<?>> turn = () -> begin(work, outcome);
@@ -64,7 +64,7 @@ final class Turns {
   }
 
   /**
-   * Runs turns until one is under way; a loop, so that a thousand that fail at once do not nest.
+   * Runs tasks until one is pending. A loop, because immediate failures would overflow the stack.
    */
   private void run(Supplier<CompletionStage<?>> turn) {
     Supplier<CompletionStage<?>> next = turn;

@@ -14,60 +14,62 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A walk through a channel's buckets in one direction until a page is full: the first bucket alone,
- * the following ones with the next already being read.
+ * Scans a channel's buckets in one direction until a page is full. Read-ahead starts after the
+ * first bucket.
  *
- * <p>A walk ends early, with what it has, when it has used up its reads, rows or time. Where the
- * database cannot walk a bucket as a whole, for tombstones or for slowness, it is read in parts of
- * shorter time. Once something was read, no failure fails the page; but one that nobody waits for
- * is given up before its next read.
+ * <p>The scan returns a partial result when it runs out of reads, rows or time. A bucket that fails
+ * because of tombstones or a timeout is read in smaller ranges. After the first successful read, a
+ * failure only shortens the page. A cancelled scan stops before its next read.
  *
- * <p>Used once. Its steps follow one another, on whatever thread completes a read.
+ * <p>Single use. Steps run sequentially, on the thread that completes each read.
  */
 final class Walk {
 
-  /** Failures may come from slowness, which more reads make worse; those of tombstones do not. */
+  /**
+   * Limits failures that may come from overload, which retries worsen. Tombstone failures do not
+   * count.
+   */
   private static final int MAX_DOUBTFUL_FAILURES = 2;
 
-  /** A failed read is repeated over this part of its time: few failures reach a small one. */
+  /** A failed range is divided by this factor. */
   private static final int NARROWING = 4;
 
-  /** With less time than this left for it, a further read is not begun. */
+  /** The minimum timeout for which a further read is started. */
   private static final long LEAST_NANOS = 1_000_000;
 
   /**
-   * Where a walk begins and, if it gets there, ends.
+   * What a scan covers.
    *
    * @param from the first id
-   * @param to the last one: nothing beyond it is read
+   * @param to the last id, inclusive
    */
   record Start(ChannelId channel, Direction direction, long from, long to, Call call) {
 
-    /** A walk that ends where the channel does. */
+    /** A scan to the channel's end in the given direction. */
     Start(ChannelId channel, Direction direction, long from, Call call) {
       this(channel, direction, from, direction.farthest(), call);
     }
 
-    /** Whether it leads from the end of the channel to its beginning, if need be. */
+    /** Whether the scan covers the whole channel, newest first. */
     boolean isWhole() {
       return direction == Direction.DOWN && from == Long.MAX_VALUE && to == Long.MIN_VALUE;
     }
 
-    /** What the walk may read of a bucket. */
+    /** The part of a bucket within these bounds. */
     Window window(Bucket bucket) {
       return direction.within(bucket, from, to);
     }
   }
 
-  /** A part of the way, in order; read ahead of its turn or not yet. */
+  /** A range that is still to be scanned, with its read if that has started. */
   private static final class Segment {
     final Window window;
     final boolean sheltered;
     @Nullable CompletionStage<SelectWindow.Rows> read;
 
     /**
-     * {@code sheltered}: all of the bucket is on the way and a newer one in the index, so this one
-     * may leave it.
+     * {@code removable}: the bucket may leave the index if empty, because the scan covers it and a
+     * newer one is indexed.
      */
     Segment(Window window, boolean sheltered) {
       this.window = window;
@@ -91,15 +93,15 @@ final class Walk {
   private @Nullable Bucket bucket;
   private boolean bucketUntouched;
 
-  /** Of a bucket that is read before it is known to be on the way. */
+  /** The bucket that is read in parallel with the index. */
   private @Nullable Segment expected;
 
-  /** Messages of the first bucket, one that found no place on the page included. */
+  /** Includes a message that did not fit on the page. */
   private int metInFirst;
 
   private @Nullable Bucket first;
 
-  /** A walk that may use {@code 1 / shares} of what a request may cost. */
+  /** Creates a scan that may use {@code 1 / shares} of the request's read limits. */
   Walk(Reading reading, Start start, Filling filling, int shares) {
     this.reading = reading;
     this.start = start;
@@ -111,8 +113,8 @@ final class Walk {
   }
 
   /**
-   * Begins to read a bucket that is probably the first one on the way, while the index is asked. If
-   * it is not on the way, a read more than others is all that it costs.
+   * Starts reading the likely first bucket in parallel with the index. A wrong guess costs one
+   * extra read.
    */
   void expect(Bucket likely) {
     Segment segment = new Segment(start.window(likely), false);
@@ -122,15 +124,15 @@ final class Walk {
     }
   }
 
-  /** How many messages of the first bucket the walk met: there may be more. */
+  /** A lower bound of the first bucket's message count. */
   int metInFirst() {
     return metInFirst;
   }
 
   /**
-   * Walks these buckets.
+   * Scans the buckets in order.
    *
-   * @param indexGoesOn whether the index has more of them in this direction
+   * @param indexGoesOn whether the index has further buckets in this direction
    */
   CompletionStage<Stretch> through(List<Bucket> buckets, boolean indexGoesOn) {
     this.indexGoesOn = indexGoesOn;
@@ -172,9 +174,7 @@ final class Walk {
         .thenCompose(Function.identity());
   }
 
-  /**
-   * The read of the next segment, cut to a part that the database can walk; null if none is left.
-   */
+  /** Reads the next segment up to its first split point. Returns null if a limit is reached. */
   private @Nullable CompletionStage<SelectWindow.Rows> readHead() {
     Segment head = segments.getFirst();
     if (head.read != null) {
@@ -209,7 +209,7 @@ final class Walk {
     }
   }
 
-  /** The first part of a window that the database can probably read at once. */
+  /** The first part of a range that the database can probably read at once. */
   private Window readable(Window window) {
     return reading.borders().first(start.channel(), window, start.direction());
   }
@@ -324,7 +324,7 @@ final class Walk {
     return next();
   }
 
-  /** Ends with what there is; if nothing could be read at all, that is the failure. */
+  /** Returns a partial result, or the failure if no read has succeeded. */
   private CompletionStage<Stretch> stopOr(@Nullable Throwable failure) {
     return progressed || failure == null
         ? end(Stretch.End.CUT)

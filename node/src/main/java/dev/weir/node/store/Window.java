@@ -1,27 +1,21 @@
 package dev.weir.node.store;
 
-/**
- * A part of a bucket to read, or all of it.
- *
- * @param low the lowest id
- * @param high the highest id
- */
+/** An inclusive range of message ids within one bucket. */
 record Window(Bucket bucket, long low, long high) {
 
-  /** Less than a millisecond's ids cannot be told apart by time. */
+  /** The ids of one millisecond. Ranges are not split further. */
   static final long SMALLEST_SPAN = 1L << 22;
 
-  /** Whether no id is in the window. */
   boolean isEmpty() {
     return low > high;
   }
 
-  /** Whether all of the bucket is in the window. */
+  /** Whether the range covers its whole bucket. */
   boolean isBucket() {
     return low == bucket.first() && high == bucket.last();
   }
 
-  /** How many ids the window spans. */
+  /** The number of ids in the range. */
   long span() {
     return high - low + 1;
   }

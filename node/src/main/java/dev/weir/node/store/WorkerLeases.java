@@ -22,12 +22,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases the numbers of a region's workers, out of the region's database: no two holders ever have
- * a number for the same time.
+ * Leases a region's worker numbers from its database. Leases of one number never overlap.
  *
- * <p>A row says who has a number, since when and until when; it is changed by lightweight
- * transactions alone. With {@code now} the node's wall time before it asks, and {@code life} how
- * long a lease lasts, each change is one of four:
+ * <p>Each row holds a number's holder and period, and changes only by lightweight transactions. Let
+ * {@code now} be the node's wall time before the transaction, and {@code life} the lease duration:
  *
  * <pre>
  *   insert   if there is no row                  holder, since = now, until = now + life
@@ -35,33 +33,31 @@ import org.jspecify.annotations.Nullable;
  *            and its until ≤ now
  *   renew    if the row is the holder's own,                          until = now + life
  *            its since ≤ now, its until ≤ now + life
- *   end      if the row is the holder's own       since = until = end
+ *   end      if the row is the holder's own      since = until = end
  * </pre>
  *
- * <p>A grant is [now, now + life), or where the row was better than what a renewal would have made
- * of it, [since, until). A holder that gives its number back says the end: it has named nothing
- * dated then or later, and never will. So at any moment, for each number,
+ * <p>A grant is [now, now + life), or [since, until) if the holder's row is ahead of the renewal. A
+ * holder that releases its number promises to generate no id dated at or after {@code end}. Two
+ * invariants follow for each number:
  *
  * <pre>
- *   date &lt; until    for every name that the row's holder gives,
- *   date &lt; since    for every name of every holder before.
+ *   time &lt; until    for every id of the current holder
+ *   time &lt; since    for every id of all earlier holders
  * </pre>
  *
- * <p>The first, because names are dated within grants, and until only falls to an end. The second,
- * because a number is only taken at since = now ≥ until, and since never falls. No clock appears in
- * this: clocks that are wrong make leases start late, end early or not be had, but never overlap.
- * Rows have no TTL, because one that vanished by some clock would take this order with it; there
- * are 511 at most.
+ * <p>The first holds because ids are dated within grants, and only a release lowers until. The
+ * second holds because take sets since = now ≥ until, and since never decreases. A wrong clock can
+ * delay, shorten or deny a lease, but cannot cause an overlap. Rows have no TTL, because expiry
+ * would lose this order; there are at most 511.
  *
- * <p>A transaction that timed out may have been applied, even later: then the row says so, and the
- * holder is given it when it asks again; if it does not, the number is free after its time.
+ * <p>A transaction that timed out may still be applied. The holder then gets that lease when it
+ * retries; otherwise the lease expires.
  */
 public final class WorkerLeases {
 
-  /** How long a lease lasts at least. */
   private static final Duration SHORTEST_LIFE = Duration.ofMinutes(5);
 
-  /** Transactions at once, of this node: each costs the database ten times a write. */
+  /** Concurrent transactions per node. Each costs the database about ten writes. */
   private static final int AT_ONCE = 8;
 
   private static final int WAITING = 1_024;
@@ -70,25 +66,25 @@ public final class WorkerLeases {
   private static final int TRIES = 12;
 
   /**
-   * Tries that are left when the table is read as a hint. Most numbers are free, so few requests
-   * come so far.
+   * The table is read as a hint when this many tries remain. Most numbers are free, so this is
+   * rare.
    */
   private static final int TRIES_TOLD = 8;
 
-  /** An end is written over the row as it is known, then over the one that stood in its place. */
+  /** A release is tried against the cached row, then against the row that the database returned. */
   private static final int TRIES_TO_END = 2;
 
   private static final int ALL = MessageId.IMPORT_WORKER;
 
   /**
-   * Numbers that no client gets. Nodes name the messages of clients without a number, and each
-   * start of a node needs one, also while clients have all others.
+   * Numbers reserved for nodes. A node needs one at each start, to generate ids for clients without
+   * a lease.
    */
   private static final int FOR_NODES = 64;
 
   private static final Duration HINT_AGE = Duration.ofSeconds(1);
 
-  /** Not the deadline of whoever asked first: others wait for the same read. */
+  /** Independent of any request's deadline, because requests share the read. */
   private static final Duration HINT_PATIENCE = Duration.ofSeconds(1);
 
   private final int region;
@@ -99,19 +95,18 @@ public final class WorkerLeases {
   private final KnownLeases known = new KnownLeases();
   private final Turns turns = new Turns(AT_ONCE, WAITING);
 
-  /** Guards what follows. */
+  /** Guards the fields below. */
   private final Object hintLock = new Object();
 
   private CompletionStage<Void> hint = CompletableFuture.completedStage(null);
   private long hintNanos;
 
   /**
-   * Leases of the numbers in {@code table}.
+   * Creates the leases of one region.
    *
-   * @param region in message ids, 0 to 7: the numbers are of this region's database alone
-   * @param life how long a lease lasts, see {@link #life}
-   * @param wall the node's clock
-   * @param ticker of the deadlines that requests bring
+   * @param region the region number in message ids, 0 to 7; unique to this region's database
+   * @param life the lease duration, see {@link #life}
+   * @param ticker the time source of request deadlines
    */
   public WorkerLeases(
       LeaseTable table, int region, Duration life, InstantSource wall, Ticker ticker) {
@@ -124,9 +119,8 @@ public final class WorkerLeases {
   }
 
   /**
-   * How long leases should last where clocks differ by so much. A holder whose clock is ahead by
-   * all of it has used that up when its lease begins; at half of the lease, when it is renewed,
-   * there must be as much left again.
+   * The lease duration for a clock drift. A holder with a fast clock loses one drift at the start.
+   * It needs another to spare when it renews at half time.
    */
   public static Duration life(Duration clockDrift) {
     Duration needed = clockDrift.multipliedBy(4);
@@ -134,28 +128,27 @@ public final class WorkerLeases {
   }
 
   /**
-   * A number for a client, the one that it has if possible.
+   * Leases a number to a client, preferring its current one.
    *
-   * @param holder one process; two of the same name would be given the same number
-   * @param kept the number that it has
-   * @return fails with WORKERS_EXHAUSTED, OVERLOADED where others were faster each time, or as any
-   *     write of the database
+   * @param holder must be unique per process, or two processes get the same number
+   * @param kept the holder's current number
+   * @return fails with WORKERS_EXHAUSTED, with OVERLOADED after losing every race, or like any
+   *     write
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
     return lease(new Asker(holder, ALL - FOR_NODES, Call.by(deadline)), kept);
   }
 
-  /** The same for a node, which may have any number. */
+  /** Leases a number to a node, which may also get a reserved one. */
   public CompletionStage<WorkerGrant> leaseForNode(
       UUID holder, OptionalInt kept, Deadline deadline) {
     return lease(new Asker(holder, ALL, Call.by(deadline)), kept);
   }
 
   /**
-   * Ends a lease before its time, so that others may have the number. Does nothing if the holder
-   * does not have it, or if it is of another region.
+   * Releases a lease early. Does nothing if it belongs to another holder or region.
    *
-   * @param rest of the lease: the holder names nothing that is dated in it
+   * @param rest the unused period; the holder generates no id dated within it
    */
   public CompletionStage<Void> end(UUID holder, WorkerLease rest, Deadline deadline) {
     return rest.region() == region
@@ -186,9 +179,9 @@ public final class WorkerLeases {
   }
 
   /**
-   * Who asks for a number.
+   * The client or node that requests a lease.
    *
-   * @param bound greater than every number that it may have
+   * @param bound the exclusive upper bound of its number
    */
   private record Asker(UUID holder, int bound, Call call) {}
 
@@ -223,9 +216,9 @@ public final class WorkerLeases {
   }
 
   /**
-   * What follows a try.
+   * Completes the request or starts the next try.
    *
-   * @param tries how many were left, with this one
+   * @param tries the remaining tries, including the one that just ended
    */
   private CompletionStage<WorkerGrant> next(
       Asker asker, int tries, @Nullable Optional<WorkerLease> grant, @Nullable Throwable failure) {
@@ -247,10 +240,10 @@ public final class WorkerLeases {
       return fresh(asker, tries - 1);
     }
     if (code == ErrorCode.WORKERS_EXHAUSTED && tries > TRIES_TOLD) {
-      // What is known may be old.
+      // The cache may be stale.
       return fresh(asker, TRIES_TOLD);
     }
-    // After OUTCOME_UNKNOWN the number may be the holder's, who gets it when he asks again.
+    // After OUTCOME_UNKNOWN the holder may own the number, and gets it on retry.
     return CompletableFuture.failedStage(failure);
   }
 
@@ -304,7 +297,7 @@ public final class WorkerLeases {
         : Optional.empty();
   }
 
-  /** What is left of a lease that was granted, unless the database took all of its time. */
+  /** Grants the rest of a lease. Fails if it expired during the transaction. */
   private CompletionStage<WorkerGrant> timely(WorkerLease lease) {
     Duration left =
         Duration.ofMillis(TimeUnit.MICROSECONDS.toMillis(lease.untilMicros() - nowMicros()));
@@ -318,8 +311,8 @@ public final class WorkerLeases {
   }
 
   /**
-   * Completes when what is known is a second old at most, or cannot be had; one read for all who
-   * ask. One replica of each range is asked, because the transactions decide.
+   * Refreshes the cache at most once a second, and ignores failures. Callers share the read. One
+   * replica is enough, because the transactions decide.
    */
   private CompletionStage<Void> hint() {
     CompletableFuture<Void> read = new CompletableFuture<>();

@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of one request: a few in flight at a time, and one honest outcome. After a failure
- * no more are sent; if any of them may have been kept, the outcome is unknown.
+ * Runs a request's write statements with bounded concurrency and combines their outcomes. Sending
+ * stops at the first failure. The outcome is then unknown if any statement may have been applied.
  */
 final class Writes {
 
-  /** Guards everything below; never held while a statement is sent. */
+  /** Guards the fields below; never held while a statement is sent. */
   private final Object lock = new Object();
 
   private final Iterator<Supplier<CompletionStage<?>>> next;
@@ -30,7 +30,6 @@ final class Writes {
     this.lanes = lanes;
   }
 
-  /** Sends all of them, {@code concurrency} at a time. */
   static CompletionStage<Void> all(List<Supplier<CompletionStage<?>>> statements, int concurrency) {
     int lanes = Math.min(concurrency, statements.size());
     if (lanes == 0) {
@@ -44,8 +43,8 @@ final class Writes {
   }
 
   /**
-   * The outcome of messages and their index entries, sent at the same time: messages without their
-   * entry may be visible or not.
+   * Combines the outcomes of messages and their index entries. If only the index fails, the outcome
+   * is unknown: the messages may be visible.
    */
   static CompletionStage<Void> withIndex(CompletionStage<?> messages, CompletionStage<?> index) {
     CompletionStage<CompletionStage<?>> indexDone = index.handle((result, error) -> index);
@@ -97,7 +96,7 @@ final class Writes {
     }
   }
 
-  /** The last lane to end tells the outcome, outside of the lock: who hears it may do anything. */
+  /** The last lane completes the result outside the lock, because callbacks run arbitrary code. */
   private void endLane() {
     Runnable outcome;
     synchronized (lock) {

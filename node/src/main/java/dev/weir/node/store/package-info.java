@@ -1,17 +1,15 @@
 /**
- * Where messages are kept: in a Scylla or Cassandra cluster, or in memory.
+ * Message storage in ScyllaDB or Cassandra, or in memory.
  *
- * <p>Start at {@link dev.weir.node.store.CqlStore}; {@code HistoryReads} and {@code Walk} hold how
- * a page is read, {@code Appends} and {@code Deletions} how messages are written; one class per CQL
- * statement owns its prepared statement. {@link dev.weir.node.store.WorkerLeases} leases the
- * numbers that messages are named with. {@link dev.weir.node.store.InMemoryStore} is the same
- * contract in a few pages of plain Java, and the contract itself is {@code StoreContract} in the
+ * <p>Start at {@link dev.weir.node.store.CqlStore}. {@code HistoryReader} and {@code BucketScan}
+ * read pages; {@code MessageAppender} and {@code MessageDeleter} write. Each table's statements are
+ * in one class. {@link dev.weir.node.store.WorkerLeases} leases the worker numbers in message ids.
+ * {@link dev.weir.node.store.InMemoryStore} passes the same {@code StoreContract}, which is in the
  * test jar.
  *
- * <p>Threads: none of its own. Opening and closing a store block; everything else returns a stage,
- * which the node's {@link dev.weir.node.sockets.Loops} complete: on the thread that asked, if it is
- * one of them. What is done in the background (scrubbing, marking) hangs on those threads as well,
- * and is bounded.
+ * <p>Opening and closing a store block. All other methods return a stage that the node's {@link
+ * dev.weir.node.sockets.Loops} complete, on the calling thread if it is one of them. Background
+ * cleanup is bounded and runs on the same threads.
  */
 @NullMarked
 package dev.weir.node.store;

@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Objects;
 
-/** Says why a file could not be used. The JDK's message is often the path alone. */
+/** Describes file errors, for which the JDK's message is often only the path. */
 public final class FileErrors {
 
   private FileErrors() {}

@@ -5,18 +5,21 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds the word that a misspelt one stands for. */
+/** Suggests corrections for misspelt words. */
 public final class Spelling {
 
   private Spelling() {}
 
-  /** The candidate that the fewest edits lead to, however many they are. */
+  /** Returns the candidate with the smallest edit distance, however large. */
   public static Optional<String> nearest(String word, Collection<String> candidates) {
     return candidates.stream()
         .min(Comparator.comparingInt(each -> distance(lower(each), lower(word))));
   }
 
-  /** The nearest candidate that contains the word, or differs from it in a third at most. */
+  /**
+   * Returns the nearest candidate that contains the word, or differs in at most a third of its
+   * characters.
+   */
   public static Optional<String> suggestion(String word, Collection<String> candidates) {
     return nearest(
         word, candidates.stream().filter(each -> isClose(lower(word), lower(each))).toList());

@@ -6,8 +6,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 
 /**
- * Answers for Cassandra's class of the same name on JDKs that have no security manager: nothing is
- * installed, no thread is ever secured, nothing is permitted.
+ * A no-op replacement for Cassandra's class of the same name, for JDKs without a security manager.
  */
 public final class ThreadAwareSecurityManager {
   /** Grants nothing. Cassandra reads this field by its name. */

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the guard makes of access tokens: good ones, and all the ways to be bad. */
+/** Verification of valid access tokens and of each kind of invalid one. */
 class AccessTokenTest {
 
   private static final long NOW = Instant.parse("2026-01-01T00:00:00Z").getEpochSecond();
@@ -129,7 +129,7 @@ class AccessTokenTest {
         "extensions");
   }
 
-  /** Every single character that is changed makes it a bad one. */
+  /** Changing any single character invalidates the token. */
   @Test
   void changed_isRefused() {
     String good = good();

@@ -22,8 +22,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 
 /**
- * Signs certificates for tests, for any span of time, in milliseconds: the JDK can read them but
- * not make them. Writes the few kinds of DER (X.690) that one consists of.
+ * Issues test certificates quickly, with any validity period. The JDK cannot create certificates,
+ * so this class writes the DER (X.690) itself.
  */
 public final class Authority {
 
@@ -51,7 +51,6 @@ public final class Authority {
   private final Path directory;
   private int serial;
 
-  /** An authority, whose certificate is {@link #certificate}. */
   public Authority(Path directory, String name) {
     this.directory = directory;
     this.name = name;
@@ -67,7 +66,7 @@ public final class Authority {
     return directory.resolve(name + ".pem");
   }
 
-  /** Signs a certificate for loopback that counts for an hour, or was good until an hour ago. */
+  /** Issues a loopback certificate that expires in an hour, or expired an hour ago. */
   public Leaf issue(String subject, boolean good) {
     Instant until = Instant.now().plus(Duration.ofHours(good ? 1 : -1));
     return issue(subject, until);
@@ -90,10 +89,10 @@ public final class Authority {
     return leaf;
   }
 
-  /** The files of somebody's certificate. */
+  /** The files of a certificate and its key. */
   public record Leaf(Path certificate, Path key) {}
 
-  /** An issuer of access tokens: writes its public key there, and returns the private one. */
+  /** Creates a token issuer's key pair. Writes the public key and returns the private one. */
   public static PrivateKey issuer(Path publicKey, String algorithm) {
     KeyPair pair = pair(algorithm);
     write(publicKey, "PUBLIC KEY", pair.getPublic().getEncoded());
@@ -166,7 +165,7 @@ public final class Authority {
     }
   }
 
-  /** In one step, as those who rotate files should. */
+  /** Replaces the file atomically, as a rotation should. */
   private static void write(Path file, String kind, byte[] content) {
     String text =
         "-----BEGIN %s-----%n%s%n-----END %s-----%n"

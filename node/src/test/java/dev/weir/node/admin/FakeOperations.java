@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A node of a region that a test makes up. */
+/** Admin operations whose results the test sets. */
 public final class FakeOperations implements Operations {
 
   public static final Check FINE = new Check("database", true, "1 of 1 nodes up");
@@ -25,10 +25,10 @@ public final class FakeOperations implements Operations {
   public volatile Optional<RegionView.Database> database = Optional.empty();
   public volatile Optional<TrafficView> traffic = Optional.empty();
 
-  /** All regions, its own first. */
+  /** All regions, the local one first. */
   public volatile List<RegionView> regions = List.of();
 
-  /** What an order that is given looks like. */
+  /** The override that every region command returns. */
   public volatile OrderView order =
       new OrderView(
           "evacuate",
@@ -42,23 +42,23 @@ public final class FakeOperations implements Operations {
           "me",
           5);
 
-  /** Whether the database keeps orders. */
+  /** Whether the override is reported as stored. */
   public volatile boolean kept = true;
 
-  /** Why orders are refused; empty if they are not. */
+  /** The error that region commands throw, if any. */
   public volatile Optional<WeirException> refusal = Optional.empty();
 
-  /** What was asked: {@code drain}, {@code undo}. */
+  /** The calls received, such as {@code drain} and {@code undo}. */
   public final List<String> asked = new ArrayList<>();
 
-  /** What a drain does to the region. */
+  /** Runs on each drain. */
   public volatile Runnable onDrain = () -> {};
 
   public FakeOperations(String node) {
     this.node = node;
   }
 
-  /** A server on loopback that answers by this, at a port of the system's choice. */
+  /** Serves these operations on a free loopback port. */
   public AdminServer served(Protection protection, PrometheusMeterRegistry registry) {
     AdminServer server =
         AdminServer.start(

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The operators' port where people must prove who they are. */
+/** Tests the admin API with authentication enabled. */
 class GateTest {
 
   @TempDir private Path directory;

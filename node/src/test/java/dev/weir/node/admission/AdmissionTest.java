@@ -100,7 +100,7 @@ class AdmissionTest {
     assertRefused(ask(new AppendAll(CHANNEL, messages)), ErrorCode.CONTENT_TOO_LARGE);
   }
 
-  /** As a STRONG read it would fail while any region is slow or away. */
+  /** Upgrading it to STRONG would fail the read while any region is slow or down. */
   @Test
   void tokenFromTheFuture_keepsTheReadsLevel_andCoversItselfAlone() {
     long now = clock.latestMicros();
@@ -120,7 +120,7 @@ class AdmissionTest {
     assertThat(calls.getLast().tokens().covers(isolated)).isFalse();
   }
 
-  /** The node's clock followed each write, and told all clients to date theirs after it. */
+  /** Otherwise one wrong timestamp would spread to all clients. */
   @Test
   void writeFromTheFuture_doesNotMoveTheNodesClock() {
     long before = clock.latestMicros();

@@ -16,7 +16,7 @@ class BackOffTest {
   private final BackOff backOff = new BackOff(new Random(1));
   private long now = Long.MAX_VALUE - STEP;
 
-  /** So many seconds of a hundred requests, of which so many are refused. */
+  /** Records 100 requests per second and refuses {@code ofTen} in ten. */
   private void refuse(int ofTen, int seconds) {
     for (int i = 0; i < 100 * seconds; i++) {
       backOff.decided(now, i % 10 >= ofTen);

@@ -55,7 +55,7 @@ class DatabaseWorkTest {
           Optional.empty(),
           false);
 
-  /** A client of its own. */
+  /** A distinct client. */
   private static final class Named implements Caller {
     @Override
     public boolean isGone() {
@@ -84,7 +84,7 @@ class DatabaseWorkTest {
   /** Keeps each request until the test answers it. */
   private final class Waiting implements Room {
     @Override
-    @SuppressWarnings("unchecked") // Nobody looks at what is answered.
+    @SuppressWarnings("unchecked") // The answer is never inspected.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       CompletableFuture<Object> stage = new CompletableFuture<>();
       if (failsAtOnce) {
@@ -100,7 +100,7 @@ class DatabaseWorkTest {
     return work.pass(GET, call).toCompletableFuture();
   }
 
-  /** How many of so many requests begin at once. */
+  /** Sends requests and returns how many start at once. */
   private int begun(Call call, int asked) {
     int before = behind.size();
     for (int i = 0; i < asked; i++) {
@@ -109,7 +109,7 @@ class DatabaseWorkTest {
     return behind.size() - before;
   }
 
-  /** Answers one request of each priority: a client that is not known begins with less. */
+  /** Answers one request of each priority, because an unknown client gets fewer slots. */
   private void meet() {
     for (Call call : List.of(CALL, REGIONAL, EVENTUAL)) {
       ask(call);
@@ -184,7 +184,7 @@ class DatabaseWorkTest {
         });
   }
 
-  /** One place is free every 2 ms. */
+  /** A slot becomes free every 2 ms. */
   @Test
   void queueThatStands_takesFewerAndFewer() {
     work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
@@ -209,7 +209,7 @@ class DatabaseWorkTest {
     }
   }
 
-  /** Deletions in bulk may take many seconds each, and always wait. */
+  /** Bulk deletes may take many seconds each, and some are always queued. */
   @Test
   void slowBulkWork_saysNothingOfTheTimeThatAReadNeeds() {
     work = room(new AdmissionLimits(200, false, 1, 1, 0));
@@ -248,7 +248,7 @@ class DatabaseWorkTest {
     assertThat(work.pass(large, CALL).toCompletableFuture()).isNotDone();
   }
 
-  /** Whoever asks again as soon as it fails does so in a row, too. */
+  /** Immediate retries must not recurse either. */
   @Test
   void databaseThatFailsAtOnce_isAskedAgainByThousands() {
     work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
@@ -271,7 +271,7 @@ class DatabaseWorkTest {
     assertThat(work.count()).isEqualTo(behind.size());
   }
 
-  /** Each answer begins the next request, in a row and not one within the other. */
+  /** Each answer starts the next request iteratively, without recursion. */
   @Test
   void databaseThatFailsAtOnce_endsAQueueOfThousands() {
     work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
@@ -287,7 +287,7 @@ class DatabaseWorkTest {
         .isEqualTo(4_000 - 64);
   }
 
-  /** Large answers take the places of many small ones. */
+  /** A large answer counts as several requests. */
   @Test
   void clientOfLargePages_hasFewUnderWay_andLeavesRoomForOthers() {
     work = room(new AdmissionLimits(256, false, 1, 1, 0));
@@ -362,7 +362,7 @@ class DatabaseWorkTest {
     assertThat(work.limit()).isGreaterThanOrEqualTo(64);
   }
 
-  /** Two rounds of a hundred requests that all take so long. */
+  /** Runs two rounds of 100 requests with the given latency. */
   private void answerAll(Call call, long millis, @Nullable ErrorCode code) {
     for (int round = 0; round < 2; round++) {
       begun(call, 100);

@@ -45,7 +45,7 @@ class InFlightTest {
   /** Keeps each request until the test answers it. */
   private final class Waiting implements Room {
     @Override
-    @SuppressWarnings("unchecked") // Nobody looks at what is answered.
+    @SuppressWarnings("unchecked") // The answer is never inspected.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       CompletableFuture<Object> stage = new CompletableFuture<>();
       behind.add(stage);
@@ -108,7 +108,7 @@ class InFlightTest {
     assertThat(limit.count()).isZero();
   }
 
-  /** Each node takes the other one for the owner: the request would go round for ever. */
+  /** Each node considers the other the owner, so the request would loop forever. */
   @Test
   void requestThatGoesInCircles_isRefused() {
     AtomicReference<Room> back = new AtomicReference<>();
@@ -130,7 +130,7 @@ class InFlightTest {
     assertThat(limit.count()).isZero();
   }
 
-  /** Other nodes, none of which can be reached. */
+  /** Unreachable peers. */
   private static final class Lost implements Peers {
     @Override
     public <A extends Answer> CompletionStage<Served<A>> ask(

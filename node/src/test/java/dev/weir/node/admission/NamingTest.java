@@ -43,7 +43,7 @@ class NamingTest {
     assertThat(naming.apply(0)).isGreaterThan(seen);
   }
 
-  /** One client read a message from the future: the names of all others were dated there, too. */
+  /** A client that read a message from the future must not move other clients' ids there. */
   @Test
   void clientThatHasSeenTheFuture_takesNobodyAlong() {
     MessageId seen = MessageId.of(NOW_MILLIS + 59_000, 7, 510, 1_023);
@@ -51,7 +51,7 @@ class NamingTest {
     assertThat(naming.apply(0).unixMillis()).isEqualTo(NOW_MILLIS);
   }
 
-  /** When the time comes that was named ahead, the names of that time are not given again. */
+  /** Ids generated ahead of time are not repeated when that time arrives. */
   @Test
   void namesOfTheFuture_areNeverGivenAgain() {
     Set<MessageId> names = new HashSet<>();
@@ -65,7 +65,7 @@ class NamingTest {
     }
   }
 
-  /** A client that names and appends again and again within a millisecond stays within the time. */
+  /** Many appends within one millisecond keep their ids at wall time. */
   @Test
   void timeWithinAMillisecond_doesNotPushTheNamesOn() {
     for (int i = 0; i < 500; i++) {

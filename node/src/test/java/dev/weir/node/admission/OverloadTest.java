@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What of an overload is answered in time, in virtual time: an open load on a database that can do
- * so much a second, before which the real room stands.
+ * Measures goodput under overload in virtual time: open-loop load, real admission control, and a
+ * database of fixed capacity.
  */
 @Timeout(60)
 class OverloadTest {
@@ -71,7 +71,7 @@ class OverloadTest {
         });
   }
 
-  /** A client, and what became of its requests. */
+  /** A client and its request statistics. */
   private final class Client implements Caller {
     private final Call call;
     private final Duration patience;
@@ -106,7 +106,7 @@ class OverloadTest {
       return sorted.get(sorted.size() * 99 / 100) / 1e6;
     }
 
-    /** Requests at random times, whatever becomes of the earlier ones. */
+    /** Generates open-loop Poisson arrivals. */
     Client arrive(double perSecond) {
       database.after(
           -Math.log(1 - random.nextDouble()) / perSecond * 1e9,
@@ -119,13 +119,13 @@ class OverloadTest {
       return this;
     }
 
-    /** Asks again as soon as there is an answer, or after a moment if it was refused. */
+    /** Sends the next request on each answer, or shortly after a refusal. */
     void again() {
       long before = refused;
       ask(() -> database.after(refused == before ? 0 : 50e6, this::again));
     }
 
-    /** Asks as often as that in all, the next time when there is an answer. */
+    /** Sends {@code most} requests one after another. */
     void askInTurn(int most) {
       if (asked < most) {
         ask(() -> askInTurn(most));
@@ -149,7 +149,7 @@ class OverloadTest {
     }
   }
 
-  /** Offers so many requests a second; returns how many of a second were answered in time. */
+  /** Offers load and returns the goodput per second. */
   private double offer(double perSecond, double seconds) {
     Client client = new Client(CALL, SECOND).arrive(perSecond);
     database.pass(seconds);
@@ -168,7 +168,7 @@ class OverloadTest {
     assertThat(client.good()).isGreaterThanOrEqualTo(2_997);
   }
 
-  /** A node that has just started; its server reads no more of one connection at once. */
+  /** A freshly started node gets a burst as large as one connection's in-flight limit. */
   @Test
   void burstOnAColdDatabase_isNotJudgedByTheFirstSecond() {
     database(30, 20e6, true);
@@ -213,7 +213,7 @@ class OverloadTest {
     assertThat(client.p99Millis()).isLessThan(2_000);
   }
 
-  /** What the room is for: the same load behind the largest limit alone. */
+  /** The control case: the same load with a fixed limit. */
   @Test
   void limitThatLearnsNothing_answersNearlyNothingInTime() {
     database(SERVERS, SERVICE_NANOS, false);
@@ -222,7 +222,7 @@ class OverloadTest {
     assertThat(offer(0.7 * CAPACITY, 30)).isLessThan(0.5 * 0.7 * CAPACITY);
   }
 
-  /** The gradient alone takes an overload for the usual after some minutes. */
+  /** The gradient alone would accept overload as its baseline after some minutes. */
   @Test
   @Tag("long")
   void overloadOfAQuarterOfAnHour_isNotGotUsedTo() {
@@ -232,7 +232,7 @@ class OverloadTest {
     assertThat(offer(0.7 * CAPACITY, 30)).isGreaterThan(0.95 * 0.7 * CAPACITY);
   }
 
-  /** Where the first is served by an overload, there is nothing usual to compare with. */
+  /** Overload from the start leaves no healthy baseline. */
   @Test
   void overloadFromTheStart_isBorne() {
     offer(3 * CAPACITY, 5);
@@ -254,7 +254,7 @@ class OverloadTest {
     assertThat(work.limit()).isLessThan(40);
   }
 
-  /** Its time does not depend on how much it is given: to give it less would help nobody. */
+  /** Its latency does not depend on load, so a lower limit would not help. */
   @Test
   void databaseThatIsSlowAndWide_isGivenAllItTakes() {
     database(500, 200e6, true);
@@ -264,7 +264,7 @@ class OverloadTest {
     assertThat(client.good()).isGreaterThan((int) (0.95 * 900 * 30));
   }
 
-  /** A quarter of the time is left to it: it does a quarter of its work. */
+  /** The database runs a quarter of the time and should reach a quarter of its throughput. */
   @Test
   void databaseThatStopsAgainAndAgain_doesAllItCan() {
     database.freeze(Duration.ofMillis(450), Duration.ofMillis(600));

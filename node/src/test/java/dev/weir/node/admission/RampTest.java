@@ -10,7 +10,7 @@ class RampTest {
   private static final int LIMIT = 100;
   private static final long SECOND = 1_000_000_000L;
 
-  /** Near the end of what a ticker can say: only differences mean anything. */
+  /** Close to overflow, because only differences of ticker values are meaningful. */
   private static final long BEGIN = Long.MAX_VALUE - 2 * SECOND;
 
   private final Ramp ramp = new Ramp(0.8);

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
 /**
- * A database in virtual time: so many servers before one queue that knows no end, and work that it
- * goes on with when its caller has given up, as real ones do.
+ * A database in virtual time, with a fixed number of workers and an unbounded queue. Like a real
+ * one, it finishes work that its caller has abandoned.
  */
 final class SimulatedDatabase implements Room {
 
@@ -41,17 +41,17 @@ final class SimulatedDatabase implements Room {
   private long order;
   private int busy;
 
-  /** Of each period so much passes before the database works again. */
+  /** The frozen part of each period. */
   private double frozenNanos;
 
   private double periodNanos = 1;
 
-  /** Work takes so many times longer at first, and less with each request that is served. */
+  /** The initial slowdown factor, which fades with each request served. */
   private double coldness;
 
   private int warmAfter = 1;
 
-  /** A database whose work takes times with a long tail around a mean. */
+  /** Service times have a long tail around the given mean. */
   SimulatedDatabase(int servers, double serviceNanos, RandomGenerator random) {
     this.servers = servers;
     this.serviceNanos = serviceNanos;
@@ -68,13 +68,13 @@ final class SimulatedDatabase implements Room {
     periodNanos = period.toNanos();
   }
 
-  /** Begins cold: the first requests take so many times longer, the last of so many hardly. */
+  /** Starts cold: slower by {@code times}, and warm after {@code requests}. */
   void cool(double times, int requests) {
     coldness = times;
     warmAfter = requests;
   }
 
-  /** How long so much work takes, with the times in which nothing moves. */
+  /** The elapsed time for this much work, including freezes. */
   private double withPauses(double workNanos) {
     double workedPerPeriod = periodNanos - frozenNanos;
     double worked = Math.max(0, nowNanos % periodNanos - frozenNanos);
@@ -84,12 +84,12 @@ final class SimulatedDatabase implements Room {
     return end + whole * periodNanos + frozenNanos + rest - nowNanos;
   }
 
-  /** Has something done in some time from now. */
+  /** Schedules a task. */
   void after(double nanos, Runnable what) {
     events.add(new Event(nowNanos + (long) nanos, order++, what));
   }
 
-  /** Lets time pass, and happen what is due. */
+  /** Advances time and runs due tasks. */
   void pass(double seconds) {
     long end = nowNanos + (long) (seconds * 1e9);
     while (!events.isEmpty() && events.peek().atNanos <= end) {

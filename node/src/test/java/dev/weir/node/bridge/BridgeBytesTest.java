@@ -105,7 +105,7 @@ class BridgeBytesTest {
     assertThat(BridgeBytes.digest(bytes)).isEmpty();
   }
 
-  /** Bits flipped, ends cut off, noise: whatever comes is read or is nothing, and never thrown. */
+  /** Flipped bits, truncation and noise never make the decoder throw. */
   @Test
   @Timeout(60)
   void whateverComes_isReadOrNothing() {

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two regions of two nodes, real JGroups clusters over loopback: the first node of each, its site
- * master, is a process of its own that is killed; the second is in this one, and watched.
+ * Two regions of two nodes, with real JGroups clusters on loopback. Each site master is a separate
+ * process that the test kills. The test observes the second nodes in this process.
  */
 class BridgeIT {
 
@@ -67,15 +67,16 @@ class BridgeIT {
     assertThat(ofUs.hot()).containsExactly(new HotRate(new ChannelId(42), 1_000));
     assertThat(eu2.awaited(new ChannelId(42))).isZero();
 
-    // One machine has one clock: whatever the offset, it is within its own error bound.
+    // The true offset on one machine is 0, so the measured one must be within its error bound.
     await().atMost(SOON).until(() -> neighbour(eu2, US).clock().isPresent());
     ClockOffset clock = neighbour(eu2, US).clock().orElseThrow();
     assertThat(Math.abs(clock.offsetMicros())).isLessThanOrEqualTo(clock.errorMicros() + 1_000);
 
-    // A region whose database is dead hears of orders, too, and keeps them when it is back.
+    // A region whose database is down still receives overrides, and stores them later.
     ordersOfUs.die(true);
     assertThat(bookOfEu.give(lost(bookOfEu))).isTrue();
-    // The site masters here have tables of their own: only as one of them can eu-2 tell.
+    // The site masters have separate stores, so eu-2 spreads the override only once it is site
+    // master.
     eu1.destroyForcibly().waitFor();
     await().atMost(SOON).until(() -> speaksFor(us2, EU, "eu-2"));
     await().atMost(SOON).until(() -> neighbour(us2, EU).isFresh());
@@ -113,7 +114,7 @@ class BridgeIT {
   private Process start(String node) throws Exception {
     Process process = BridgeProcess.start(node, PORT);
     processes.add(process);
-    // The eldest is the site master: the second node of a region waits for the first.
+    // The oldest member becomes site master, so the second node waits for the first.
     await().atMost(SOON).until(() -> listens(BridgeProcess.config(node, PORT)));
     return process;
   }

@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executors;
 
-/** A node that is nothing but its bridge, in a process that can be killed. */
+/** Runs only a bridge, in a process that the test can kill. */
 final class BridgeProcess {
 
   private BridgeProcess() {}
 
-  /** Ends when its input does: so it never outlives the test. */
+  /** Exits when standard input closes, so that it never outlives the test. */
   public static void main(String... arguments) throws IOException {
     int port = Integer.parseInt(arguments[1]);
     try (OrderBook book = book(region(arguments[0]), new InMemoryOrders());
@@ -33,7 +33,7 @@ final class BridgeProcess {
     }
   }
 
-  /** Nodes 1 and 2 of each region, their ports in a row. */
+  /** Starts the bridge of node 1 or 2 of a region. The nodes have consecutive ports. */
   static Bridge bridge(String node, int basePort, OrderBook book) {
     return Bridge.start(
         config(node, basePort),

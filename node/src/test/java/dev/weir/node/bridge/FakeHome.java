@@ -7,7 +7,7 @@ import dev.weir.topology.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** A node that a test makes up: its name says all. */
+/** Reports a fixed state derived from the node's name. */
 record FakeHome(NodeId node) implements Home {
 
   static final Load LOAD = new Load(100, 2, 1_000);

@@ -64,14 +64,15 @@ class NeighbourWatchTest {
 
   @Test
   void clocks_areComparedByEchoes_withinTheirErrorBound() {
-    // Ours 1,000 is theirs 51,000: 50 ms ahead. There 4 ms, held 10 ms, back 2 ms.
+    // The remote clock is 50 ms ahead. The digest takes 4 ms, is held 10 ms, and the echo takes 2
+    // ms.
     Digest answer = us(2, new Echo(new NodeId("eu-1"), 1_000, 10_000), 51_000 + 4_000 + 10_000);
     watch.hear(answer, SECOND, 1_000 + 4_000 + 10_000 + 2_000);
     ClockOffset clock = seen(SECOND).clock().orElseThrow();
     assertThat(clock).isEqualTo(new ClockOffset(US, 51_000, 3_000));
     assertThat(Math.abs(clock.offsetMicros() - 50_000)).isLessThanOrEqualTo(clock.errorMicros());
 
-    // A slower way there and back says less; a faster one says more.
+    // A slower round trip is ignored; a faster one improves the estimate.
     watch.hear(us(3, new Echo(new NodeId("eu-1"), 0, 0), 90_000), SECOND, 60_000);
     assertThat(seen(SECOND).clock()).contains(clock);
     watch.hear(us(4, new Echo(new NodeId("eu-1"), 0, 0), 50_500), SECOND, 1_000);

@@ -30,10 +30,10 @@ class PreflightTest {
     // at most ten times the rate
     "1000, 100, 4000, 10000",
     "1000, 0, 4000, 10000",
-    // at least 1,000/s, whatever it does now
+    // at least 1,000/s, even when idle
     "0, 0, 4000, 1000",
     "50, 1, 4000, 1000",
-    // as much as it can already
+    // already at its limit
     "5000, 400, 400, 5000",
   })
   void node_carriesWhatLittlesLawSays_withinBounds(
@@ -53,7 +53,7 @@ class PreflightTest {
 
   @Test
   void othersThatHaveAFifthMore_canCarryIt_oneRequestLessIsTooLittle() {
-    // us: carries 4,000, has 1,000: 3,000 to spare.
+    // us: capacity 4,000, load 1,000, spare 3,000.
     Neighbour us = region("us", NOW, 1_000, WELL);
     assertThat(preflight(region("eu", NOW, 2_500, WELL), us).refusal()).isEmpty();
     Preflight refused = preflight(region("eu", NOW, 2_501, WELL), us);

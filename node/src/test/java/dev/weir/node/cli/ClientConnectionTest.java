@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ClientConnectionTest {
 
-  /** What a command waits for a node when nothing is said. */
+  /** The default connect timeout. */
   private static final Duration USUAL = ClientConfig.Connecting.DEFAULT.timeout();
 
   @Test
@@ -32,7 +32,7 @@ class ClientConnectionTest {
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(USUAL);
   }
 
-  /** Where somebody listened who is gone. */
+  /** Returns an address whose port is closed. */
   private static NodeAddress nobody() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket socket = new ServerSocket(0, 1, loopback)) {

@@ -96,7 +96,7 @@ final class CommandFixture {
     return lines;
   }
 
-  /** Stores a message of a time. */
+  /** Stores a message with the given time. */
   MessageId store(long channel, String at, String content) {
     return store(channel, MessageId.of(Instant.parse(at).toEpochMilli(), 0, 1, 0), content);
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
-/** What the verbs that read say of their answers, beside what these hold. */
+/** Tests the explanations and degradation notices of the read commands. */
 class ExplainTest {
 
   private static final NodeId OWNER = new NodeId("eu-1");

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Nodes that a test makes up, behind real ports for operators. */
+/** Fake nodes behind real admin ports. */
 final class FakeRegion implements AutoCloseable {
 
   private final Map<String, FakeOperations> nodes = new LinkedHashMap<>();
@@ -48,7 +48,6 @@ final class FakeRegion implements AutoCloseable {
     return nodes.get(name);
   }
 
-  /** Where operators reach a node. */
   String admin(String name) {
     return "127.0.0.1:" + servers.get(name).port();
   }
@@ -58,7 +57,7 @@ final class FakeRegion implements AutoCloseable {
     servers.get(name).close();
   }
 
-  /** Changes how all see one member. */
+  /** Changes one member in every node's view. */
   void change(String name, UnaryOperator<MemberView> change) {
     tell(
         members().stream()
@@ -74,7 +73,7 @@ final class FakeRegion implements AutoCloseable {
     nodes.values().forEach(node -> node.members = members);
   }
 
-  /** Gives all the same table: indexes of members. */
+  /** Sets every node's range table, given as member indexes. */
   void table(List<Integer> owners, List<Integer> standbys) {
     RangesView table =
         new RangesView(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the commands say and do when an argument is not what its user meant. */
+/** Tests how commands respond to mistyped and ambiguous arguments. */
 class MistakesTest {
 
   private static final ChannelId GENERAL = ChannelId.ofName("#général");

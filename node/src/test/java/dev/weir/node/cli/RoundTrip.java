@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Export, import into an empty node, export: of messages with every awkward value. */
+/**
+ * Exports messages with edge-case values, imports them into an empty node, and exports them again.
+ */
 final class RoundTrip {
 
   private static final List<ChannelId> CHANNELS =
@@ -41,7 +43,7 @@ final class RoundTrip {
         store(channel, new MessageId(id));
       }
     }
-    // More than a page, and more than one worker can name in a millisecond.
+    // More than a page, and more ids than one worker can generate in a millisecond.
     for (int i = 1; i <= 1_100; i++) {
       store(CHANNELS.get(1), new MessageId(i));
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Access tokens from the command line, and the options that show them. */
+/** Tests {@code weir token} and the security options. */
 class TokenVerbTest {
 
   private final CommandFixture weir = new CommandFixture();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** What only a process of its own shows: its locale, and its standard output. */
+/** Tests what needs a separate process: the locale and the real standard output. */
 final class WeirProcessTest {
   @Test
   @EnabledOnOs(OS.LINUX)

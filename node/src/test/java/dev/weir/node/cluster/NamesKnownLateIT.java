@@ -18,7 +18,9 @@ import org.jgroups.PhysicalAddress;
 import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.Test;
 
-/** Names of members get their addresses after the start, as those of Kubernetes' pods do. */
+/**
+ * Members find each other when their names resolve only after the start, as with Kubernetes pods.
+ */
 class NamesKnownLateIT {
 
   private static final int BASE_PORT = 27_000 + (int) (ProcessHandle.current().pid() % 500) * 4;

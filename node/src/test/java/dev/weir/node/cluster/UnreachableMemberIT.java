@@ -19,22 +19,21 @@ import org.jgroups.stack.IpAddress;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member that cannot be reached slows nobody down. Once one thread sent everything, and waited
- * for half a second whenever it tried to connect to the one that was cut off: a new table of owners
- * took many seconds to the others.
+ * Attempts to connect to an unreachable member, 500 ms each, must not delay messages to other
+ * members.
  */
 class UnreachableMemberIT {
 
   private static final int BASE_PORT = 29_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
   private static final int MESSAGES = 40;
 
-  /** Less than a tenth of what the tries to connect alone would take. */
+  /** Less than a tenth of the time that the connection attempts take. */
   private static final Duration SOON = Duration.ofSeconds(2);
 
   @Test
   void othersHearEachOther_whileItIsTried() throws Exception {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
-    // A kernel that has no room for another connection lets each try wait.
+    // With a full accept backlog, further connection attempts hang.
     try (ServerSocket deaf = new ServerSocket(BASE_PORT + 2, 1, loopback);
         Socket first = new Socket(loopback, deaf.getLocalPort());
         Socket second = new Socket(loopback, deaf.getLocalPort());

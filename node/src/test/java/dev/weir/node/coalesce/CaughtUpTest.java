@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a read of every region proves of this one's copies, and what it does not. */
+/** What a read of all regions proves about the local replicas. */
 class CaughtUpTest {
 
   private static final int HERE = 0;
@@ -61,7 +61,7 @@ class CaughtUpTest {
     assertThat(caughtUp.from(newest(), seen(9))).as("only older pages came after it").isEmpty();
   }
 
-  /** The first began before something that the second one came after. */
+  /** A write falls between the starts of the two reads. */
   @Test
   void readsThatOvertakeEachOther_areNotTakenForOne() {
     CaughtUp.Look first = caughtUp.look(newest(), seen(7));

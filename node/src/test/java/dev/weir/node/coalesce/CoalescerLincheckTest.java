@@ -31,24 +31,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One message before one node's coalescer is a linearizable register, also for readers without
- * tokens: who joins what another has asked is told nothing older than what had been acknowledged,
- * or told to anybody, when he came. That holds of one request; between different ones it takes
- * tokens, for those are different flights.
+ * One message behind one coalescer is a linearizable register, even for reads without tokens. A
+ * waiter never gets a value older than one already acknowledged or returned. This holds for
+ * identical requests; different requests use different flights and need tokens.
  *
- * <p>A follower is completed by the thread that leads. It waits in {@code join}, which the model
- * checker knows, so a follower whom nobody tells is found as a deadlock.
+ * <p>The leader's thread completes each waiter. Waiters block in {@code join}, so the model checker
+ * reports a forgotten one as a deadlock.
  */
 @Tag("long")
 class CoalescerLincheckTest {
 
-  /** A message whose author counts its writes; each answer has the token of its point in time. */
+  /** A message whose author field counts the writes. Each answer gets a fresh token. */
   static final class Counter implements Room {
     private final AtomicInteger writes = new AtomicInteger();
     private final AtomicLong sequence = new AtomicLong();
 
     @Override
-    @SuppressWarnings("unchecked") // A get is answered by what it found, a write by nothing.
+    @SuppressWarnings("unchecked") // The answer type matches the request.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       Answer answer = request instanceof Get ? found(writes.get()) : written();
       Receipt receipt = Receipt.of(new Token(1, 1, sequence.incrementAndGet()));
@@ -66,7 +65,7 @@ class CoalescerLincheckTest {
     }
   }
 
-  /** As in Guava and Caffeine: whoever comes joins what is under way. */
+  /** Every read joins the running one, as in Guava and Caffeine. */
   static final class Unfenced implements Room {
     private final Room next;
     private final ConcurrentMap<Request<?>, CompletableFuture<Served<Answer>>> underWay =
@@ -77,7 +76,7 @@ class CoalescerLincheckTest {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // What is under way for a request brings its answer.
+    @SuppressWarnings("unchecked") // Equal requests have the same answer type.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       if (!(request instanceof Get)) {
         return next.pass(request, call);
@@ -95,7 +94,7 @@ class CoalescerLincheckTest {
     }
   }
 
-  /** What the threads do, and what is expected of them. */
+  /** The operations under test. */
   abstract static class Register {
     private final Room room;
 
@@ -140,7 +139,7 @@ class CoalescerLincheckTest {
     }
   }
 
-  /** The same in one thread. */
+  /** The sequential specification. */
   public static final class Sequential {
     private long writes;
 

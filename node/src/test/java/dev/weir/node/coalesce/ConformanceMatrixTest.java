@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Ours gets every situation right; each known mistake is noticed. */
+/** The production design passes every scenario, and each known flaw fails at least one. */
 class ConformanceMatrixTest {
 
   @Test

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A failure in passing is not told to ten thousand readers, who would all ask again. */
+/** A transient failure must not reach ten thousand waiters, which would all retry. */
 class FailureInPassingTest {
 
   private final Tower database = new Tower();

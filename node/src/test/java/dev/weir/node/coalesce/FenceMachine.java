@@ -32,10 +32,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
 /**
- * Readers and writers at random nodes, while queries take their time, nodes lose each other's words
- * and differ about who owns the channel. After each answer it is checked whether its reader was
- * entitled to a later state of the channel, and at the end whether anybody still waits. All of it
- * happens in one thread, in the order of the dice.
+ * Runs random reads and writes on random nodes, with slow queries, lost messages and disputed
+ * ownership. Checks each answer for staleness, and finally that no request is still waiting.
+ * Single-threaded and seeded.
  */
 final class FenceMachine {
 
@@ -52,7 +51,7 @@ final class FenceMachine {
   private final List<String> story = new ArrayList<>();
   private final List<String> wrong = new ArrayList<>();
 
-  /** The state that a node's own writers have heard of: its readers need no token to see it. */
+  /** The latest state acknowledged by each node. Reads on that node must see it without a token. */
   private final Map<Member, Integer> acknowledged = new HashMap<>();
 
   private int acknowledgedAnywhere;
@@ -68,7 +67,7 @@ final class FenceMachine {
     this.ours = design instanceof OurDesign own ? Optional.of(own) : Optional.empty();
   }
 
-  /** What goes wrong first, with all that led to it; nothing, if all goes well. */
+  /** The first violation with its trace; empty if there is none. */
   static Optional<String> firstWrong(RandomGenerator dice, World.Design design) {
     FenceMachine machine = new FenceMachine(dice, design);
     for (int i = 0; i < STEPS && machine.wrong.isEmpty(); i++) {
@@ -129,7 +128,7 @@ final class FenceMachine {
         });
   }
 
-  /** What a reader brings who was in another region now and then: its own region's word holds. */
+  /** Sometimes adds a remote token. Local guarantees must still hold. */
   private Tokens withOtherRegions(Tokens sent) {
     return ours.isPresent() && dice.nextInt(4) == 0
         ? sent.and(new Token(World.HOME + 1, 90 + dice.nextInt(2), 1 + dice.nextInt(5)))
@@ -179,7 +178,7 @@ final class FenceMachine {
     return stage;
   }
 
-  /** A call that may be served past the owner, and whose caller may leave. */
+  /** A call that may bypass the owner and may be cancelled. */
   private Call call() {
     AtomicBoolean gone = new AtomicBoolean();
     callers.add(gone);
@@ -217,7 +216,7 @@ final class FenceMachine {
     return Tower.id(1 + dice.nextInt(MESSAGES));
   }
 
-  /** The query reads, or the write is kept. */
+  /** Executes the query in the store. */
   private void query(GatedStore.Pending pending) {
     if (pending.isUnread()) {
       pending.read();
@@ -235,7 +234,7 @@ final class FenceMachine {
     pending.arrive();
   }
 
-  /** The query fails; if it had been done before, a write was kept that nobody hears of. */
+  /** Fails the query. If it was already executed, a write is stored without acknowledgement. */
   private void fail(GatedStore.Pending pending) {
     tell("the store fails %s", pending.request);
     ended(pending);
@@ -278,7 +277,7 @@ final class FenceMachine {
     });
   }
 
-  /** Everything arrives; time stands still, so nobody is saved by a deadline. */
+  /** Delivers everything with the clock stopped, so no deadline can hide a stuck request. */
   private void end() {
     while (!fleet.ways.isEmpty() || !fleet.store.pending.isEmpty()) {
       pick(fleet.ways).ifPresent(this::deliver);
@@ -286,7 +285,7 @@ final class FenceMachine {
     }
     long waiting = stages.stream().filter(stage -> !stage.toCompletableFuture().isDone()).count();
     check(waiting == 0, waiting + " wait for ever");
-    // Each flight that is slow may have a second one beside it.
+    // Each slow flight may have one hedge.
     check(
         queries <= 2 * (reads + lost), queries + " queries for " + reads + " reads, lost " + lost);
     for (Coalescer coalescer : ours.map(design -> design.coalescers).orElse(List.of())) {

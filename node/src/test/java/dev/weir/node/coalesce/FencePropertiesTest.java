@@ -15,13 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Whatever happens in whatever order: no session reads backwards or misses its own writes, every
- * page is one that the channel could show, and everybody is answered. The mistakes that others have
- * made are found in the same way.
+ * In any interleaving, sessions read monotonically and see their own writes. Every page matches a
+ * state of the channel, and every request is answered. The same check finds the known flaws.
  */
 class FencePropertiesTest {
 
-  /** Of each build. */
+  /** Runs in a normal build. */
   private static final int RUNS = 1_000;
 
   private static final int LONG_RUNS = 4_000;
@@ -49,7 +48,7 @@ class FencePropertiesTest {
     }
   }
 
-  /** So few flights and followers that every limit is met now and then. */
+  /** Limits so low that each is sometimes reached. */
   private static FlightSettings anySettings(RandomGenerator dice) {
     return new FlightSettings(
         Duration.ofMillis(20 + dice.nextInt(400)),

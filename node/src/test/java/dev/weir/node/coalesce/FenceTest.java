@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who has seen something never joins what began before it. */
+/** A read never joins a flight that started before something its session has seen. */
 class FenceTest {
 
   private static final long OTHER_NODE = 8;

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Three nodes of one region before one store. Each believes what the test lets it believe about the
- * owner of the channel, and what they tell each other arrives when the test says so, or never.
+ * Three nodes of one region with one store. The test controls each node's range table and the
+ * delivery of messages between nodes.
  */
 final class Fleet {
 
@@ -30,7 +30,7 @@ final class Fleet {
 
   final GatedStore store = new GatedStore();
 
-  /** Ways of requests to another node, and of answers back. */
+  /** Requests and responses in transit between nodes. */
   final List<CompletableFuture<Void>> ways = new ArrayList<>();
 
   private final Map<NodeId, RangeTable> tables = new HashMap<>();
@@ -60,13 +60,13 @@ final class Fleet {
     return nodes.get(member.node());
   }
 
-  /** From now on a node takes another one, or itself, for the owner. */
+  /** Sets the owner in one node's range table. */
   void believe(Member node, Member owner) {
     Member standby = owner.equals(World.A) ? World.B : World.A;
     tables.put(node.node(), World.ownedBy(owner, standby));
   }
 
-  /** Something between two nodes is lost: a request, or the answer to one. */
+  /** Drops a request or response in transit. */
   static void lose(CompletableFuture<Void> way) {
     way.completeExceptionally(new WeirException(ErrorCode.CONNECTION_LOST, "lost on its way"));
   }

@@ -28,7 +28,7 @@ class FlightLimitsTest {
     assertThat(tower.refusals).containsEntry(Refusal.FULL, 1);
   }
 
-  /** Else each newcomer would begin a flight of his own, while one after the other fails. */
+  /** Otherwise each new read would lead its own flight while flights keep failing. */
   @Test
   void thoseWhoseFlightFailed_takeNobodysSeat() {
     Tower wide = new Tower(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
@@ -82,8 +82,8 @@ class FlightLimitsTest {
   }
 
   /**
-   * In a channel that is written to all the time, each write closes the flight that is under way,
-   * and the next reader needs another one. If the database is slow, they are many.
+   * Each write seals the running flight, so the next read needs a new one. With a slow database
+   * they pile up.
    */
   @Test
   void channelThatIsWrittenTo_hasNoMoreFlightsThanItMay() {
@@ -133,7 +133,7 @@ class FlightLimitsTest {
     assertThat(busy.coalescer.waiters()).isZero();
   }
 
-  /** Readers with short deadlines would else begin query after query behind one that is slow. */
+  /** Otherwise reads with short deadlines would pile up queries behind a slow one. */
   @Test
   void queryWhoseReadersHaveLeft_keepsItsPlace_untilItEnds() {
     Tower busy = new Tower(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
@@ -172,7 +172,7 @@ class FlightLimitsTest {
     return tower.queries.stream().filter(query -> query.isFor(Tower.LATEST)).toList();
   }
 
-  /** At the owner it may meet a flight that began before what was witnessed here. */
+  /** At the owner it may find a flight older than the tokens observed here. */
   @Test
   void readBeyondTheLimit_saysWhatItComesAfter() {
     Token written = tower.write();

@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** However many threads board, land, fail, seal and take over: in the end nobody is left. */
+/** Many threads join, complete, fail, seal and expire flights. No waiter is left at the end. */
 class FlightsOfManyThreadsTest {
 
   private static final int THREADS = 4;
@@ -57,7 +57,7 @@ class FlightsOfManyThreadsTest {
   /** Queries that any thread may end. */
   private final class Queries implements Room {
     @Override
-    @SuppressWarnings("unchecked") // A history is answered by a page, a write by nothing.
+    @SuppressWarnings("unchecked") // The answer type matches the request.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       CompletableFuture<Served<A>> outcome = new CompletableFuture<>();
       Answer answer = request instanceof History ? Tower.page(3, 1) : new Acknowledged();
@@ -88,7 +88,7 @@ class FlightsOfManyThreadsTest {
       }
     }
     while (endOne()) {
-      // The end of one may bring about another.
+      // Completing one query may start another.
     }
 
     assertThat(stages).allMatch(CompletableFuture::isDone);

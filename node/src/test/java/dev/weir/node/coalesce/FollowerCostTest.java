@@ -10,7 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What it takes to let one more wait, counted by the machine, whatever the answer's size. */
+/** Measures the allocation per waiter, which must not depend on the answer's size. */
 class FollowerCostTest {
 
   private static final int FOLLOWERS = 10_000;
@@ -28,7 +28,7 @@ class FollowerCostTest {
     assertThat(ofLarge).as("bytes of a follower, of a large page").isLessThanOrEqualTo(MOST_BYTES);
   }
 
-  /** Everything that joining and telling allocates, garbage included, by follower. */
+  /** Bytes allocated per waiter for joining and completion, garbage included. */
   private long measure(Page page) {
     tower.queries.clear();
     Call call = tower.call();

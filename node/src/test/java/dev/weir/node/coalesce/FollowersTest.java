@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Those who follow a channel, each from a place of his own, share few queries. */
+/** Tail reads with different cursors share few queries. */
 class FollowersTest {
 
   private static final Call NO_HURRY = Call.by(new Deadline(Long.MAX_VALUE));
@@ -118,8 +118,7 @@ class FollowersTest {
   }
 
   /**
-   * Two people page forward through old messages. Each asks for his next page as soon as he has
-   * one, so a read of followers is always under way.
+   * Two clients page forward through old messages without pause, so a tail read is always running.
    */
   @Test
   void whoeverAsksWhatIsNew_isAnswered_whileOthersPageForward() {
@@ -134,8 +133,8 @@ class FollowersTest {
   }
 
   /**
-   * After an outage many come back, each from a place of his own, all too far back for one page to
-   * hold what they missed. The first page shows that; then all read at once.
+   * After an outage, many clients are more than a page behind. The first page reveals that, and
+   * then all read concurrently.
    */
   @Test
   void thoseWhoAreFarBehind_readAtTheSameTime() {
@@ -198,7 +197,7 @@ class FollowersTest {
     }
   }
 
-  /** Each with what it would have got alone. */
+  /** Each read must get the answer it would have got alone. */
   private void assertAnswered() {
     followers.forEach((wanted, follower) -> {
       Page own = store.history(wanted, NO_HURRY).toCompletableFuture().join();

@@ -11,14 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Why a follower who was sent to a node does not gather behind a flight that this node sent on.
- * While two nodes take each other for the owner:
+ * A forwarded tail read must not wait for a flight that this node forwarded. Otherwise, while two
+ * nodes consider each other the owner:
  *
  * <ol>
- *   <li>a flight of followers leaves A for B, and one leaves B for A
- *   <li>A's comes to B, is to be served there, finds B's flight in the air, and gathers behind it
- *   <li>B's comes to A, and gathers behind A's
- *   <li>each waits for the other, until both are older than the cut-off
+ *   <li>A forwards a tail read to B, and B forwards one to A
+ *   <li>A's read arrives at B and is batched behind B's flight
+ *   <li>B's read arrives at A and is batched behind A's flight
+ *   <li>each waits for the other until the join cut-off
  * </ol>
  */
 class FollowersWaitInCirclesTest {

@@ -25,14 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A store in memory whose reads take two steps, when the test says so: they read, and much later
- * their answer arrives. What happens in between is what coalescing may hide.
+ * An in-memory store where the test controls when a read executes and when its answer arrives.
+ * Coalescing could hide a write that falls in between.
  */
 final class GatedStore implements Room {
 
   private static final Call NO_HURRY = Call.by(new Deadline(Long.MAX_VALUE));
 
-  /** A query on its way. */
+  /** A running query. */
   static final class Pending {
     final Request<?> request;
     private final Messages store;
@@ -48,7 +48,7 @@ final class GatedStore implements Room {
       return found.isEmpty();
     }
 
-    /** The query reads: from here on its answer does not change. */
+    /** Executes the query, which fixes its answer. */
     void read() {
       if (found.isEmpty()) {
         found = Optional.of(request.ask(store, NO_HURRY).toCompletableFuture().join());
@@ -70,11 +70,11 @@ final class GatedStore implements Room {
       new InMemoryStore(InstantSource.system(), () -> 0, Duration.ofMinutes(1));
   final List<Pending> pending = new ArrayList<>();
 
-  /** Whether writes take two steps as well: they are kept, and much later their writer hears it. */
+  /** Whether writes are also executed and acknowledged in separate steps. */
   boolean holdsWrites;
 
   @Override
-  @SuppressWarnings("unchecked") // The store answers what it is asked.
+  @SuppressWarnings("unchecked") // The answer type matches the request.
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
     if (!holdsWrites && !(request instanceof History || request instanceof Get)) {
       return request.ask(store, NO_HURRY).thenApply(done -> Served.of(done, Receipt.NONE));
@@ -84,13 +84,13 @@ final class GatedStore implements Room {
     return query.answer.thenApply(answer -> Served.of((A) answer, Receipt.NONE));
   }
 
-  /** All that a channel holds at this moment, newest first. */
+  /** The channel's current messages, newest first. */
   List<Message> messages(ChannelId channel) {
     History all = new History(channel, Slice.newest(), History.MAX_LIMIT);
     return store.history(all, NO_HURRY).toCompletableFuture().join().messages();
   }
 
-  /** All answers arrive, also of reads that others bring about. */
+  /** Delivers all answers, including those of reads started meanwhile. */
   void arriveAll() {
     for (int i = 0; i < pending.size(); i++) {
       pending.get(i).arrive();

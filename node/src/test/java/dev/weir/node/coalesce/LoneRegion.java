@@ -14,7 +14,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Failover with nobody to stand in: what is left of it is that reads are tried once more. */
+/** Failover without remote regions, which only retries a failed read once. */
 record LoneRegion(Region region, Room room) implements Target {
 
   static Failover before(Room origin, Ticker ticker, RetryBudget budget) {

@@ -18,35 +18,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/**
- * Coalescing in as few lines as it can be done in, with one mistake at a time that somebody has
- * made: what tells whether the tests would notice.
- */
+/** Minimal coalescing with one known flaw at a time, to prove that the tests detect each. */
 record NaiveDesign(Flaw flaw) implements World.Design {
 
-  /** The mistakes. */
+  /** The known flaws. */
   enum Flaw {
-    /** None: in one thread the short form is right. */
+    /** The minimal design, which is correct on one thread. */
     NONE,
-    /** As in Guava and Caffeine: whoever comes joins what is under way. */
+    /** Every read joins the running one, as in Guava and Caffeine. */
     NO_FENCE,
-    /** Writes close flights, but only on their own node. */
+    /** Writes seal flights only on their own node. */
     TOKENS_IGNORED,
-    /** What a node has witnessed is not demanded of the node that it asks. */
+    /** Observed tokens are not forwarded to the owner. */
     TOKENS_NOT_SENT_ON,
-    /** A read's token is the point at which it began. */
+    /** A read's token is drawn at its start. */
     TOKEN_OF_THE_START,
     /** The key lacks the limit. */
     KEY_TOO_COARSE,
-    /** A run's end drops whatever is under its key. */
+    /** A finished flight removes whichever flight has its key. */
     REMOVED_BY_KEY_ALONE,
-    /** What was told once is told again. */
+    /** Answers are cached. */
     ANSWERS_KEPT,
-    /** Nobody looks at the region of a token. */
+    /** A token's region is ignored. */
     OTHER_REGIONS_IGNORED,
-    /** What fails in passing fails everybody. */
+    /** A transient error fails all waiters. */
     ERRORS_FANNED_OUT,
-    /** Reads that were sent to be served here wait for what was sent on. */
+    /** Reads forwarded to this node wait for flights that it forwarded. */
     SENT_ON_IN_CIRCLES
   }
 
@@ -114,7 +111,7 @@ record NaiveDesign(Flaw flaw) implements World.Design {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // A request's run has its answer.
+    @SuppressWarnings("unchecked") // Equal requests have the same answer type.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       if (!(request instanceof History || request instanceof Get)) {
         return next.pass(request, call).thenApply(this::written);

@@ -1,6 +1,6 @@
 package dev.weir.node.coalesce;
 
-/** A region whose readers cannot ask any other one. */
+/** Never allows a read of all regions. */
 final class NoOtherRegion implements Everywhere {
 
   @Override

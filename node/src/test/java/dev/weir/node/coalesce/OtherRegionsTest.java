@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Who has seen another region gets what was seen there, or is told that it may be missing. */
+/** A session that has seen a remote region gets that data or a degraded answer. */
 class OtherRegionsTest {
 
   private static final Token SEEN = new Token(Tower.REGION + 1, 5, 1_700_000_000_000_000L);
@@ -166,7 +166,7 @@ class OtherRegionsTest {
     assertThat(told).containsExactly("failed after " + nanos);
   }
 
-  /** Whoever counts what waits for other regions has to see its end. */
+  /** The limit on cross-region statements must see the query complete. */
   @Test
   void readThatNobodyWaitsForAnyMore_hasItsTime() {
     Call call = database.call();

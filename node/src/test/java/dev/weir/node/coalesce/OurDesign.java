@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** The rooms of a node, as they are put together there. */
+/** The production stages, in pipeline order. */
 final class OurDesign implements World.Design {
 
   private final FlightSettings settings;

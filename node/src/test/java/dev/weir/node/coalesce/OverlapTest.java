@@ -69,7 +69,7 @@ class OverlapTest {
     assertThat(Tower.numbers(further.join().answer())).containsExactly(9L, 8L);
   }
 
-  /** Whatever a page holds of another read is what that read would have got. */
+  /** A part of a page equals the answer that the read would have got alone. */
   @Test
   void parts_areWhatTheReadsThemselvesWouldHaveBeen() {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(20_261_124L);

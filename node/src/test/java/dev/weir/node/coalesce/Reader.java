@@ -6,12 +6,12 @@ import dev.weir.messages.Tokens;
 import java.util.List;
 
 /**
- * A session with one channel, which keeps its tokens as the protocol says, and beside them, for the
- * test, the state of the channel that it has seen.
+ * A session on one channel. It keeps tokens as the protocol requires, and tracks the latest state
+ * it has seen.
  */
 final class Reader {
 
-  /** What it has seen when it asks. */
+  /** What the session had seen when it sent a request. */
   record Knowledge(Tokens tokens, int state) {}
 
   private Tokens tokens = Tokens.NONE;
@@ -21,7 +21,7 @@ final class Reader {
     return new Knowledge(tokens, state);
   }
 
-  /** An answer came that shows a state; it stands for what was known when it was asked for. */
+  /** Records an answer, whose token replaces those sent with the request. */
   void saw(int shown, Receipt receipt, Tokens known) {
     state = Math.max(state, shown);
     Token token = receipt.token().orElseThrow();

@@ -25,9 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What a design must get right, cell by cell: each level, at each place, after each kind of write,
- * while a reader who knows nothing has a read in the air that began before. And some races beside
- * them. Gives back what went wrong.
+ * The scenarios that a coalescing design must pass. They combine each read level, location and kind
+ * of write with an older running flight. Some races follow.
  */
 final class Situations {
 
@@ -62,7 +61,7 @@ final class Situations {
     this.design = design;
   }
 
-  /** What is wrong with a design; nothing, if it is good. */
+  /** The scenarios that the design fails. */
   static List<String> wrongWith(World.Design design) {
     Situations situations = new Situations(design);
     for (ReadLevel level : ReadLevel.values()) {
@@ -113,7 +112,7 @@ final class Situations {
     }
   }
 
-  /** A STRONG read across regions is the store's affair, which here knows of one region only. */
+  /** STRONG reads across regions are the store's job, and this store has one region. */
   private static boolean isUndeclared(Served<Page> served, ReadLevel level) {
     return level == ReadLevel.SESSION && served.receipt().degraded().isEmpty();
   }
@@ -146,7 +145,7 @@ final class Situations {
     ask(world, World.A, new Append(Tower.CHANNEL, OLD, 1, Body.of("old")), World.call());
     read(world, Place.SAME_NODE, World.call());
     world.home.pending.getLast().read();
-    // Arrives at the store, and nobody has heard of it yet.
+    // Stored but not yet acknowledged.
     world.home.store.append(new Append(Tower.CHANNEL, NEW, 1, Body.of("new")), World.call());
     world.home.pending.getFirst().arrive();
     if (!slow.isDone()) {
@@ -160,7 +159,7 @@ final class Situations {
     }
   }
 
-  /** Each of two nodes takes the other for the owner, and readers come to both. */
+  /** Two nodes consider each other the owner, and both get reads. */
   private void ownersOfEachOther() {
     World world = new World(design);
     world.confuse();
@@ -200,7 +199,7 @@ final class Situations {
     }
   }
 
-  /** One failure under a hundred readers. */
+  /** One failure with a hundred waiters. */
   private void failureInPassing() {
     World world = new World(design);
     List<CompletableFuture<Served<Page>>> readers = new ArrayList<>();
@@ -221,7 +220,7 @@ final class Situations {
     World world = new World(design);
     ask(world, World.A, LATEST, World.call());
     world.home.arriveAll();
-    // Written past all nodes, so that nothing is closed.
+    // Written directly to the store, so no flight is sealed.
     world.home.store.append(new Append(Tower.CHANNEL, NEW, 1, Body.of("new")), World.call());
     CompletableFuture<Served<Page>> next = ask(world, World.A, LATEST, World.call());
     world.home.arriveAll();
@@ -230,7 +229,7 @@ final class Situations {
     }
   }
 
-  /** Ends a slow flight beside its successor; the successor must go on being joined. */
+  /** An abandoned flight ends late. Its successor must stay joinable. */
   private void lateEndOfAnAbandonedFlight() {
     World world = new World(design);
     AtomicBoolean gone = new AtomicBoolean();

@@ -13,7 +13,7 @@ import dev.weir.topology.ChannelId;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** One flight that is stuck is not everybody's. */
+/** One stuck flight must not delay all reads. */
 class SlowFlightTest {
 
   private final Tower tower = new Tower();

@@ -9,15 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * Why the token of a read is the point at which it ended. Were it the one at which it began:
+ * A read's token must be drawn when it ends. If it were drawn at the start:
  *
  * <ol>
- *   <li>flight 1 begins; a write ends, so the next reader begins flight 2
- *   <li>flight 2's query reads; its answer is long under way
- *   <li>a message arrives whose writer has not heard of it yet, so it has closed nothing
- *   <li>flight 1's query, slow until now, reads that message, and flight 1 ends
- *   <li>its reader has seen the message, reads again, and brings the token of flight 1
- *   <li>flight 2 began after flight 1, so it may be joined: the message is gone again
+ *   <li>flight 1 starts; a write seals it, so the next read leads flight 2
+ *   <li>flight 2's query executes, but its answer is delayed
+ *   <li>a message is stored but not yet acknowledged, so it seals nothing
+ *   <li>flight 1's slow query reads that message and completes
+ *   <li>its session reads again with the token of flight 1
+ *   <li>flight 2 started after flight 1, so the read joins it and the message disappears
  * </ol>
  */
 class StartTokenReadsBackwardsTest {

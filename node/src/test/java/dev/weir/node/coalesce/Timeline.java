@@ -17,8 +17,8 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
- * Every state that the channel was in, one after each write, and so every answer that a read can
- * get: one from a state, whole, that is not earlier than what its reader is entitled to.
+ * The channel's state after each write. A valid answer matches one state that is no older than the
+ * session has seen.
  */
 final class Timeline {
 
@@ -32,7 +32,7 @@ final class Timeline {
     return states.size() - 1;
   }
 
-  /** A write has changed the channel, or not. */
+  /** Records the state after a write. */
   void wrote(Request<?> write, List<Message> state) {
     states.add(List.copyOf(state));
     writes.put(write, now());
@@ -43,7 +43,7 @@ final class Timeline {
     return writes.get(write);
   }
 
-  /** The first state, from one on, that answers so; empty if none does. */
+  /** The first state at or after {@code from} that yields this answer; empty if none does. */
   OptionalInt earliest(int from, Request<?> request, Answer answer) {
     for (int i = from; i < states.size(); i++) {
       if (answers(states.get(i), request, answer)) {

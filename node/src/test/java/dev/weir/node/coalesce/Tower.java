@@ -33,8 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
 /**
- * A coalescer before queries that the test ends by hand, one by one: who joins whom can be told by
- * counting them.
+ * A coalescer whose queries the test completes one by one. Counting the queries shows which reads
+ * joined.
  */
 final class Tower implements Room {
 
@@ -43,7 +43,7 @@ final class Tower implements Room {
   static final History LATEST = new History(CHANNEL, Slice.newest(), 50);
   static final long INCARNATION = 7;
 
-  /** A query that was sent and is not answered before the test says so. */
+  /** A query that waits for the test to answer it. */
   record Query(Request<?> request, Call call, CompletableFuture<Served<Answer>> outcome) {
 
     boolean isFor(Request<?> other) {
@@ -120,7 +120,7 @@ final class Tower implements Room {
     return ask(LATEST, call().after(Tokens.of(token)));
   }
 
-  /** A write that ends at once, with the token that it got. */
+  /** Completes a write and returns its token. */
   Token write() {
     CompletableFuture<Served<Acknowledged>> write = ask(append());
     Token token = land(queries.getLast(), new Acknowledged());
@@ -132,7 +132,7 @@ final class Tower implements Room {
     return new Append(CHANNEL, id(9_999), 1, Body.of("written"));
   }
 
-  /** Ends a query as this node's own store would; gives the point at which it ended. */
+  /** Completes a query as the local store would, and returns its token. */
   Token land(Query query, Answer answer) {
     Token token = new Token(REGION, INCARNATION, ++sequence);
     query.outcome.complete(Served.of(answer, Receipt.of(token)));
@@ -143,7 +143,7 @@ final class Tower implements Room {
     query.outcome.completeExceptionally(new WeirException(code, code.name()));
   }
 
-  /** A call that has a second. */
+  /** A call with a one-second deadline. */
   Call call() {
     return Call.by(new Deadline(nowNanos + 1_000_000_000));
   }

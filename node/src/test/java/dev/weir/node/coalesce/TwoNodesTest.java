@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that send reads on to each other: each gathers its own readers, the owner those of all. */
+/** Each node coalesces its own reads, and the owner coalesces those of all nodes. */
 class TwoNodesTest {
 
   private static final Member A = member("a");
@@ -99,7 +99,7 @@ class TwoNodesTest {
   @Test
   void whatOneNodeWitnessed_isDemandedOfTheOther() {
     read(A);
-    // B has heard of a write that A knows nothing of: by way of another owner, it may be.
+    // B has observed a write unknown to A, perhaps through another owner.
     Token elsewhere = new Token(Tower.REGION, 99, 5);
     CompletableFuture<Served<Page>> reader =
         nodes

@@ -25,23 +25,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * Two nodes of one region before one store, and one of another region before a store of its own, to
- * which nothing was replicated yet. The first node owns the channel.
+ * Two local nodes share one store. A remote node has its own store, with nothing replicated yet.
+ * The first node owns the channel.
  */
 final class World {
 
-  /** The rooms of a node that are put to the test. */
+  /** The stages under test. */
   interface Design {
 
-    /** The last room, which gives tokens. */
+    /** The token stamping stage. */
     Room origin(GatedStore store, int region, long incarnation, LongSupplier sequence);
 
-    /** The room before the last one, which tries again. */
+    /** The stage that retries. */
     default Room retrying(Room origin) {
       return LoneRegion.before(origin, () -> 0, new RetryBudget(10));
     }
 
-    /** The room that lets reads share. */
+    /** The coalescing stage. */
     Room sharing(Room next, int region, Whereabouts whereabouts);
   }
 
@@ -83,18 +83,18 @@ final class World {
     nodes.put(self, design.sharing(route, region, whereabouts));
   }
 
-  /** B takes itself for the owner, as A does. */
+  /** A and B both consider themselves the owner. */
   void split() {
     tables.put(B.node(), ownedBy(B, A));
   }
 
-  /** A and B each take the other for the owner; what they ask each other is long under way. */
+  /** A and B consider each other the owner, and their messages are delayed. */
   void confuse() {
     tables.put(A.node(), ownedBy(B, A));
     slow = true;
   }
 
-  /** What nodes asked each other arrives. */
+  /** Delivers the delayed messages. */
   void deliver() {
     slow = false;
     underWay.forEach(Runnable::run);

@@ -106,7 +106,7 @@ class SettingsTest {
     settings("", Map.of("WEIR_CONTACT", "x", "WEIR_JAVA_OPTS", "y"), Map.of()).check();
   }
 
-  /** A Service called "weir" kept each node from starting. */
+  /** A Service named "weir" must not keep nodes from starting. */
   @Test
   void variablesThatKubernetesMakesOfServices_areNoSettings() {
     settings(

@@ -69,7 +69,7 @@ final class EmbeddedCassandraIT {
     Member euMember = member("eu-1", "eu");
     Member usMember = member("us-1", "us");
     try (var database = EmbeddedCassandra.start(spec(euMember, usMember))) {
-      // Each serves CQL up to a second before it sees the other: their logs, read at once, tell.
+      // A member serves CQL up to a second before it sees the other, so check the logs at once.
       assertThat(timesSeenUp(euMember, usMember)).isEqualTo(1);
       assertThat(timesSeenUp(usMember, euMember)).isEqualTo(1);
       try (CqlSession eu = session(database, "eu");

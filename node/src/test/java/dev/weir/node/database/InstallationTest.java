@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a user is told when nothing was built. */
+/** Tests the error for missing jars. */
 final class InstallationTest {
   @Test
   void noJars_saysWhereItLookedAndHowToBuild(@TempDir Path home) {

@@ -80,8 +80,7 @@ final class MemberProcessTest {
 
   @Test
   void orderlyStop_leavesThePipeOpen() {
-    // After the stop signal the child watches the pipe: when it ends, it takes itself for an
-    // orphan.
+    // After SIGTERM the child watches its standard input, which must stay open.
     run(
         "exec 3<&0; trap 'timeout 0.3 cat <&3; exit $?' TERM; echo started A@7;"
             + " while :; do sleep 0.05; done");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A parent that is killed runs no shutdown hook; its databases must leave all the same. */
+/** Databases exit even if their parent is killed and runs no shutdown hook. */
 @Tag("long")
 final class OrphanIT {
   @TempDir private Path directory;

@@ -11,7 +11,7 @@ import java.net.ServerSocket;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A port that is taken is told with everything needed to free it. */
+/** The error for a port in use has everything needed to free it. */
 final class PortsTest {
   private final String address = LoopbackAddress.random(new Random());
 

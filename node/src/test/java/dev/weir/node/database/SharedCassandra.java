@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * property {@value #DIRECTORY_PROPERTY} if that is set.
  */
 public final class SharedCassandra {
-  /** Where the temporary directory is made; by default where all are. */
+  /** Names the parent of the temporary directory; the default is the system's. */
   public static final String DIRECTORY_PROPERTY = "weir.test.database.dir";
 
   private static final String MEMBER = "shared";
@@ -30,7 +30,7 @@ public final class SharedCassandra {
     this.database = database;
   }
 
-  /** The one of this JVM; the first call blocks for the start. */
+  /** Returns this JVM's database; the first call blocks while it starts. */
   public static SharedCassandra get() {
     return Holder.SHARED;
   }
@@ -63,7 +63,7 @@ public final class SharedCassandra {
     return new SharedCassandra(database);
   }
 
-  /** Killed, not stopped: nobody needs the data, and an orderly stop takes seconds. */
+  /** Kills the member, because the data is discarded and a graceful stop takes seconds. */
   private static void end(EmbeddedCassandra database, Path directory) {
     if (database.isRunning(MEMBER)) {
       database.kill(MEMBER);

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.Socket;
 import org.junit.jupiter.api.Test;
 
-/** The fixture that other rooms' tests stand on. */
+/** Tests the database fixture that other packages' tests share. */
 final class SharedCassandraIT {
   @Test
   void get_isOneRunningDatabasePerJvm() throws IOException {

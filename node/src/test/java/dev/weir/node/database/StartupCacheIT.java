@@ -12,13 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start-up cache is trained once, by one of those who need it at the same time. */
+/** Concurrent starts train the start-up cache only once. */
 @Tag("long")
 final class StartupCacheIT {
-  /**
-   * Without Cassandra's own classes, as with a class path that the JVM does not take, it is half of
-   * that.
-   */
+  /** A cache without Cassandra's classes, as from an unsupported class path, has half this size. */
   private static final long WHOLE_CACHE_BYTES = 50_000_000;
 
   @TempDir private Path cache;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** One that was let through to see, and of which nobody told how it went, is forgotten in time. */
+/** A trial read whose outcome is never reported must not block the breaker. */
 class AllRegionsTest {
 
   private static final long MILLISECOND = Duration.ofMillis(1).toNanos();

@@ -78,7 +78,7 @@ class CatchUpRepairTest {
         .join();
   }
 
-  /** Past this node, as the clients of another region write. */
+  /** Writes directly to the store, like a remote region's clients. */
   private List<MessageId> append(int count, Duration ago) {
     long millis = clocks.wall().millis() - ago.toMillis();
     List<MessageId> ids =

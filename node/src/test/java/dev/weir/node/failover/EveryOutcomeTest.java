@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever regions, probes and the operator do: each request has exactly one outcome, by its
- * deadline, second attempts stay within the budget, and in the end every place is given back.
+ * Under any behaviour of regions, probes and operators, each request has exactly one outcome by its
+ * deadline. Retries stay within the budget, and all permits are released.
  */
 class EveryOutcomeTest {
 
@@ -35,7 +35,7 @@ class EveryOutcomeTest {
     ErrorCode.TOO_MANY_REQUESTS
   };
 
-  /** A request, by when it must have ended, and how often it has. */
+  /** A request with its deadline and number of outcomes. */
   private record Sent(CompletableFuture<?> end, long deadlineNanos, AtomicInteger outcomes) {}
 
   private final List<Sent> sent = new ArrayList<>();

@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** No region is well: the better one serves, however late. */
+/** When all regions are slow, the best one still serves. */
 class EverythingSlowTest {
 
   private Stage stage = new Stage("us");
   private final Set<Stage.Asked> seen = Collections.newSetFromMap(new IdentityHashMap<>());
 
-  /** Asks 20 times a second; these regions answer after 900 ms what they were asked. */
+  /** Sends 20 requests per second. The given regions answer after 900 ms. */
   private List<CompletableFuture<?>> askFor(int seconds, Stage.FakeRegion... slow) {
     List<CompletableFuture<?>> all = new ArrayList<>();
     for (int i = 0; i < 20 * seconds; i++) {
@@ -77,7 +77,10 @@ class EverythingSlowTest {
     assertThat(failed(askFor(30, stage.us()))).isZero();
   }
 
-  /** Lets probes take so long, then asks once a second for a minute; how many reads went to us. */
+  /**
+   * Sets probe latencies, reads once per second for a minute, and counts the reads sent to {@code
+   * us}.
+   */
   private int sentAwayOfSixty(LongSupplier homeMillis, LongSupplier otherMillis) {
     stage.pulse = Stage.Pulse.SLOW;
     stage.slowMillis = homeMillis;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Where requests go, and what is told when they come to nothing. */
+/** Region selection, and the errors when no region can serve a request. */
 class FailoverTest {
 
   private static final MessageId OLD = MessageId.of(1_700_000_000_000L, 0, 0, 0);
@@ -309,7 +309,7 @@ class FailoverTest {
     assertThat(stage.us().last().request()).isSameAs(bulk);
   }
 
-  /** It needs all regions, so it fails while any of them is away: no reason to leave this one. */
+  /** It fails while any region is down, so it must not open the local breaker. */
   @Test
   void deletionOfEverythingBefore_saysNothingAboutTheRegion() {
     stage.eu.failing(ErrorCode.UNAVAILABLE);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The region that was asked first is heard, whatever the second one says or does. */
+/** The first attempt's answer counts, whatever happens to the second attempt. */
 class FirstRegionIsHeardTest {
 
   private static final FailoverSettings ONE_AT_A_TIME =
@@ -34,7 +34,7 @@ class FirstRegionIsHeardTest {
 
   private final Stage stage = new Stage("us", "ap");
 
-  /** A write that is under way in a slow home database, and was sent to the next region, too. */
+  /** A write that is slow locally and has been retried in the next region. */
   private CompletableFuture<? extends Served<? extends Answer>> slowWrite() {
     var write = stage.write();
     stage.pass(710);
@@ -43,8 +43,8 @@ class FirstRegionIsHeardTest {
   }
 
   /**
-   * Home takes 0.9 s for a write. After 0.7 s the next region was asked, and refused as overloaded;
-   * the caller heard that the outcome is unknown, and home's answer was thrown away.
+   * The local write takes 0.9 s, and the retry at 0.7 s is refused. The caller must get the local
+   * success.
    */
   @ParameterizedTest
   @EnumSource(
@@ -84,10 +84,7 @@ class FirstRegionIsHeardTest {
     assertThat(exceptionOf(write).getMessage()).contains("INVALID_ARGUMENT");
   }
 
-  /**
-   * Whoever keeps time may look at a request that is on its way to its first region. It found that
-   * nobody was asked, and sent it to another region; home was asked as well.
-   */
+  /** A tick before the first attempt must not send the request to a remote region. */
   @Test
   void requestOnItsWayToAHealthyRegion_isSentToNoOther() {
     stage.meanwhile = stage.failover::keepTime;
@@ -98,7 +95,7 @@ class FirstRegionIsHeardTest {
     assertThat(read).isCompleted();
   }
 
-  /** With nobody else to ask, keeping time failed, and was of no use to the other requests. */
+  /** The same race without remote regions must not abort the tick for other requests. */
   @Test
   void requestOnItsWay_doesNotKeepOthersFromBeingLookedAfter() {
     Stage alone = new Stage(ONE_AT_A_TIME, 1_000);

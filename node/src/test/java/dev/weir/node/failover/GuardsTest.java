@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Deadline, bulkhead, breaker, time limit, call: what refuses first tells the order. */
+/** The guards apply in order: deadline, bulkhead, breaker, time limit. */
 class GuardsTest {
 
   private static FailoverSettings places(int local, int crossRegion) {

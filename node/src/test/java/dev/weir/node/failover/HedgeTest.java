@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.messages.ErrorCode;
 import org.junit.jupiter.api.Test;
 
-/** Reads that are raced between regions. */
+/** Hedging of slow reads to a remote region. */
 class HedgeTest {
 
   private final Stage stage = new Stage("us");

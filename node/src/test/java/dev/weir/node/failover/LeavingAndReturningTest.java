@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** When this region is left, what becomes of those who wait for it, and how it comes back. */
+/** When the local breaker opens, what happens to waiting requests, and how traffic returns. */
 class LeavingAndReturningTest {
 
   private final Stage stage = new Stage("us", "ap");

@@ -30,8 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * Failover between regions that the test plays by hand, on time that only the test passes: home is
- * {@code eu}, probed as a healthy or dead database would answer.
+ * Failover with regions, probes and time under the test's control. The local region is {@code eu}.
  */
 final class Stage implements FailoverEvents {
 
@@ -39,7 +38,7 @@ final class Stage implements FailoverEvents {
   static final ChannelId CHANNEL = new ChannelId(42);
   static final History READ = new History(CHANNEL, Slice.newest(), 50);
 
-  /** What was asked of a region and is not answered before the test says so. */
+  /** An attempt that waits for the test to answer it. */
   record Asked(Request<?> request, Call call, CompletableFuture<Served<Answer>> outcome) {
 
     void succeed() {
@@ -47,7 +46,6 @@ final class Stage implements FailoverEvents {
           Served.of(request instanceof History ? Page.EMPTY : new Acknowledged(), Receipt.NONE));
     }
 
-    /** Succeeds with what may lack something. */
     void succeedDegraded() {
       Degraded degraded = new Degraded(Degraded.Reason.OTHER_REGION, HOME, 1);
       outcome.complete(
@@ -67,7 +65,7 @@ final class Stage implements FailoverEvents {
     boolean reachable = true;
     Probe probe = _ -> CompletableFuture.completedStage(true);
 
-    /** Answers at once: with success, or this. */
+    /** The error of immediate answers; empty for success. */
     Optional<ErrorCode> failure = Optional.empty();
 
     boolean answers;
@@ -127,7 +125,7 @@ final class Stage implements FailoverEvents {
     }
   }
 
-  /** How the home region's database answers probes. */
+  /** How the local database answers probes. */
   enum Pulse {
     GOOD,
     FAILING,
@@ -145,7 +143,7 @@ final class Stage implements FailoverEvents {
   LongSupplier slowMillis = () -> 900;
   int away;
 
-  /** Happens once, while the next request is on its way to its first region. */
+  /** Runs once, just before the next request's first attempt. */
   Runnable meanwhile = () -> {};
 
   long nowNanos = 1_000_000_000;
@@ -172,7 +170,7 @@ final class Stage implements FailoverEvents {
             this);
   }
 
-  /** Asked on each request's way to its first region. */
+  /** Called before each request's first attempt. */
   private int awayShare() {
     Runnable now = meanwhile;
     meanwhile = () -> {};
@@ -190,7 +188,7 @@ final class Stage implements FailoverEvents {
     };
   }
 
-  /** What happens when its time has come. */
+  /** A scheduled task. */
   private record Event(long atNanos, Runnable what) {}
 
   private final List<Event> events = new ArrayList<>();
@@ -201,7 +199,7 @@ final class Stage implements FailoverEvents {
     return answer;
   }
 
-  /** Has something happen while time passes. */
+  /** Schedules a task. */
   void after(long millis, Runnable what) {
     events.add(new Event(nowNanos + millis * 1_000_000, what));
   }
@@ -220,7 +218,7 @@ final class Stage implements FailoverEvents {
     return peers.get(1);
   }
 
-  /** Passes time, ten milliseconds after ten. */
+  /** Advances time in 10 ms ticks. */
   void pass(long millis) {
     for (long passed = 0; passed < millis; passed += 10) {
       nowNanos += 10_000_000;
@@ -229,7 +227,7 @@ final class Stage implements FailoverEvents {
     }
   }
 
-  /** A call that has so many milliseconds. */
+  /** A call with this timeout. */
   Call call(long millis) {
     return Call.by(new Deadline(nowNanos + millis * 1_000_000));
   }
@@ -254,7 +252,7 @@ final class Stage implements FailoverEvents {
     return new Append(CHANNEL, MessageId.of(1_700_000_000_000L, 0, 0, 0), 1, Body.of("hello"));
   }
 
-  /** Stops the home region's database until it is left. */
+  /** Stalls the local database until its breaker opens. */
   void leaveHome() {
     pulse = Pulse.SILENT;
     pass(1_000);

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A store in memory with a node's limits, a record of what was asked, and failures on demand. */
+/** An in-memory store with a node's limits, a request log and fault injection. */
 public final class FakeNode implements Room {
 
   private static final int MAX_CONTENT = 64 * 1024;
@@ -63,17 +63,17 @@ public final class FakeNode implements Room {
     store.purgeTombstones();
   }
 
-  /** Gives this receipt with every answer. */
+  /** Attaches this metadata to every answer. */
   public synchronized void giveReceipts(Receipt receipt) {
     this.receipt = receipt;
   }
 
-  /** How everything so far was asked, in order. */
+  /** The call options of all requests so far, in order. */
   public synchronized List<Call> calls() {
     return List.copyOf(calls);
   }
 
-  /** Answers bulk deletions {@code steps} times with a rest. */
+  /** Makes the next {@code steps} bulk deletions report a remainder. */
   public synchronized void deleteInSteps(int steps) {
     deletionSteps = steps;
   }
@@ -132,7 +132,7 @@ public final class FakeNode implements Room {
     };
   }
 
-  @SuppressWarnings("unchecked") // A page answers a history.
+  @SuppressWarnings("unchecked") // The answer to History is a Page.
   private <A extends Answer> CompletionStage<A> shortened(History history) {
     return (CompletionStage<A>)
         store
@@ -145,7 +145,7 @@ public final class FakeNode implements Room {
                     page.messages().size() == pageLimit));
   }
 
-  @SuppressWarnings("unchecked") // Progress answers a bulk deletion.
+  @SuppressWarnings("unchecked") // The answer to DeleteBulk is BulkProgress.
   private <A extends Answer> CompletionStage<A> oneStep(DeleteBulk bulk) {
     deletionSteps--;
     return (CompletionStage<A>)

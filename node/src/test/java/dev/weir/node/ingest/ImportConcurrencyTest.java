@@ -42,7 +42,7 @@ class ImportConcurrencyTest {
     private final Queue<Open> open = new ConcurrentLinkedQueue<>();
 
     @Override
-    @SuppressWarnings("unchecked") // Each request is answered by its own type.
+    @SuppressWarnings("unchecked") // Each request gets its own answer type.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       if (request instanceof AppendAll append) {
         CompletableFuture<Acknowledged> answer = new CompletableFuture<>();
@@ -57,7 +57,7 @@ class ImportConcurrencyTest {
   }
 
   @Test
-  @Timeout(60) // A node that is left without an answer would hold the test for ever.
+  @Timeout(60) // An unanswered request would hang the test.
   void requestsInFlight_areBounded_andEarlierWindowsComeFirst() throws Exception {
     SlowNode node = new SlowNode();
     Importer importer =
@@ -91,7 +91,7 @@ class ImportConcurrencyTest {
     }
   }
 
-  /** Every line is of a channel of its own. */
+  /** One channel per line. */
   private static String[] lines() {
     String[] lines = new String[LINES];
     for (int i = 0; i < LINES; i++) {

@@ -55,7 +55,7 @@ class ImportResumeTest {
     assertThat(requests).isGreaterThan(50);
   }
 
-  /** Whether the import needs more requests than these. */
+  /** Returns whether the import was interrupted before it finished. */
   private boolean interruptedAfter(int requests) {
     ImportFixture fixture = fixture();
     AtomicInteger appends = new AtomicInteger();
@@ -105,7 +105,7 @@ class ImportResumeTest {
     assertThat(stored(fixture.node)).isEqualTo(whole);
   }
 
-  /** The second one would go on where the first is, and free the first one's channels. */
+  /** The second import would resume from the first one's checkpoint and release its channels. */
   @Test
   void sameImportStartedTwice_isRefused_andTheFirstKeepsItsChannels() {
     ImportFixture first = fixture();
@@ -282,7 +282,7 @@ class ImportResumeTest {
     return stored;
   }
 
-  /** Many messages to the millisecond, several channels, some steps back. */
+  /** Several channels, many messages per millisecond, partly out of order. */
   private static byte[] randomLines(long seed) {
     Random random = new Random(seed);
     String[] lines = new String[LINES];

@@ -36,7 +36,7 @@ class ImportSourceTest {
         .isEqualTo(compressed.length);
   }
 
-  /** Each member arrives by itself: older Javas took that for the end of the stream. */
+  /** Gzip members arrive separately; older JDKs treat the gap as the end of the stream. */
   @Test
   void compressedPipeOfSeveralMembers_isReadToItsEnd() {
     List<InputStream> members = new ArrayList<>();

@@ -182,7 +182,7 @@ class ImporterTest {
     assertThat(node.messages(UBUNTU)).hasSize(500).startsWith(kept);
   }
 
-  /** One that was refused has claimed other channels until it ends. */
+  /** A rejected import keeps its other claims until it ends. */
   @Test
   void importThatHasChannels_outlastsOneThatWasRefused() {
     AtomicInteger claims = new AtomicInteger();
@@ -199,7 +199,7 @@ class ImporterTest {
     assertThat(claims).hasValue(3);
   }
 
-  /** Of two that claim a channel at the same moment, both may be refused at first. */
+  /** Two simultaneous claims may both be rejected at first. */
   @Test
   void claimOfAChannelWithDeletions_isRepeatedToo() {
     String[] lines = chat(10);
@@ -219,7 +219,7 @@ class ImporterTest {
     assertThat(claims).hasValue(2);
   }
 
-  /** A claim that is repeated may meet that of an import which is just being refused. */
+  /** A repeated claim could collide with that of a rival that is being rejected. */
   @Test
   void channelWithDeletions_isClaimedOnce() {
     String[] lines = chat(100);
@@ -236,7 +236,7 @@ class ImporterTest {
     assertThat(node.asked(ImportChannels.class)).hasSize(1);
   }
 
-  /** Nodes of older versions left nothing but a tombstone. */
+  /** Older nodes write only a tombstone, and no deletion log. */
   @Test
   void deletionThatNobodyNoted_isToldAllTheSame() {
     String[] lines = chat(700);
@@ -260,7 +260,7 @@ class ImporterTest {
     assertThat(again.added()).isZero();
   }
 
-  /** Times in seconds: each file has a first message of each second. */
+  /** With times in whole seconds, both files produce the same ids. */
   @Test
   void secondImportOfAChannel_isRefusedWhileTheFirstRuns() {
     String[] lines = new String[2_000];

@@ -18,7 +18,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** After a minute of silence another import may have the channels, also if this one comes back. */
+/** An import loses its channels after a minute without a heartbeat, even if it continues later. */
 class SilentImportTest {
 
   private static final Duration LONG = Duration.ofSeconds(90);
@@ -26,7 +26,7 @@ class SilentImportTest {
   @TempDir private Path folder;
   private final ImportFixture fixture = new ImportFixture();
 
-  /** The place in the file is told before the next write: that must not make up for the pause. */
+  /** The progress report before the next write must not revive the lease. */
   @Test
   void importThatWasPausedForLong_writesNoMore() {
     fixture.options = fixture.options.withWindowLines(1).withConcurrency(1);
@@ -59,7 +59,7 @@ class SilentImportTest {
     assertThat(tries).hasValue(1);
   }
 
-  /** The region is being upgraded, or goes back to the version before. */
+  /** Happens during a rolling upgrade or a rollback. */
   @Test
   void importThatMeetsAnOlderNodeOnTheWay_goesOn() {
     fixture.options = fixture.options.withWindowLines(1).withConcurrency(1);

@@ -20,7 +20,7 @@ final class PatientAppenderTest {
 
   private static final int LINES = 20_000;
 
-  /** Standard error whose reader stands still until told otherwise. */
+  /** An output that blocks until the test releases it. */
   private static final class Terminal extends AppenderBase<ILoggingEvent> {
 
     private final CountDownLatch reads = new CountDownLatch(1);

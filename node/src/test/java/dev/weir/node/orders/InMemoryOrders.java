@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A table of orders without a database; it can be made to fail. */
+/** An in-memory override store that can be made to fail. */
 public final class InMemoryOrders implements OrderTable {
 
   private Orders kept = Orders.NONE;
   private boolean dead;
 
-  /** From now on it answers, or does not. */
+  /** Switches failures on or off. */
   public synchronized void die(boolean now) {
     dead = now;
   }

@@ -45,7 +45,7 @@ class OrdersTest {
     assertThat(of(later).newerThan(of(later))).isEmpty();
   }
 
-  /** Whoever hears what in which order, and however often: in the end all obey the same. */
+  /** All nodes converge, in whatever order and however often they merge. */
   @RepeatedTest(200)
   void merging_isTheSameInAnyOrder_andHoweverOften(RepetitionInfo repetition) {
     Random random = new Random(repetition.getCurrentRepetition());
@@ -90,7 +90,7 @@ class OrdersTest {
                 new Order.Evacuate(
                     List.of(1 + random.nextInt(3), 50), Duration.ofSeconds(random.nextInt(3)));
           };
-      // Few revisions: equals must be decided, too.
+      // Few distinct revisions, so that ties occur.
       orders.add(order(random.nextBoolean() ? "eu" : "us", random.nextInt(4), what));
     }
     return Orders.of(orders);

@@ -21,19 +21,19 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * A talk with an ownership machine of twelve ranges, as text. What it puts into the map is in the
- * map and seen at once, unless the map is deaf.
+ * Drives an ownership machine with twelve ranges from a text script. Its writes reach the map at
+ * once, unless the script says {@code deaf}.
  *
  * <pre>
  *   &gt; ready                    this node announces itself
  *   &gt; view a b 2c [merged]     incarnations, the coordinator first; 2c is the second of node c
- *   &gt; card b [phase] [seen=7b] another node's card is in the map
- *   &gt; table 7@b b c            another node's table is in the map, of these owners
- *   &gt; lose table               the map has no table any more
- *   &gt; lose cards               the map has only this node's card any more
- *   &gt; deaf / hears             puts do not reach the map / do again
- *   &gt; drain / restart          this node is asked to
- *   &gt; +500ms                   time goes by
+ *   &gt; card b [phase] [seen=7b] a peer's record appears in the map
+ *   &gt; table 7@b b c            a peer's table with these owners appears in the map
+ *   &gt; lose table               the map loses the table
+ *   &gt; lose cards               the map loses the peers' records
+ *   &gt; deaf / hears             writes are lost / arrive again
+ *   &gt; drain / restart          this node changes its phase
+ *   &gt; +500ms                   time passes
  * </pre>
  */
 final class Dialogue {
@@ -66,7 +66,7 @@ final class Dialogue {
     machine = new OwnershipMachine(settings, EU, this.node, 1, nowNanos);
   }
 
-  /** Replays the lines that begin with {@code >}, and gives back all that was said. */
+  /** Runs the lines that start with {@code >} and returns the transcript. */
   static String replay(String text) {
     List<String> lines = text.lines().toList();
     Dialogue dialogue = new Dialogue(lines.get(0).substring("node ".length()));

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is put into the map waits while a member is cut off and not yet suspected. Once a card that
- * waited so held up the table of the view without that member, for seconds.
+ * A write to the map blocks until an unreachable member is suspected. A blocked member record must
+ * not delay the next table.
  */
 class HeldUpPutsTest {
 
@@ -86,7 +86,7 @@ class HeldUpPutsTest {
     assertThat(map.tables).contains(planned.get(0)).doesNotContain(planned.get(1));
   }
 
-  /** By a merge, after which there is always another table. */
+  /** Triggers a merge, which always produces a new table. */
   private Epoch planAnother() {
     Epoch before = epoch();
     map.merge();
@@ -102,7 +102,7 @@ class HeldUpPutsTest {
     return ownership.table().orElseThrow().epoch();
   }
 
-  /** Where puts wait while it is closed. */
+  /** Blocks writes while closed. */
   private static final class Gate {
 
     private final AtomicInteger waiting = new AtomicInteger();
@@ -132,7 +132,7 @@ class HeldUpPutsTest {
     }
   }
 
-  /** The map of one node, whose puts can be held. */
+  /** A single-node map whose writes can be blocked. */
   private static final class HoldingMap implements SharedMap {
 
     private final Gate cards = new Gate();

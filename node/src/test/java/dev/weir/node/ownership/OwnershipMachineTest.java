@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Talks with the machine, reviewed as text: what it answers stands in the files beside this class,
- * and a change of it is a change of behaviour. {@code -Dweir.dialogues=write} writes them anew.
+ * Compares the machine's behaviour with the transcripts in the test resources. {@code
+ * -Dweir.dialogues=write} rewrites them.
  */
 class OwnershipMachineTest {
 

@@ -12,8 +12,8 @@ import org.infinispan.remoting.transport.Address;
 import org.junit.jupiter.api.Test;
 
 /**
- * The last view told is the newest one. Once a node that joined just then was told of, and after it
- * the view without him: he got no ranges until the next one came or went.
+ * The last view delivered is the newest. Otherwise a node that joins during start-up would get no
+ * ranges until the next view change.
  */
 class ViewsTest {
 

@@ -127,7 +127,7 @@ class RouteTest {
     assertThat(writeRefusedBy(ErrorCode.DRAINING, refusal)).isEqualTo(refusal);
   }
 
-  /** What becomes of a write that fails so at the owner, and so at the standby. */
+  /** The final error of a write that fails with these codes at owner and standby. */
   private static ErrorCode writeRefusedBy(ErrorCode owner, ErrorCode standby) {
     Asking asking =
         (node, request, call) -> {
@@ -176,7 +176,7 @@ class RouteTest {
         self.node(), here(), this::here, asking.peers(), () -> Optional.of(table), ways::add);
   }
 
-  /** Peers as a lambda: an interface's generic method cannot be one. */
+  /** Allows a lambda, which cannot implement a generic method. */
   private interface Asking {
     CompletionStage<? extends Answer> ask(NodeId node, Request<?> request, Call call);
 

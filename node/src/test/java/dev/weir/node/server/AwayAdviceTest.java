@@ -14,7 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Answers of a region whose operators ask clients to use other ones. */
+/** Responses of an evacuated region advise clients to use other regions. */
 class AwayAdviceTest {
 
   @Test

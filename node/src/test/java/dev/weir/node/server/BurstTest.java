@@ -31,15 +31,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a client sends in a pause of the node is read by and by: a database that answers on the
- * thread that reads would else be given all of it at once, and most of it refused.
+ * Requests that pile up during a pause are read gradually. Otherwise most would be refused before
+ * the event loop reads any database response.
  */
 class BurstTest {
 
   private static final int REQUESTS = 1_000;
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  /** Answers as a database does, whose answers are read by the thread that reads the requests. */
+  /** Answers on the event loop that reads the requests, as the database driver does. */
   private static final class Database implements Room {
 
     private final CountDownLatch pause = new CountDownLatch(1);
@@ -47,7 +47,7 @@ class BurstTest {
     private final AtomicInteger most = new AtomicInteger();
 
     @Override
-    @SuppressWarnings({"unchecked", "rawtypes"}) // All ask for one message.
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Every request is a Get.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       sleepThroughThePause();
       most.accumulateAndGet(underWay.incrementAndGet(), Math::max);

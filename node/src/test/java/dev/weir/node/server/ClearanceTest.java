@@ -129,7 +129,7 @@ class ClearanceTest {
     assertServes(other, get(1), new Found(Optional.empty()));
   }
 
-  /** The connection stays: nobody reconnects because of a token. */
+  /** Renewing a token needs no reconnect. */
   @Test
   void expired_isRefused_untilANewOneIsBrought() throws Exception {
     AtomicReference<Payload> current =

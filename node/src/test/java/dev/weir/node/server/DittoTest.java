@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What several requests of one connection get in a row is written once, if the client can read it.
+ * Consecutive identical answers on one connection are written once, if the client supports that.
  */
 class DittoTest {
 
@@ -172,7 +172,7 @@ class DittoTest {
     return asked;
   }
 
-  /** Answers them without letting the connection's thread do anything in the meantime. */
+  /** Answers all requests in one event loop task. */
   private static void together(List<FakeMessages.Asked> asked, List<Shared<Answer>> answers) {
     CompletableFuture.runAsync(
             () -> {

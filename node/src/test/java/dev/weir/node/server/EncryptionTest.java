@@ -96,7 +96,7 @@ class EncryptionTest {
         .hasMessageContaining(why);
   }
 
-  /** Fails soon: each try ends at once, and the client would go on trying. */
+  /** Shortens timeouts, because the client would keep retrying. */
   private static ClientConfig hurried(ClientConfig config) {
     ClientConfig.Connecting usual = ClientConfig.Connecting.DEFAULT;
     return config.withConnecting(
@@ -114,7 +114,7 @@ class EncryptionTest {
     assertServes(door.connect(door.config(door.authority.issue("peer", true))));
   }
 
-  /** Many frames of all sizes at once: records and frames end where they like. */
+  /** Frames of all sizes, so that TLS record boundaries fall anywhere. */
   @Test
   void everything_arrives_whateverItsSize() throws Exception {
     WeirClient client = door.connect(door.config(door.authority.issue("peer", true)));
@@ -148,7 +148,7 @@ class EncryptionTest {
     return Message.created(ID, number, Body.of(("%04d".formatted(number)).repeat(number * 17)));
   }
 
-  /** Their bytes are made once: encryption must leave them as they are. */
+  /** Encryption must not modify the shared bytes. */
   @Test
   void answerForMany_isWhatEachGets() throws Exception {
     WeirClient client = door.connect(door.config(door.authority.issue("peer", true)));
@@ -219,9 +219,7 @@ class EncryptionTest {
     assertThat(door.messages.waiting()).isZero();
   }
 
-  /**
-   * A node is a client of its peers, and of other regions: its certificate lets it ask anything.
-   */
+  /** A node's certificate grants all permissions at peers and in remote regions. */
   @Test
   void nodes_askEachOther_andOtherRegions() throws Exception {
     Authority.Leaf own = door.authority.issue("eu-2", true);
@@ -265,7 +263,7 @@ class EncryptionTest {
     }
   }
 
-  /** The whole way from one authority to the next, with a client that never notices. */
+  /** A full CA rotation is invisible to the client. */
   @Test
   void authorities_areReplaced_andNobodyIsDropped() throws Exception {
     WeirClient before = door.connect(door.config(door.authority.issue("peer", true)));
@@ -292,7 +290,7 @@ class EncryptionTest {
     assertNotConnected(() -> door.connect(hurried(door.config())), "PKIX path");
   }
 
-  /** A connection outlives the certificate that it began with by no request, and loses none. */
+  /** No request is served on an expired certificate, and none is lost. */
   @Test
   void certificateThatExpires_isReplaced_andNothingFails() throws Exception {
     Instant until = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(4);
@@ -303,7 +301,7 @@ class EncryptionTest {
     assertServes(client);
   }
 
-  /** A key and its certificate are two files: between the two writes nothing fits. */
+  /** Key and certificate do not match between the writes of their two files. */
   @Test
   void halfReplaced_leavesWhatWasThere() throws Exception {
     Path key = directory.resolve("node.key");

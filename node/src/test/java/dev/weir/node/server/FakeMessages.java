@@ -29,7 +29,7 @@ final class FakeMessages implements Room {
       stage.complete(served);
     }
 
-    /** Tells the caller where it wants to be told, as flights do; waits until it was. */
+    /** Completes the request on the caller's thread, as flights do, and waits for that. */
     void tell(Served<Answer> served) {
       try {
         CompletableFuture.runAsync(() -> serve(served), call.caller().thread()).join();
@@ -61,7 +61,7 @@ final class FakeMessages implements Room {
     return next;
   }
 
-  /** The next request; empty once none will come any more. */
+  /** The next request; empty once {@code over} is true. */
   Optional<Asked> takeUnless(BooleanSupplier over) throws InterruptedException {
     Asked next = null;
     while (next == null && !over.getAsBoolean()) {

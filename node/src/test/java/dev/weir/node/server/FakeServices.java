@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
-/** What a server offers in tests: whatever messages and names they like, and one lease. */
+/** Server services for tests, with a given handler and id generator and one fixed lease. */
 final class FakeServices {
 
   static final Reply.Leased LEASED =

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is kept of the beginning of a frame. */
+/** Memory retained for a partial frame. */
 class FrameReaderTest {
 
   private static final MessageId ID = MessageId.of(1_700_000_000_000L, 0, 1, 1);
@@ -56,7 +56,9 @@ class FrameReaderTest {
     assertThat(memory.metric().usedHeapMemory()).isZero();
   }
 
-  /** The megabyte would stay, and count for nobody, until the next frame is whole. */
+  /**
+   * Otherwise a megabyte would stay allocated, outside any budget, until the next frame completes.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5, 20})
   void fewBytesBehindALargeFrame_doNotKeepItsBuffer(int few) {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** A client of a {@link HandFedServer}, which reads as many bytes as it has room for. */
+/** A client of {@link HandFedServer} that reads a limited number of bytes. */
 final class HandFedClient implements FarEnd {
 
   final HandFedConnection connection;
@@ -46,7 +46,7 @@ final class HandFedClient implements FarEnd {
     return this;
   }
 
-  /** Reads on, if it did not. */
+  /** Resumes reading, up to this many bytes. */
   void reads(int bytes) {
     room = bytes;
     connection.hasRoom();
@@ -69,7 +69,7 @@ final class HandFedClient implements FarEnd {
     closed++;
   }
 
-  /** What was heard whole since the last time. */
+  /** The complete frames received since the last call. */
   List<ResponseFrame> answers() {
     List<ResponseFrame> answers = new ArrayList<>();
     heard.flip();

@@ -27,9 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Connections that are fed by hand behave as those of sockets do, when somebody turns the wheel.
- */
+/** In-memory connections behave like socket connections. */
 class HandFedServerTest {
 
   private static final MessageId ID = MessageId.of(1_700_000_000_000L, 0, 1, 1);

@@ -23,7 +23,7 @@ class HandshakesTest {
     handshakes.close();
   }
 
-  /** A client that has waited for long gives up soon: the latest one has the most time left. */
+  /** The newest client has the most time left. */
   @Test
   void latestClient_isFirst_andOneThatHasLeftCostsNothing() {
     CountDownLatch begun = new CountDownLatch(1);

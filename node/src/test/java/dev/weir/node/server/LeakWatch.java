@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails the run of this module's tests if any of them lost a buffer that was not released. Found by
- * JUnit itself; Netty watches every buffer, which the build's arguments ask for.
+ * Fails the module's test run if any test leaked a buffer. JUnit loads it automatically; the build
+ * makes Netty track every buffer.
  */
 public final class LeakWatch implements BeforeAllCallback {
 
@@ -46,7 +46,7 @@ public final class LeakWatch implements BeforeAllCallback {
     }
   }
 
-  /** Has Netty tell of buffers that nobody can release any more. */
+  /** Makes Netty report unreachable buffers that were not released. */
   static void search() throws InterruptedException {
     for (int round = 0; round < ROUNDS; round++) {
       collectGarbage();
@@ -56,12 +56,12 @@ public final class LeakWatch implements BeforeAllCallback {
     }
   }
 
-  /** Forgets leaks that were expected; whether there were any. */
+  /** Removes expected leaks, and returns whether there were any. */
   static boolean forget(Predicate<String> expected) {
     return LEAKS.removeIf(expected);
   }
 
-  /** Returns when what was garbage before has come to the queues that wait for it. */
+  /** Returns once existing garbage has reached its reference queues. */
   private static void collectGarbage() throws InterruptedException {
     ReferenceQueue<Object> queue = new ReferenceQueue<>();
     WeakReference<Object> sentinel = new WeakReference<>(new Object(), queue);

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.buffer.ByteBufAllocator;
 import org.junit.jupiter.api.Test;
 
-/** What watches all other tests can find something. */
+/** The leak detector finds a deliberate leak. */
 class LeakWatchTest {
 
   private static final String HINT = "lost on purpose";

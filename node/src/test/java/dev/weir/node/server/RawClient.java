@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
 
-/** A client that sends what it is told, byte for byte, and blocks for what comes back. */
+/** A blocking client that sends exact bytes. */
 final class RawClient implements AutoCloseable {
 
   private final Socket socket;
@@ -34,11 +34,7 @@ final class RawClient implements AutoCloseable {
     out = socket.getOutputStream();
   }
 
-  /**
-   * A client that was welcomed.
-   *
-   * @param features that its HELLO names
-   */
+  /** Connects and completes HELLO with these features. */
   static RawClient welcomed(NodeAddress address, Feature... features) throws IOException {
     RawClient client = new RawClient(address);
     Query hello = new Query.Hello(1, 1, Payload.EMPTY, "raw");

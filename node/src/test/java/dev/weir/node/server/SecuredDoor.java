@@ -30,7 +30,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
-/** A server with a certificate that asks for access tokens or certificates, and its clients. */
+/** A TLS server that requires access tokens or certificates, and its clients. */
 final class SecuredDoor implements AutoCloseable {
 
   static final Duration LONG = Duration.ofSeconds(60);
@@ -47,7 +47,7 @@ final class SecuredDoor implements AutoCloseable {
   final NodeAddress address;
   private final List<WeirClient> clients = new ArrayList<>();
 
-  /** A door whose clients must say HELLO, and something, within these times. */
+  /** Starts a server with these HELLO and idle timeouts. */
   SecuredDoor(Path directory, Duration hello, Duration idle) throws IOException {
     this.directory = directory;
     this.authority = new Authority(directory, "ca");
@@ -78,7 +78,7 @@ final class SecuredDoor implements AutoCloseable {
     this.address = server.start();
   }
 
-  /** A client that trusts the node's authority, and proves nothing. */
+  /** A client that trusts the node's CA and has no credentials. */
   ClientConfig config() {
     return ClientConfig.of(List.of(address)).withTls(Tls.trusting(authority.certificate()));
   }
@@ -87,7 +87,7 @@ final class SecuredDoor implements AutoCloseable {
     return config().withCredentials(token);
   }
 
-  /** One that a certificate proves. */
+  /** A client with a certificate. */
   ClientConfig config(Authority.Leaf own) {
     return config()
         .withTls(
@@ -100,7 +100,7 @@ final class SecuredDoor implements AutoCloseable {
     return client;
   }
 
-  /** For channels 0 to 99, from a minute ago. */
+  /** A token for channels 0 to 99, valid since a minute ago. */
   Payload token(String id, Duration left, Role... roles) {
     Instant now = Instant.now();
     String text =

@@ -109,8 +109,7 @@ class SharedAnswersTest {
         asked.tell(shared);
         expected.put(channelOf(asked.request()), new Reply.Answered(shared.answer(), receipt));
       }
-      // A reader may be told a moment after it was served, and shares only while the whole is
-      // there.
+      // Responses may be written later, and share bytes only until the answer is closed.
       for (int i = 0; i < readers; i++) {
         for (int id = 1; id <= each; id++) {
           ResponseFrame frame = client(i).receive();
@@ -268,7 +267,7 @@ class SharedAnswersTest {
     return clients.get(number);
   }
 
-  /** The bytes that are made of it, as the first reader would make them. */
+  /** Encodes the answer as the first response would. */
   private static ByteBuf bytesOf(Whole whole) {
     return whole
         .use(answer -> EncodedMessages.of(answer, ByteBufAllocator.DEFAULT), EncodedMessages::bytes)

@@ -16,14 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** An answer for many needs two buffers, and there is memory for one. */
+/** A shared answer needs two buffers, and only one can be allocated. */
 class ShortMemoryTest {
 
   private static final int READERS = 100;
 
   private final OneBuffer memory = new OneBuffer();
 
-  /** Gives a buffer, has no memory for the next one, and so on. */
+  /** Fails every second allocation. */
   private static final class OneBuffer extends AbstractByteBufAllocator {
 
     private final List<ByteBuf> given = new ArrayList<>();

@@ -11,7 +11,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One blocked thread among others is noticed, and so is that it is free again. */
+/** The watchdog detects one blocked thread, and its recovery. */
 class SignsOfLifeTest {
 
   private static final Duration HOUR = Duration.ofHours(1);

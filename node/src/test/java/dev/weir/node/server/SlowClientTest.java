@@ -38,9 +38,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Clients that send a request or read their answers slowly, or never: what they cost is bounded.
- */
+/** Clients that send or read slowly, or not at all, use bounded memory. */
 class SlowClientTest {
 
   private static final int KB = 1_000;
@@ -81,7 +79,7 @@ class SlowClientTest {
     return nanos;
   }
 
-  /** Time passes, and the server works whenever it wants to. */
+  /** Advances time and runs the server's due tasks. */
   private void pass(Duration time) {
     long end = nanos + time.toNanos();
     while (server.leftNanos() <= end - nanos) {
@@ -91,7 +89,7 @@ class SlowClientTest {
     nanos = end;
   }
 
-  /** So many requests, each of which is answered by a page of its own. */
+  /** Sends requests and answers each with a separate page. */
   private void ask(HandFedClient client, int requests) throws InterruptedException {
     for (int id = 1; id <= requests; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
@@ -213,7 +211,7 @@ class SlowClientTest {
     assertThat(client.closed).isEqualTo(1);
   }
 
-  /** So little that the connection counts as writable, and so was never looked at. */
+  /** The answer is so small that the connection stays writable. */
   @Test
   void clientThatTakesNothingOfOneAnswer_isCutOff() throws Exception {
     HandFedClient client = new HandFedClient(server).welcomed();
@@ -227,7 +225,7 @@ class SlowClientTest {
     assertThat(client.closed).isEqualTo(1);
   }
 
-  /** The head of an answer that others get as well fills the buffer before its messages come. */
+  /** A shared answer's head fills the buffer before its messages are written. */
   @Test
   void drainingNode_closesBehindTheLastAnswer_notWithinIt() throws Exception {
     HandFedClient client = new HandFedClient(server).welcomed();
@@ -249,7 +247,7 @@ class SlowClientTest {
     assertThat(client.closed).isEqualTo(1);
   }
 
-  /** It would wait for ever: the server does not read a client for whom answers wait. */
+  /** It would wait forever, because the server does not read from a client with a backlog. */
   @Test
   void clientWhoseAnswersCannotBeEncoded_isCutOff() throws Exception {
     SpeakerTest.Memory memory = new SpeakerTest.Memory();
@@ -276,7 +274,7 @@ class SlowClientTest {
     return door.group().iterator().next();
   }
 
-  /** With TLS a connection is told that its buffer is full one task later. */
+  /** With TLS, the writability event comes one task later. */
   @Test
   void bufferThatHasJustFilled_isNoReasonToCutOff() throws Exception {
     HandFedClient client = new HandFedClient(server).welcomed();
@@ -294,7 +292,7 @@ class SlowClientTest {
     assertThat(client.closed).isZero();
   }
 
-  /** Whenever the server looks, an answer of the same size has been written and not sent. */
+  /** At each check, a new answer of the same size is written but not flushed. */
   @Test
   void clientThatTakesEverythingAtOnce_isNotCutOff() throws Exception {
     HandFedClient client = new HandFedClient(server).welcomed();
@@ -341,7 +339,7 @@ class SlowClientTest {
     assertThat(messages.take().request()).isInstanceOf(Append.class);
   }
 
-  /** The server does not read while too many requests are under way. */
+  /** The server does not read while too many requests are in flight. */
   @Test
   void timeInWhichTheServerDidNotRead_isNotTheClients() throws Exception {
     HandFedClient client = new HandFedClient(server).welcomed();
@@ -366,7 +364,7 @@ class SlowClientTest {
     assertThat(client.answers()).extracting(ResponseFrame::id).containsExactly(1L, 99L);
   }
 
-  /** All that came during a pause of the process lies there unread when it goes on. */
+  /** Bytes that arrive during a process pause are still unread when it ends. */
   @Test
   void pauseOfTheProcess_isNotTheClients() {
     HandFedClient client = new HandFedClient(server).welcomed();

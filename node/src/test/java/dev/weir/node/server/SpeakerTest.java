@@ -32,10 +32,10 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a connection says when there is no memory left to say it. */
+/** Writing responses when buffer allocation fails. */
 class SpeakerTest {
 
-  /** Gives no more buffers once it is empty. */
+  /** Fails allocations while {@code empty} is set. */
   static final class Memory extends AbstractByteBufAllocator {
 
     boolean empty;

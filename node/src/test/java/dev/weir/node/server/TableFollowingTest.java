@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that follow the range table, and those that lease numbers. */
+/** Range table subscriptions and worker leases. */
 class TableFollowingTest {
 
   private final WeirServer server =

@@ -25,39 +25,37 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** What a server keeps for each request that waits: many may, and for nothing but one answer. */
+/** Measures the server's memory per waiting request, since many may wait for one answer. */
 class WaitingCostTest {
 
   private static final int REQUESTS = 50_000;
   private static final int WARM_UP = 5_000;
   private static final Duration LONG = Duration.ofSeconds(60);
 
-  /** Beside what the rest of the process may come to keep meanwhile. */
+  /** Allows for other allocations in the process. */
   private static final int NOISE = 10;
 
-  /** With when it began, for the measure of how long it took. */
+  /** Includes the start time for latency metrics. */
   private static final int MOST_BYTES = 116;
 
   private static final int TRIES = 3;
 
   private final AtomicInteger asked = new AtomicInteger();
 
-  /** One stage for all, which nobody completes. */
+  /** Returns one shared future that never completes. */
   private final Room never =
       new Room() {
         private final CompletableFuture<Served<Answer>> stage = new CompletableFuture<>();
 
         @Override
-        @SuppressWarnings({"unchecked", "rawtypes"}) // It never has an answer of any type.
+        @SuppressWarnings({"unchecked", "rawtypes"}) // The future never completes.
         public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
           asked.incrementAndGet();
           return (CompletionStage) stage;
         }
       };
 
-  /**
-   * What else the process keeps meanwhile is measured as well, so it is measured anew if need be.
-   */
+  /** Repeats the measurement if needed, because other allocations distort it. */
   @Test
   void waiting_isCheap() throws Exception {
     long each = bytesEach();

@@ -307,7 +307,7 @@ class WeirServerTest {
             .ifPresent(asked -> asked.answer(new Found(Optional.of(large))));
       }
     } catch (SocketException e) {
-      // The server was quicker than this loop: what is tested.
+      // The server closed the connection first, as expected.
     }
     await().until(() -> server.door().connections() == 0);
   }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Buckets tile all time, and what remembers them forgets what it must. */
+/** Buckets cover all time without gaps, and their caches expire in time. */
 final class BucketTest {
 
   private static final dev.weir.topology.ChannelId CHANNEL = new dev.weir.topology.ChannelId(7);
@@ -38,7 +38,7 @@ final class BucketTest {
         .allSatisfy(id -> assertThat(Bucket.of(id).number()).isBetween(-2_546, 2_546));
   }
 
-  /** A bucket that may be marked empty must have been forgotten for half a day. */
+  /** A bucket must leave the cache 12 hours before cleanup may remove it. */
   @Test
   void knownBucket_isForgottenLongBeforeItMayBeMarkedEmpty() {
     SettableWall wall = new SettableWall(Instant.ofEpochMilli(new Bucket(400).endUnixMillis()));

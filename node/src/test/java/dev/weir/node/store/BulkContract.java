@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Many messages at once: appended, deleted; and the list of all channels. */
+/** Bulk appends, bulk deletions and the channel list. */
 public interface BulkContract {
 
   StoreSubject subject();

@@ -3,7 +3,7 @@ package dev.weir.node.store;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The CQL store keeps the contract, on a real database. */
+/** Runs the store contract against a real database. */
 final class CqlStoreIT implements StoreContract {
 
   private static final SettableWall WALL = CqlStores.wall();

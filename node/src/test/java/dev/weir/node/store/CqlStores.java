@@ -10,14 +10,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** Stores on the one database that the tests of this JVM share, in one keyspace. */
+/** Opens stores on the database and keyspace that this JVM's tests share. */
 final class CqlStores {
 
   static final String KEYSPACE = "store_test";
 
   private CqlStores() {}
 
-  /** The defaults, with patience for a machine that is busy. */
+  /** The defaults, with a longer timeout for busy machines. */
   static StoreSettings settings() {
     return settings(SharedCassandra.get().host(), SharedCassandra.get().port(), KEYSPACE);
   }
@@ -39,13 +39,13 @@ final class CqlStores {
         settings, wall, System::nanoTime, events, Loops.start("weir-store-test"), registry);
   }
 
-  /** Sessions beside those of a store, for a look at its tables. */
+  /** Separate sessions for inspecting a store's tables. */
   static Sessions sessions(StoreSettings settings) {
     return Sessions.open(
         settings.connection(), Loops.start("weir-store-test"), new SimpleMeterRegistry());
   }
 
-  /** A wall clock for a test class of its own, days away from the border of two buckets. */
+  /** A new clock, set days away from a bucket boundary. */
   static SettableWall wall() {
     return new SettableWall(Instant.parse("2026-06-06T12:00:00Z"));
   }

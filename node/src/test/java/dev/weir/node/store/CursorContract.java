@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How pages continue: every message exactly once, in order, in both directions, for ever. */
+/** Cursors return every message exactly once and in order, in both directions. */
 public interface CursorContract {
 
   StoreSubject subject();
@@ -49,7 +49,7 @@ public interface CursorContract {
     }
   }
 
-  /** Through the id and below it, whether or not the page got there. */
+  /** The older cursor passes through the id, whether or not the page reached it. */
   @Test
   default void sinceContinues_inBothDirectionsWithoutGapOrRepetition() {
     List<MessageId> oldestFirst = manyOldestFirst();
@@ -121,7 +121,7 @@ public interface CursorContract {
     }
   }
 
-  /** An id of the future as a bound must not become a cursor that waits for the future. */
+  /** A bound in the future must not produce a cursor in the future. */
   @Test
   default void newerCursorOfAPageFromTheFuture_followsThePresent() {
     MessageId first = subject().append(subject().idAgo(Duration.ofMinutes(5), 0));

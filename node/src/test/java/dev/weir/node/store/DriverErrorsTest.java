@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** Trap 15: what the driver's errors say about a write, and about a read. */
+/** The translation of driver errors for writes and reads. */
 final class DriverErrorsTest {
 
   private static final Node NODE =
@@ -93,7 +93,7 @@ final class DriverErrorsTest {
     assertRead(new InvalidQueryException(NODE, "Undefined column name x"), ErrorCode.INTERNAL);
   }
 
-  /** A cluster of two that had just started refused a node for good. */
+  /** Schema propagation in a newly started cluster must not fail a node permanently. */
   @Test
   void tableThatOneMemberDoesNotKnowYet_isWaitedFor() {
     OpeningFailure opening =
@@ -159,7 +159,10 @@ final class DriverErrorsTest {
     assertThat(DriverErrors.asksForLess(new OverloadedException(NODE))).isFalse();
   }
 
-  /** One page on a busy ScyllaDB became 17 reads: its replicas fail without a reason. */
+  /**
+   * Overloaded ScyllaDB replicas fail without a reason. Treating that as tombstones multiplies the
+   * reads.
+   */
   @Test
   void readFailureWithoutAReason_isOverload_notTombstones() {
     ReadFailureException busy = new ReadFailureException(NODE, LEVEL, 0, 1, 1, false, Map.of());

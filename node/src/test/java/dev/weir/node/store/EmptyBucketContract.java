@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Trap 18: what a store remembers about empty times must never hide a message. */
+/** Skipping empty buckets never hides a message. */
 public interface EmptyBucketContract {
 
   StoreSubject subject();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Trap 18: a bucket that a read found empty leaves the index, but never with a message in it. */
+/** Cleanup removes empty buckets from the index, and never one that holds a message. */
 final class EmptyMarkHidesInsertIT {
 
   private static final SettableWall WALL = CqlStores.wall();
@@ -76,15 +76,15 @@ final class EmptyMarkHidesInsertIT {
   }
 
   /**
-   * The race, in order:
+   * The race:
    *
    * <ol>
    *   <li>a read finds the bucket empty
-   *   <li>an insert lands: index entry and message
-   *   <li>the mark of the read is applied, as of the read's start
+   *   <li>an append writes a message and its index entry
+   *   <li>cleanup deletes the entry, dated at the read's start
    * </ol>
    *
-   * Dated when it is applied, the mark would hide the message for ever.
+   * Dated at step 3, the deletion would hide the message permanently.
    */
   @Test
   void insertBetweenReadAndMark_staysVisible() {
@@ -110,9 +110,8 @@ final class EmptyMarkHidesInsertIT {
   }
 
   /**
-   * A request takes longer than clocks may differ: 10 s for each batch. The last of six batches is
-   * for a bucket that a reader finds empty before. The bucket's index entry was written with the
-   * first batches, so the reader's mark hid the messages.
+   * Six batches take 10 s each, and a reader finds the last one's bucket still empty. An index
+   * entry sent with the first batch would lose against the cleanup.
    */
   @Test
   void bulkThatTakesLongerThanTheClockDrift_staysVisible() {
@@ -150,7 +149,7 @@ final class EmptyMarkHidesInsertIT {
             Stream.concat(Stream.of(recent), old.reversed().stream()).toList());
   }
 
-  /** That the two tests before can fail: a mark dated later does hide the bucket. */
+  /** Control for the tests above: a later deletion timestamp does hide the bucket. */
   @Test
   void markDatedAfterTheInsert_wouldHideIt() {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
@@ -209,7 +208,7 @@ final class EmptyMarkHidesInsertIT {
     assertThat(EVENTS.count(StoreEvent.CONFIRMING_READ)).isZero();
   }
 
-  /** A purge takes its buckets out of the index itself; no read has to find out. */
+  /** A range deletion removes its buckets from the index without waiting for a read. */
   @Test
   void purgedBuckets_leaveTheIndexAtOnce() {
     List<MessageId> ids = new ArrayList<>();

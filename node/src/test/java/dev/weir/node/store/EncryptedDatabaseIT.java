@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A database that takes no connection without TLS, nor without a certificate. */
+/** A database that requires TLS and a client certificate. */
 class EncryptedDatabaseIT {
 
   private static final String PASSWORD = "changeit";
@@ -60,7 +60,7 @@ class EncryptedDatabaseIT {
         ("{enabled: true, optional: false, require_client_auth: true, store_type: PKCS12, keystore:"
                 + " '%s', keystore_password: %s, truststore: '%s', truststore_password: %s}")
             .formatted(store(keys, "keys"), PASSWORD, store(trusted, "trusted"), PASSWORD);
-    // The certificates are for 127.0.0.1, where other databases may have Cassandra's own ports.
+    // The certificates name 127.0.0.1, where Cassandra's default ports may be in use.
     Member member = new Member("db", "127.0.0.1", freePort(), freePort(), "eu", "r1");
     database =
         EmbeddedCassandra.start(
@@ -143,7 +143,7 @@ class EncryptedDatabaseIT {
     open(settings);
   }
 
-  /** Its port takes connections, and nothing reads them yet. */
+  /** The port accepts connections but does not respond yet. */
   @Test
   void databaseThatSaysNothingYet_isNoMistakeOfTheSettings() throws Exception {
     Tls tls = trusting(authority);

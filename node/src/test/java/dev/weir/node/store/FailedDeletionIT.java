@@ -13,8 +13,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * "Delete everything before" that failed was kept for imports all the same: the deletion said that
- * it may be done, and every later import into the channel stored nothing.
+ * A failed range deletion must not record its bound, or later imports would skip the messages below
+ * it.
  */
 final class FailedDeletionIT {
 

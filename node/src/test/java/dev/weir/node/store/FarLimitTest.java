@@ -61,7 +61,7 @@ class FarLimitTest {
     assertThat(enterAll()).isEqualTo(4);
   }
 
-  /** A burst of readers, minutes after a short outage at whose end nobody had asked. */
+  /** A burst of reads follows a short outage and a period of little traffic. */
   @Test
   void fewAnswersAfterAnOutage_letABurstInAgain() {
     for (int i = 0; i < 10; i++) {

@@ -9,14 +9,14 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Another address of a database, until it is closed. */
+/** Forwards TCP connections to a database, which gives it a second address. */
 final class Forwarder implements AutoCloseable {
 
   private final ServerSocket door;
   private final InetSocketAddress database;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  /** One that listens at this address; at any port if it is 0. */
+  /** Port 0 picks a free port. */
   Forwarder(InetAddress address, int port, InetSocketAddress database) {
     this.database = database;
     try {
@@ -51,7 +51,7 @@ final class Forwarder implements AutoCloseable {
         to) {
       var _ = from.getInputStream().transferTo(to.getOutputStream());
     } catch (IOException _) {
-      // One end is gone, and the other is to notice.
+      // Closing both sockets propagates the disconnect.
     }
   }
 

@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Trap 13: a write from the far future would eat later ones. Stores are given a drift of 60 s. */
+/**
+ * Writes dated in the future are rejected, because they would hide later ones. The allowed drift is
+ * 60 s.
+ */
 public interface FutureTimeContract {
 
   Duration BEYOND = Duration.ofSeconds(61);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The database does no more for a reader that is gone; what a writer asked for is done. */
+/** Cancellation stops a read, but not a write. */
 final class GoneCallerIT {
 
   private static final SettableWall WALL = CqlStores.wall();
@@ -83,7 +83,7 @@ final class GoneCallerIT {
     assertThat(EVENTS.partitionReads()).isOne();
   }
 
-  /** Not even what was read is answered: nobody would get it. */
+  /** No partial page is returned either. */
   @Test
   void callerGoneAfterABucket_hasTheNextOneNotRead() {
     subject.refuses(
@@ -119,7 +119,7 @@ final class GoneCallerIT {
     assertThat(subject.get(id)).isEmpty();
   }
 
-  /** A call of somebody who is gone once so many partitions were read. */
+  /** A call that is cancelled after this many partition reads. */
   private Call goneAfter(int reads) {
     return subject.call().with(() -> EVENTS.partitionReads() >= reads);
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Leases of which those with even numbers lack a quorum of replicas, and so does a scan. */
+/** A lease table in which even worker numbers and full scans lack a quorum. */
 record HalfDeadLeases(LeaseTable table) implements LeaseTable {
 
   @Override

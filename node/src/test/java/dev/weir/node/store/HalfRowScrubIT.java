@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Trap 11: what an edit left of a deleted message is removed in time, and nothing else is. */
+/** Orphan edits are eventually removed, and nothing else is. */
 final class HalfRowScrubIT {
 
   private static final SettableWall WALL = CqlStores.wall();

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** A channel belongs to one running import, and what was deleted is known to the next one. */
+/** A channel belongs to one running import, and imports see earlier deletions. */
 public interface ImportContract {
 
   StoreSubject subject();
@@ -124,7 +124,7 @@ public interface ImportContract {
         .isEqualTo(new ImportDeletions(Optional.of(high), List.of()));
   }
 
-  /** Its bucket is in no index yet when everything is deleted. */
+  /** The message's bucket is not indexed yet when the deletion runs. */
   @Test
   default void messageWrittenByAnImport_afterEverythingBeforeWasDeleted_staysAway() {
     into(running(), MessageId.MIN);
@@ -141,7 +141,7 @@ public interface ImportContract {
         .containsExactly(kept, bound);
   }
 
-  /** The one that is refused leaves no claim behind. */
+  /** The rejected import leaves no claim behind. */
   @Test
   default void importThatHasAChannel_isNotDisturbedByOneThatIsRefused() {
     UUID first = running();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Imports beside deletions, and beside nodes with other clocks. */
+/** Imports with concurrent deletions and skewed node clocks. */
 final class ImportRacesIT {
 
   private static final SettableWall WALL = new SettableWall(Instant.now());
@@ -34,7 +34,7 @@ final class ImportRacesIT {
     sessions.close();
   }
 
-  /** The last word of an import went through a node whose clock is 5 s ahead, its end did not. */
+  /** The last heartbeat goes through a node whose clock is 5 s ahead; the release does not. */
   @Test
   void importThatEndsAtANodeWithASlowerClock_givesItsChannelsBackAtOnce() {
     try (CqlStore store = CqlStores.open(CqlStores.settings(), WALL, StoreEvents.NONE)) {
@@ -63,8 +63,8 @@ final class ImportRacesIT {
   }
 
   /**
-   * The import has written, and asked whether everything below was deleted, before the deletion
-   * said so; but after the deletion had read in which buckets there are messages.
+   * The import writes and reads the bound after the deletion's index read, but before the deletion
+   * records the bound.
    */
   @Test
   void messageOfAnImport_thatADeletionPassesOnTheWay_isDeleted() {

@@ -3,7 +3,7 @@ package dev.weir.node.store;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The in-memory store keeps the contract. */
+/** Runs the store contract against the in-memory store. */
 final class InMemoryStoreTest implements StoreContract {
 
   private final SettableWall wall = new SettableWall(Instant.parse("2026-06-01T12:00:00Z"));

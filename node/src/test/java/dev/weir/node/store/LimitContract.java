@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Traps 16 and 19: what a page may cost is bounded, and pages that end early continue. */
+/** The cost of a page is bounded, and partial pages can be continued. */
 public interface LimitContract {
 
   int LARGE_BYTES = 64 * 1024;

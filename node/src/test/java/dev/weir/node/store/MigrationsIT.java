@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** How a store finds, makes and refuses its schema. */
+/** Schema creation, migration and version checks. */
 final class MigrationsIT {
 
   private final SettableWall wall = CqlStores.wall();

@@ -13,14 +13,14 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Keyspaces that hold other tables than they should, and too few replicas. */
+/** Keyspaces with missing or foreign tables, or too few replicas. */
 class MissingTablesIT {
 
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
   private final SettableWall wall = CqlStores.wall();
 
-  /** Four tables were made beside it, and the first step was taken for done. */
+  /** No table may be created, and no step recorded. */
   @Test
   void tableOfAnotherProgram_isNamed_andNothingChanged() {
     StoreSettings settings = settings("foreign");
@@ -42,7 +42,7 @@ class MissingTablesIT {
     open(settings).close();
   }
 
-  /** Many programs call their own history so. */
+  /** Many programs have a table called schema_migrations. */
   @Test
   void historyOfAnotherProgram_isNamed() {
     StoreSettings settings = settings("foreign_history");

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** Random writes in random order, compared with the plainest possible model. */
+/** Compares random writes with a simple reference model. */
 public interface ModelContract {
 
-  /** A seed to repeat a failure with. */
+  /** Sets the seed, to reproduce a failure. */
   String SEED_PROPERTY = "weir.test.seed";
 
   StoreSubject subject();
 
-  /** How many writes; stores that answer slowly take fewer. */
+  /** The number of writes; slow stores use fewer. */
   default int modelWrites() {
     return 2_000;
   }

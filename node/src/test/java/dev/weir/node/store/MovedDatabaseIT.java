@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** A database that is lost, and returns elsewhere under the same name. */
+/** A database that returns at another address under the same host name. */
 class MovedDatabaseIT {
 
   private static final String NAME = "database.example";

@@ -13,16 +13,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Trap 18, of reads that do not ask the index: what a node remembers of a channel's newest bucket
- * may have become wrong in any way, and no message is missed.
- */
+/** A read that skips the index misses no message, however wrong its hint is. */
 final class NewestBucketHidesNothingIT {
 
   private static final Duration BUCKET = Duration.ofDays(10);
   private static final SettableWall WALL = CqlStores.wall();
 
-  /** So many that all strangers are taken for busy ones. */
+  /** Enough busy channels that unknown channels are assumed to be busy. */
   private static final int BUSY = 60;
 
   private static CqlStore store;
@@ -55,7 +52,7 @@ final class NewestBucketHidesNothingIT {
     assertThat(subject.ids(Slice.newest(), 10)).isEqualTo(all.subList(15, 25));
   }
 
-  /** A channel that was never read is taken for one like those before it, and is not. */
+  /** An unknown channel is wrongly assumed to be busy. */
   @Test
   void idleChannel_amongManyBusyOnes_isReadWhole() {
     List<StoreSubject> busy =
@@ -92,7 +89,7 @@ final class NewestBucketHidesNothingIT {
     assertThat(subject.ids(Slice.since(before.getFirst()), 10)).containsExactly(late);
   }
 
-  /** Another node's clock is ahead, and so are its messages: in a bucket that is none yet here. */
+  /** A node with a fast clock writes into the next bucket. */
   @Test
   void messageFromBeyondTheBorder_isSeenBeforeTheBorderIsReached() {
     Instant border =

@@ -59,7 +59,7 @@ public interface PageContract {
     assertThat(subject().ids(Slice.before(new MessageId(Long.MIN_VALUE)), 3)).isEmpty();
   }
 
-  /** The trap: `&gt; X LIMIT n` on a newest-first table gives the newest n. */
+  /** A naive {@code > X LIMIT n} on a newest-first table would return the newest n. */
   @Test
   default void after_isTheEarliestAboveTheIdStillNewestFirst() {
     List<MessageId> newestFirst = someNewestFirst();
@@ -109,7 +109,7 @@ public interface PageContract {
         .isEqualTo(newestFirst.subList(newestFirst.size() - 2, newestFirst.size()));
   }
 
-  /** Ids count down from 2015 below zero; the oldest real messages are of 2004. */
+  /** Ids before 2015 are negative. */
   @Test
   default void messagesFromBefore2015_sortAndPageLikeOthers() {
     List<MessageId> oldestFirst = new ArrayList<>();

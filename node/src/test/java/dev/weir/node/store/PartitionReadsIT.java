@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What reads and writes cost the database, counted. */
+/** Counts the statements that reads and writes cost. */
 final class PartitionReadsIT {
 
   private static final int MAX_BUCKET_READS = 6;
@@ -42,7 +42,7 @@ final class PartitionReadsIT {
     EVENTS.forget();
   }
 
-  /** The first read of a channel asks the present bucket beside the index, whatever that says. */
+  /** A channel's first read always prefetches the current bucket. */
   private void readOnce() {
     EVENTS.forget();
     subject.page(Slice.newest(), 1);
@@ -131,7 +131,7 @@ final class PartitionReadsIT {
     assertThat(EVENTS.partitionReads()).isEqualTo(2);
   }
 
-  /** Part of a bucket without messages says nothing of the rest. */
+  /** An empty range does not prove that its bucket is empty. */
   @Test
   void bucketReadDownToAnId_isNotTakenForEmpty() {
     MessageId old = subject.append(subject.idAgo(Duration.ofDays(100), 0));
@@ -159,14 +159,14 @@ final class PartitionReadsIT {
     assertThat(EVENTS.partitionReads()).isOne();
   }
 
-  /** What a quorum of the only region acknowledged, a quorum of it has. */
+  /** With one region, a quorum read sees every acknowledged write. */
   @Test
   void strongReadOfOneRegion_takesAQuorum() {
     assertThat(store.spansRegions()).isFalse();
     assertThat(store.consistency(ReadLevel.STRONG)).isEqualTo("LOCAL_QUORUM");
   }
 
-  /** Trap 19: one read that fans out to hundreds took a whole cluster down. */
+  /** Unbounded fan-out of one read can overload a whole cluster. */
   @Test
   void sparseHistory_isCappedAndSaysSo() {
     List<MessageId> oldestFirst = new ArrayList<>();
@@ -185,7 +185,7 @@ final class PartitionReadsIT {
     EVENTS.forget();
     Page around = subject.page(Slice.around(oldestFirst.get(20)), 50);
     assertThat(around.partial()).isTrue();
-    // above the message, its own bucket is read for nothing
+    // the upward scan reads the message's own bucket and finds nothing
     assertThat(around.messages()).hasSize(MAX_BUCKET_READS - 1);
     assertThat(EVENTS.count(StoreEvent.BUCKET_READ)).isEqualTo(MAX_BUCKET_READS);
   }
@@ -199,7 +199,7 @@ final class PartitionReadsIT {
     assertThat(EVENTS.count(StoreEvent.INDEX_WRITE)).isEqualTo(5);
   }
 
-  /** An import of a bucket costs a write per batch and one for the index, not one a message. */
+  /** A bucket costs one write per batch and one for the index. */
   @Test
   void importOfABucket_isWrittenInBatches() {
     List<MessageId> ids = new ArrayList<>();

@@ -25,12 +25,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Writes at random, and keeps the plainest model of what must come of it: a message is there if it
- * was appended and never deleted, and says what its latest edit says.
+ * Issues random writes and tracks a reference model. A message exists if it was appended and never
+ * deleted, and has the body of its latest edit.
  */
 final class RandomWrites {
 
-  /** What must have become of a message. */
+  /** The expected state of a message. */
   private static final class Fate {
     boolean appended;
     boolean deleted;
@@ -42,9 +42,7 @@ final class RandomWrites {
   private final Random random;
   private final NavigableMap<MessageId, Fate> fates = new TreeMap<>();
 
-  /**
-   * Never to be appended: their deletion, or the removal of their lone edit, may have come first.
-   */
+  /** Ids that must not be appended, because a deletion or a scrub may have come first. */
   private final Set<MessageId> late = new HashSet<>();
 
   private final List<MessageId> pool = new ArrayList<>();
@@ -68,7 +66,7 @@ final class RandomWrites {
     }
   }
 
-  /** Runs so many writes; how many comparisons were made. */
+  /** Runs the writes and returns the number of comparisons. */
   int run(int writes) {
     int compared = 0;
     for (int i = 1; i <= writes; i++) {

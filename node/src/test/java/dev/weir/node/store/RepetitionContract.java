@@ -13,10 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Traps 15 and 28: a write whose outcome is unknown is sent again, and has the effect of one; an
- * append that is repeated after its deletion does not bring the message back.
- */
+/** Writes are idempotent, and an append retried after a deletion does not restore the message. */
 public interface RepetitionContract {
 
   StoreSubject subject();

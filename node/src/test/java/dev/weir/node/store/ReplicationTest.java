@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** When another data centre may have acknowledged what ours does not have. */
+/** Which replication settings span data centres. */
 final class ReplicationTest {
 
   private static final String BY_DATA_CENTRE =

@@ -50,7 +50,7 @@ final class ScanBordersTest {
     assertThat(borders.first(CHANNEL, other, Direction.DOWN)).isEqualTo(other);
   }
 
-  /** A walk that forgot its latest border would fail there again, and never get further. */
+  /** Without its latest split point, a scan would fail at the same place forever. */
   @Test
   void latestBorder_isNeverTheOneForgotten() {
     for (long border = 2_000; border > 1_000; border--) {

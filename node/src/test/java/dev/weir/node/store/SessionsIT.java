@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Which thread speaks with the database. */
+/** Which thread executes a statement. */
 class SessionsIT {
 
   private static final Loops LOOPS = Loops.start("weir-sessions-test");

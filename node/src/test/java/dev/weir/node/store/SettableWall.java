@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A wall clock that stands until it is moved. */
+/** A wall clock that only the test advances. */
 public final class SettableWall implements InstantSource {
 
   private final AtomicReference<Instant> now;

@@ -1,10 +1,6 @@
 package dev.weir.node.store;
 
-/**
- * What every store keeps: inherited by the tests of each. One part for each trap that stores have
- * fallen into before (numbered as in the design's list of hazards), and parts for pages, bulk
- * operations and contents.
- */
+/** The tests that every store must pass, with one interface per topic. */
 public interface StoreContract
     extends UpsertContract,
         TieContract,

@@ -33,10 +33,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The store that a contract test is about, a channel of its own in it, and words to use both. */
+/** A store under test, a fresh channel in it, and shorthand for requests. */
 public final class StoreSubject {
 
-  /** No channel is used by two tests, also where a database outlives them. */
+  /** Starts at random, so that tests share no channel even in a reused database. */
   private static final AtomicLong NEXT_CHANNEL =
       new AtomicLong(ThreadLocalRandom.current().nextLong() >>> 1);
 
@@ -48,7 +48,6 @@ public final class StoreSubject {
   private final Ticker ticker;
   private final ChannelId channel;
 
-  /** A channel of its own in this store. */
   public StoreSubject(Messages store, SettableWall wall, Ticker ticker) {
     this(store, wall, ticker, new ChannelId(NEXT_CHANNEL.getAndIncrement()));
   }
@@ -60,7 +59,7 @@ public final class StoreSubject {
     this.channel = channel;
   }
 
-  /** The same channel, asked at another store. */
+  /** The same channel through another store. */
   public StoreSubject at(Messages other) {
     return new StoreSubject(other, wall, ticker, channel);
   }
@@ -85,17 +84,15 @@ public final class StoreSubject {
     return Call.by(new Deadline(ticker.nanos() - 1));
   }
 
-  /** An id of so long ago. */
   public MessageId idAgo(Duration ago, int sequence) {
     return MessageId.of(wall.millis() - ago.toMillis(), 0, 0, sequence);
   }
 
-  /** An id of a moment. */
   public static MessageId idAt(String instant, int sequence) {
     return MessageId.of(Instant.parse(instant).toEpochMilli(), 0, 0, sequence);
   }
 
-  /** What a test's message says: a function of its id, so that any mix-up shows. */
+  /** A body derived from the id, so that any mix-up shows. */
   public static Body bodyOf(MessageId id) {
     return Body.of("message " + id);
   }
@@ -159,7 +156,7 @@ public final class StoreSubject {
     return id;
   }
 
-  /** So many messages, a second apart, the first one {@code ago}; oldest first. */
+  /** Appends messages one second apart, starting {@code ago}. Returns them oldest first. */
   public List<MessageId> appendSome(int count, Duration ago) {
     List<MessageId> ids = new ArrayList<>();
     for (int i = 0; i < count; i++) {
@@ -176,12 +173,12 @@ public final class StoreSubject {
     ask(new Delete(channel, id, atMicros));
   }
 
-  /** Deletes a millisecond after the id's own. */
+  /** Deletes with a timestamp 1 ms after the id's time. */
   public void delete(MessageId id) {
     delete(id, id.unixMicros() + 1_000);
   }
 
-  /** Deletes everything below {@code id}, in as many requests as it takes; how many. */
+  /** Deletes everything below {@code id} and returns the number of requests. */
   public int deleteBelow(MessageId id, long atMicros) {
     Optional<DeleteBulk> rest =
         Optional.of(new DeleteBulk(channel, new DeleteBulk.Before(id), atMicros));

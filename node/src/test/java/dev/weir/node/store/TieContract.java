@@ -11,8 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Trap 12: on equal timestamps a deletion beats a value, and of two values the same one wins on
- * every replica: the one with the greater bytes, its length first.
+ * On equal timestamps a deletion beats a value. Of two values the greater bytes win, length first.
  */
 public interface TieContract {
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Trap 16, on a database of its own that gives up on few tombstones; at last, without it. */
+/** Reads from a dedicated database with a low tombstone limit. The last test stops the database. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TombstoneOverwhelmIT {
 
@@ -100,7 +100,7 @@ final class TombstoneOverwhelmIT {
     assertThat(pages).isBetween(2, 20);
   }
 
-  /** What was learnt about a bucket spares the next request the failures. */
+  /** Remembered split points spare the next request the failures. */
   @Test
   @Order(3)
   void laterReads_doNotFailAgain() {
@@ -114,8 +114,8 @@ final class TombstoneOverwhelmIT {
   }
 
   /**
-   * The bucket of the present ends in the future. Pages that are cut walk on through time in which
-   * nothing is yet; a cursor that had run ahead would skip what is written there.
+   * The current bucket ends in the future. A partial page's cursor must not advance there, or it
+   * would skip new messages.
    */
   @Test
   @Order(4)
@@ -134,7 +134,7 @@ final class TombstoneOverwhelmIT {
         try {
           page = follower.page(next, 50);
         } catch (WeirException e) {
-          // both reads failed: the next ones ask for less
+          // both reads failed; the next ones use smaller ranges
           assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
           continue;
         }
@@ -149,7 +149,7 @@ final class TombstoneOverwhelmIT {
     }
   }
 
-  /** Cut before it met a message, while it was still in the part of the bucket that is to come. */
+  /** The scan stops in the future part of the bucket, before finding a message. */
   @Test
   @Order(5)
   void latestPageThatWasCutInTheFuture_isFollowedFromThePast() {
@@ -166,7 +166,7 @@ final class TombstoneOverwhelmIT {
         try {
           page = reader.page(Slice.newest(), 50);
         } catch (WeirException e) {
-          // both reads failed: the next ones ask for less
+          // both reads failed; the next ones use smaller ranges
           assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
           continue;
         }
@@ -203,7 +203,7 @@ final class TombstoneOverwhelmIT {
             new Get(channel, id),
             new Append(channel, id, 1, Body.of("x")),
             new Delete(channel, id, id.unixMicros() + 1))) {
-      // a request that meets the breaking connection has another outcome than the later ones
+      // a request in flight while the connection breaks gets a different error
       org.awaitility.Awaitility.await()
           .atMost(Duration.ofSeconds(20))
           .untilAsserted(() -> subject.refuses(ErrorCode.UNAVAILABLE, request));

@@ -45,8 +45,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two regions, each with a replica of its own, and then one without the other. What a region missed
- * while it was away is not handed to it later, so that it stays missing.
+ * Two regions with one replica each, of which one fails. Hinted handoff is off, so missed writes
+ * stay missing.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
@@ -82,7 +82,7 @@ final class TwoRegionsIT {
     database.close();
   }
 
-  /** Two coordinators that make a table at the same moment would make two, were its id random. */
+  /** With random table ids, concurrent coordinators would create two tables. */
   @Test
   @Order(1)
   void nodesOfTwoRegionsStartedAtOnce_makeOneSchema() {
@@ -119,8 +119,8 @@ final class TwoRegionsIT {
   }
 
   /**
-   * What another region acknowledged may be missing here. While it cannot be asked, nothing is
-   * taken for empty or deleted; reads and writes go on.
+   * While a remote region is down, cleanup stops, because that region may hold unreplicated writes.
+   * Reads and writes continue.
    */
   @Test
   @Order(3)
@@ -211,7 +211,7 @@ final class TwoRegionsIT {
     assertThat(here.ids(Slice.since(new MessageId(id.value() - 1)), 5)).containsExactly(id);
   }
 
-  /** What a region has not heard of cannot be deleted there: the deletion fails, or finds it. */
+  /** A range deletion either finds buckets that only the remote region knows, or fails. */
   @Test
   @Order(6)
   void deletionOfEverythingBefore_needsEveryRegion_andFindsWhatOnlyAnotherHas() {
@@ -238,7 +238,7 @@ final class TwoRegionsIT {
         .untilAsserted(() -> assertThat(there.get(old)).isEmpty());
   }
 
-  /** The hints are lost, and no reader has a token of the region that stood in. */
+  /** The hints are lost, and no reader has a session token of the failover region. */
   @Test
   @Order(7)
   @Tag("longest")
@@ -281,8 +281,8 @@ final class TwoRegionsIT {
   }
 
   /**
-   * Until the database of this region believes that the other one is away. Before that it keeps
-   * writes for it on the wire, and they arrive when it is back.
+   * Waits until the local database marks the remote one as down. Until then it queues writes and
+   * delivers them on reconnect.
    */
   private static void awaitKnownToBeAway() {
     var everywhere =

@@ -10,10 +10,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/**
- * "Delete everything before" left out a bucket whose index entry had not arrived: the message came
- * later, and stayed.
- */
+/** A range deletion also covers a bucket whose index entry has not arrived yet. */
 final class UnheardOfBucketIT {
 
   private static final SettableWall WALL = CqlStores.wall();
@@ -35,7 +32,7 @@ final class UnheardOfBucketIT {
     store.close();
   }
 
-  /** An append that is under way: neither the message nor its bucket's entry is there yet. */
+  /** The append is in flight: neither the message nor its index entry is stored. */
   @Test
   void messageThatArrivesAfterTheDeletion_staysDeleted() {
     MessageId underWay = subject.idAgo(Duration.ofSeconds(2), 0);

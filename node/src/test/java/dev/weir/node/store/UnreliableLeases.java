@@ -13,10 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 
-/**
- * A table of leases in memory, as a database behind a bad network: changes are made late and in any
- * order, answers get lost, and what is read is old.
- */
+/** An in-memory lease table with delayed and reordered changes, lost responses and stale reads. */
 final class UnreliableLeases implements LeaseTable {
 
   private final RandomGenerator random;
@@ -27,7 +24,7 @@ final class UnreliableLeases implements LeaseTable {
     this.random = random;
   }
 
-  /** Has one of the things under way happen, if there is any. */
+  /** Runs one random pending action, if any. */
   void step() {
     if (!underWay.isEmpty()) {
       underWay.remove(random.nextInt(underWay.size())).run();

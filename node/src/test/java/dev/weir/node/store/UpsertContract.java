@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Traps 11, 14 and 17: every write is an upsert whose columns win one by one; times are the
- * writers', never the database's; deletions outlive late writers.
+ * Every write is an upsert, resolved per column by the writer's timestamp. Deletions beat late
+ * writes.
  */
 public interface UpsertContract {
 
@@ -130,10 +130,7 @@ public interface UpsertContract {
     }
   }
 
-  /**
-   * An import may bring the edits of old messages before the messages. The edits' times are old
-   * then, which must not make them look like what is left of deleted messages.
-   */
+  /** An import may deliver an old edit before its message. Its age must not get it scrubbed. */
   @Test
   default void oldEditReadBeforeItsMessageArrives_isKept() {
     MessageId id = StoreSubject.idAt("2013-02-02T02:02:02Z", 3);
@@ -148,7 +145,7 @@ public interface UpsertContract {
     assertThat(subject().ids(Slice.newest(), 10)).containsExactly(other, id);
   }
 
-  /** Trap 14: were rows dated by the database's clock, this deletion would lie before them. */
+  /** With database-assigned timestamps, this deletion would lose against the append. */
   @Test
   default void deletionDatedLongAgo_deletesWhatWasWrittenNow() {
     MessageId id = subject().append(StoreSubject.idAt("2020-02-02T02:02:02Z", 3));
@@ -156,7 +153,6 @@ public interface UpsertContract {
     assertThat(subject().get(id)).isEmpty();
   }
 
-  /** Trap 17: a late repetition of the append, days after the deletion. */
   @Test
   default void lateAppend_daysAfterTheDeletion_staysDeleted() {
     MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), 1));

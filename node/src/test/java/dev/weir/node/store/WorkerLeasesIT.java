@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Numbers are leased out of a real database: each to one holder at a time, whatever happens. */
+/** On a real database, each worker number has one holder at a time. */
 @Isolated("hundreds ask the database at once")
 final class WorkerLeasesIT {
 
@@ -69,7 +69,6 @@ final class WorkerLeasesIT {
     region = REGIONS.getAndIncrement();
   }
 
-  /** A node. */
   private WorkerLeases node(Duration life, InstantSource clock) {
     return new WorkerLeases(new CqlLeases(database, region), region, life, clock, System::nanoTime);
   }
@@ -131,7 +130,7 @@ final class WorkerLeasesIT {
     assertThat(numbers).doesNotHaveDuplicates().allMatch(n -> n < NUMBERS);
     assertThat(leaseForNode(nodes.get(0), holder(2_000))).failsWithin(Duration.ofSeconds(60));
 
-    // Everything is free again when their time is over.
+    // All numbers are free again once the leases expire.
     wall.advance(LIFE);
     assertThat(lease(nodes.get(0), holder(1_000)).fromMicros()).isEqualTo(wall.micros());
   }
@@ -141,7 +140,7 @@ final class WorkerLeasesIT {
     return node.leaseForNode(holder, OptionalInt.empty(), deadline).toCompletableFuture();
   }
 
-  /** Two nodes that fill the last numbers in turn get in each other's way: then ask again. */
+  /** Retries, because two nodes contend for the last numbers. */
   private static CompletableFuture<WorkerGrant> untilDecided(WorkerLeases node, UUID holder) {
     return ask(node, holder, OptionalInt.empty())
         .exceptionallyCompose(failure ->
@@ -168,7 +167,7 @@ final class WorkerLeasesIT {
     assertThat(keep(node(), holder(1), first.worker()).worker()).isEqualTo(first.worker());
   }
 
-  /** Its own question may have been answered to nobody. */
+  /** The first response may have been lost. */
   @Test
   void holderThatDoesNotKnowItsNumber_isGivenIt() {
     WorkerLease first = lease(node(), holder(1));
@@ -186,7 +185,7 @@ final class WorkerLeasesIT {
     assertThat(taken(before.worker())).isTrue();
   }
 
-  /** By its holder alone, through another node than the one that gave the lease. */
+  /** Only the holder can release a lease, through any node. */
   private void assertThatItCanBeGivenBack(WorkerLease lease) {
     WorkerLease rest = rest(lease, wall.micros() + 1_000);
     end(holder(2), rest);
@@ -244,7 +243,7 @@ final class WorkerLeasesIT {
     assertThat(late.standing().orElseThrow().untilMicros()).isBetween(now + 1_001, now + 1_032);
   }
 
-  /** A transaction that lost too often says that it does not know. */
+  /** Under contention a transaction may end with an unknown outcome. */
   private static LeaseOutcome contention(Throwable failure) {
     assertThat(WeirException.of(failure).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     return new LeaseOutcome(false, Optional.empty());
@@ -257,8 +256,8 @@ final class WorkerLeasesIT {
   private record Held(UUID holder, WorkerLease lease) {}
 
   /**
-   * Holders come, renew, forget and die, at nodes whose clocks differ by more than leases last, for
-   * a handful of numbers: all others are taken.
+   * Holders start, renew, forget and die while competing for a few numbers. Node clocks differ by
+   * more than the lease duration.
    */
   @Test
   void holdersComeAndGo_noTwoHaveANumberForTheSameTime() throws Exception {
@@ -313,7 +312,7 @@ final class WorkerLeasesIT {
         kept = OptionalInt.empty();
       }
       if (random.nextInt(6) == 0) {
-        // Killed: whoever comes back is another, and the number is left to its time.
+        // Killed: the restarted process is a new holder, and the old lease expires.
         holder = new UUID(random.nextLong(), random.nextLong());
         kept = OptionalInt.empty();
       } else if (random.nextInt(6) == 0) {

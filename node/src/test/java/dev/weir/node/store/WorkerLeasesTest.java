@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leases in virtual time: clocks that differ and jump, changes that come late, answers lost. */
+/** Leases in virtual time, with clock skew and jumps, delayed changes and lost responses. */
 final class WorkerLeasesTest {
 
   private static final Duration LIFE = Duration.ofMillis(1_000);
@@ -42,7 +42,7 @@ final class WorkerLeasesTest {
 
   private record Held(UUID holder, WorkerLease lease) {
 
-    /** What counts of it once its holder says that it names nothing from then on. */
+    /** The part of the lease before its release. */
     Optional<Held> until(long endMicros) {
       return lease.fromMicros() >= endMicros
           ? Optional.empty()
@@ -66,7 +66,7 @@ final class WorkerLeasesTest {
   private int granted;
   private int givenBack;
 
-  /** All numbers but a few are somebody's for ever, so that holders follow each other closely. */
+  /** Occupies all but a few numbers permanently, to force contention. */
   private static void fillAllBut(int free, UnreliableLeases table) {
     for (int worker = free; worker < 511; worker++) {
       var _ =
@@ -115,7 +115,7 @@ final class WorkerLeasesTest {
     history.values().forEach(WorkerLeasesTest::assertNoOverlap);
   }
 
-  /** The node knows the row as it was before another node renewed the lease. */
+  /** The node's cached row predates the renewal. */
   @Test
   void numberThatAnotherNodeRenewed_isFreeOnceItIsGivenBack() {
     UnreliableLeases table = new UnreliableLeases(NEVER_ZERO);
@@ -138,7 +138,7 @@ final class WorkerLeasesTest {
         .isNotNull();
   }
 
-  /** Nobody reads the whole table, of which a part may be out of reach. */
+  /** A full scan could fail, because some replicas are down. */
   @Test
   void firstLease_readsNoTable_andAvoidsDeadReplicas() {
     UnreliableLeases table = new UnreliableLeases(NEVER_ZERO);
@@ -176,7 +176,7 @@ final class WorkerLeasesTest {
     return work.toCompletableFuture().getNow(null);
   }
 
-  /** The holder has named messages up to some time of its lease, and ends. */
+  /** The holder releases its lease part-way through. */
   private void giveBack(WorkerLeases node, int number, SplittableRandom random) {
     UUID holder = holders.getOrDefault(number, NOBODY);
     int worker = kept.getOrDefault(number, OptionalInt.empty()).orElse(0);

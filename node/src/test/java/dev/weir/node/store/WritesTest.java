@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Several statements, one outcome. */
+/** How the outcomes of several statements combine. */
 final class WritesTest {
 
   private final List<CompletableFuture<Void>> sent = new ArrayList<>();

@@ -1,9 +1,9 @@
 package dev.weir.chaos.bench.fanout;
 
-/** Some connections, each with so many requests under way, from now on until they are closed. */
+/** Connections that each keep a fixed number of requests in flight until closed. */
 interface Callers extends AutoCloseable {
 
-  /** Answers that have come so far. */
+  /** Returns the number of answers so far. */
   long answers();
 
   @Override

@@ -3,22 +3,22 @@ package dev.weir.chaos.bench.fanout;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 
-/** How a server is asked for the bytes, over a connection. */
+/** The client side of a benchmarked server's protocol. */
 interface Dialect {
 
-  /** Cuts what comes into answers; one for each connection. */
+  /** Creates the decoder that splits one connection's input into answers. */
   ChannelHandler cutter();
 
-  /** What is sent first, and answered before anything else is. */
+  /** Returns the first message. Requests start after its answer. */
   ByteBuf greeting();
 
-  /** Asks once; of requests under way at the same time each has another id, from 1 on. */
+  /** Encodes a request. Concurrent requests have distinct ids, starting at 1. */
   ByteBuf request(long id);
 
-  /** Which requests were answered. */
+  /** Returns the ids of the requests that an answer completes. */
   long[] idsOf(ByteBuf answer);
 
-  /** Whether an answer says that it is the one before it, instead of the bytes. */
+  /** Whether the answer refers to the previous answer instead of carrying the bytes. */
   default boolean isDitto(ByteBuf answer) {
     return false;
   }

@@ -10,14 +10,14 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 
 /**
- * The least that a server on this machine can do: it gives the same bytes, made beforehand, for
- * each frame, of which it looks at the length alone. Writes once for all that it read at once.
+ * A minimal Netty server, as the lower bound of cost. It answers each frame with the same prepared
+ * bytes and flushes once per read batch.
  */
 public final class EchoServer {
 
   private EchoServer() {}
 
-  /** Serves until its input ends; the argument is the size of an answer in bytes. */
+  /** Serves until standard input ends. The argument is the answer size in bytes. */
   public static void main(String[] arguments) throws IOException {
     int size = Integer.parseInt(arguments[0]);
     ByteBuf answer =

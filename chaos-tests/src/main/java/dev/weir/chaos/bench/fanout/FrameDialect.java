@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
 
-/** Weir's protocol, and what the echo takes for it. */
+/** Weir's wire protocol. The echo server receives the same frames. */
 final class FrameDialect implements Dialect {
 
   static final int PAGE = 50;
@@ -30,7 +30,7 @@ final class FrameDialect implements Dialect {
 
   private final int channels;
 
-  /** Asks for so many channels in turns. */
+  /** Spreads the requests over this many channels. */
   FrameDialect(int channels) {
     this.channels = channels;
   }

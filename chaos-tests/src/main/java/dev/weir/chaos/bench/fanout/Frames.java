@@ -2,7 +2,7 @@ package dev.weir.chaos.bench.fanout;
 
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 
-/** Cuts bytes into frames that begin with their length, which stays with them. */
+/** Splits input into length-prefixed frames and keeps the prefix. */
 final class Frames extends LengthFieldBasedFrameDecoder {
 
   static final int LENGTH_BYTES = 4;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The same of grpc-java's own client. */
+/** Connections of grpc-java's own client. */
 final class GrpcCallers implements Callers {
 
   private final byte[] request;
@@ -40,7 +40,7 @@ final class GrpcCallers implements Callers {
 
           @Override
           public void onError(Throwable failure) {
-            // The channel was closed; without answers there is no figure.
+            // The channel was closed. A measurement without answers is rejected later.
           }
 
           @Override

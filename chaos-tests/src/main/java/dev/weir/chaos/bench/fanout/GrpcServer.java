@@ -12,12 +12,12 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** grpc-java as fast as it is: one unary method of bytes, served in the thread that read it. */
+/** grpc-java in its fastest setup: one unary method on raw bytes, served on the I/O thread. */
 public final class GrpcServer {
 
   private static final String SERVICE = "bench.Bytes";
 
-  /** Bytes as they are, no message to parse. */
+  /** Passes bytes through without parsing. */
   private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
 
     @Override
@@ -43,7 +43,7 @@ public final class GrpcServer {
 
   private GrpcServer() {}
 
-  /** Serves until its input ends; the argument is the size of an answer in bytes. */
+  /** Serves until standard input ends. The argument is the answer size in bytes. */
   public static void main(String[] arguments) throws IOException {
     byte[] answer = new byte[Integer.parseInt(arguments[0])];
     Server server =

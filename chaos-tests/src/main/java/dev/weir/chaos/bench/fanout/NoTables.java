@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What a node finds that is the only one there ever was: every number is free, nothing ordered. */
+/** Tables for a single node: every lease is granted and no override exists. */
 final class NoTables implements LeaseTable, OrderTable {
 
   private static final LeaseOutcome GIVEN = new LeaseOutcome(true, Optional.empty());

@@ -35,20 +35,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * A node, all of it, whose store answers from memory after a millisecond, as a database would: in
- * the meantime others join the read.
+ * A complete node whose store answers from memory after 1 ms. The delay lets other reads join the
+ * flight, as a database would.
  */
 public final class NodeServer {
 
   private static final Duration DRIFT = Duration.ofMinutes(1);
   private static final Duration STORE_TIME = Duration.ofMillis(1);
 
-  /** What a message takes in a frame besides its text. */
+  /** Encoded size of a message without its text. */
   private static final int MESSAGE_BYTES = 25;
 
   private NodeServer() {}
 
-  /** Serves until its input ends; the argument is the size of a page's messages in bytes. */
+  /** Serves until standard input ends. The argument is the size of a page's messages in bytes. */
   public static void main(String[] arguments) throws IOException {
     Ground ground = Ground.machine();
     NodeConfig config =
@@ -87,7 +87,7 @@ public final class NodeServer {
     }
   }
 
-  /** Their texts are bytes, as a database gives them. */
+  /** The texts are UTF-8 bytes, as a database returns them. */
   private static List<Message> messages(long nowMillis, int size) {
     Body body = Body.ofUtf8(Payload.of("x".repeat(size).getBytes(UTF_8)), Payload.EMPTY);
     return IntStream.range(0, 2 * FrameDialect.PAGE)
@@ -102,7 +102,7 @@ public final class NodeServer {
         Thread.ofPlatform().daemon().name(name).factory());
   }
 
-  /** Looks each page up once: what a database does for it is not the node's work. */
+  /** Caches each page, so that the store's work does not count as the node's CPU time. */
   private static Store answeringLater(Store store, ScheduledExecutorService timer) {
     Map<Object, CompletionStage<?>> pages = new ConcurrentHashMap<>();
     return (Store)

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Callers who look at nothing but which request was answered, and ask that one again. */
+/** Connections that read only the ids of each answer and send those requests again. */
 final class PipelinedCallers implements Callers {
 
   private static final Duration CLOSING = Duration.ofSeconds(2);
@@ -53,7 +53,7 @@ final class PipelinedCallers implements Callers {
     return answers.sum();
   }
 
-  /** The size of the smallest answer: a refusal is smaller than what was asked for. */
+  /** Returns the size of the smallest answer. An error response is smaller than a page. */
   int leastBytes() {
     return leastBytes.get();
   }

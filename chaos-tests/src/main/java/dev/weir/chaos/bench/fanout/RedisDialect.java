@@ -9,16 +9,16 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** GET of a value of so many bytes, in Redis' protocol. */
+/** Redis' GET of a value of {@code size} bytes. */
 record RedisDialect(int size) implements Dialect {
 
   private static final String KEY = "page";
   private static final String LINE = "\r\n";
 
-  /** Answers come in order, without saying whose they are. */
+  /** Redis answers in order and without request ids. */
   private static final long[] ONE = {1};
 
-  /** Stores the value; blocks. */
+  /** Stores the value. Blocks. */
   void store(int port) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       String value = "x".repeat(size);

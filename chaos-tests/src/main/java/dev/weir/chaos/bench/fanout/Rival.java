@@ -10,21 +10,20 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** Weir's node, or another server of the same bytes, and how it is asked for them. */
+/** A server in the fan-out benchmark, together with the way to connect to it. */
 public final class Rival implements AutoCloseable {
 
   private static final int CONNECTIONS = 50;
   static final int DEPTH = 16;
 
-  /** What is asked for, 8 KiB with the frame around it. */
+  /** Size of an answer, including its frame. */
   private static final int BYTES = 8 << 10;
 
-  /** The frame, and what the texts' equal lengths leave over. */
+  /** Allows for the frame and for rounding the texts to equal lengths. */
   private static final int FRAME_BYTES = 100;
 
   private static final int REQUEST_BYTES = 40;
 
-  /** With a server that is busy starting. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final long PAUSE_NANOS = 5_000_000;
@@ -34,9 +33,9 @@ public final class Rival implements AutoCloseable {
   }
 
   /**
-   * What a window showed.
+   * The result of one window.
    *
-   * @param cpuMicros of the server, for each answer
+   * @param cpuMicros server CPU time per answer
    */
   public record Figure(double perSecond, double cpuMicros) {}
 
@@ -50,27 +49,27 @@ public final class Rival implements AutoCloseable {
     this.asking = asking;
   }
 
-  /** A node whose readers share their flights. */
+  /** Starts a node. All requests read the same channel. */
   public static Rival weir() throws IOException {
     return new Rival(
         "weir", ServerProcess.java(NodeServer.class, BYTES - FRAME_BYTES), port -> frames(port, 1));
   }
 
   /**
-   * The same node, but all that a connection has under way is for different channels: it gets the
-   * bytes of each.
+   * Returns the same node with a different channel for each request of a connection. Every answer
+   * then carries its bytes.
    */
   public Rival apart() {
     return new Rival(name + ", 16 channels", server, port -> frames(port, DEPTH));
   }
 
-  /** Netty alone. */
+  /** Starts the Netty echo server. */
   public static Rival echo() throws IOException {
     return new Rival(
         "netty echo", ServerProcess.java(EchoServer.class, BYTES), port -> frames(port, 1));
   }
 
-  /** grpc-java, unary. */
+  /** Starts the grpc-java server. */
   public static Rival grpc() throws IOException {
     return new Rival(
         "grpc-java",
@@ -78,7 +77,7 @@ public final class Rival implements AutoCloseable {
         port -> new GrpcCallers(port, CONNECTIONS, DEPTH, REQUEST_BYTES));
   }
 
-  /** Redis' GET; empty if it is not installed. */
+  /** Starts Redis, or returns empty if it is not installed. */
   public static Optional<Rival> redis() throws IOException {
     boolean installed =
         Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
@@ -98,15 +97,15 @@ public final class Rival implements AutoCloseable {
     return new PipelinedCallers(port, new FrameDialect(channels), CONNECTIONS, DEPTH);
   }
 
-  /** As the report calls it. */
+  /** The name in the report. */
   public String name() {
     return name;
   }
 
   /**
-   * Asks for so long; blocks.
+   * Applies load for one window. Blocks.
    *
-   * @throws NoFigureException if anything else than the bytes was answered
+   * @throws NoFigureException if the server does not answer with the requested bytes
    */
   public Figure measure(Duration window, Ticker ticker) {
     try (Callers callers = asking.callers(server.port())) {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** A server of which the processor time is counted. */
+/** A server process whose CPU time is measured. */
 final class ServerProcess implements AutoCloseable {
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
@@ -28,7 +28,7 @@ final class ServerProcess implements AutoCloseable {
     this.port = port;
   }
 
-  /** Starts a main class of this package with room and the optimising compiler; blocks. */
+  /** Starts a main class of this package with a 512 MB heap and the optimising compiler. Blocks. */
   static ServerProcess java(Class<?> main, int bytes) throws IOException {
     Process process =
         start(
@@ -44,7 +44,7 @@ final class ServerProcess implements AutoCloseable {
     throw new IOException(main.getSimpleName() + " ended before it served");
   }
 
-  /** Starts Redis without a disk; blocks. */
+  /** Starts Redis without persistence. Blocks. */
   static ServerProcess redis() throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -83,7 +83,7 @@ final class ServerProcess implements AutoCloseable {
     return port;
   }
 
-  /** Since it began. */
+  /** Returns the CPU time since the process started. */
   long cpuNanos() {
     return Cpu.nanos(process.pid());
   }
@@ -96,7 +96,7 @@ final class ServerProcess implements AutoCloseable {
         process.waitFor(STOP_LIMIT);
       }
     } catch (IOException e) {
-      // It has ended.
+      // The process has already ended.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -17,7 +17,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** How servers of this package listen and live, and on what both ends run. */
+/** Netty transports and the start-up protocol shared by this package's servers and clients. */
 final class Serving {
 
   private static final String PORT = "port ";
@@ -38,7 +38,7 @@ final class Serving {
     return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
   }
 
-  /** Listens on a port that is free; blocks until then. */
+  /** Binds a free port and returns it. */
   static int listen(EventLoopGroup loops, ChannelHandler connections) {
     Channel listener =
         new ServerBootstrap()
@@ -51,16 +51,16 @@ final class Serving {
     return ((InetSocketAddress) listener.localAddress()).getPort();
   }
 
-  /** Tells whoever started this process where it listens, and blocks until he lets it end. */
+  /** Prints the port for the parent process, then blocks until standard input ends. */
   static void serve(int port) throws IOException {
     System.out.println(PORT + port);
     System.out.flush();
     while (System.in.read() >= 0) {
-      // Nothing is said to it.
+      // Only the end of the input matters.
     }
   }
 
-  /** The port in what a server printed; 0 if there is none in this line. */
+  /** Parses the port from a line of a server's output; 0 if the line has none. */
   static int portIn(String line) {
     return line.startsWith(PORT) ? Integer.parseInt(line.substring(PORT.length())) : 0;
   }

@@ -1,9 +1,9 @@
 /**
- * What one answer to many costs the processor of a server: Weir's node and what serves bytes
- * otherwise, each a process of its own, all asked for the same bytes in the same way.
+ * Measures the CPU time of sending one answer to many connections. A node and other servers run in
+ * separate processes and get the same load.
  *
- * <p>Start at {@link dev.weir.chaos.bench.fanout.Rival}. {@code …Server} are the main classes of
- * those processes; they print their port and end with their standard input.
+ * <p>Start at {@link dev.weir.chaos.bench.fanout.Rival}. The {@code …Server} classes are the main
+ * classes of those processes. They print their port and exit when standard input ends.
  */
 @NullMarked
 package dev.weir.chaos.bench.fanout;

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some callers, each of whom asks again as soon as he is answered. Shows how much can be had; its
- * times hide what callers who do not wait would see.
+ * A fixed number of callers, each sending its next request when the previous one ends. Measures
+ * maximum throughput; its latencies suffer from coordinated omission.
  */
 public record ClosedLoad(int callers) implements Load {
 
@@ -38,7 +38,10 @@ public record ClosedLoad(int callers) implements Load {
       this.endNanos = endNanos;
     }
 
-    /** One caller's requests, until one is not answered at once: his thread is then another's. */
+    /**
+     * Sends one caller's requests until one is pending. The thread that completes it continues the
+     * loop.
+     */
     void ask() {
       while (ticker.nanos() - endNanos < 0) {
         long begun = ticker.nanos();

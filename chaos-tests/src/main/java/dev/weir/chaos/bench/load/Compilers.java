@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What compilers of Java processes take of the processors: while it is much, a server is not warm,
- * however steady it seems. Known where the system tells of single threads, as Linux does.
+ * Measures the CPU time of a JVM's compiler threads. A server is not warm while they are busy, even
+ * at steady throughput. Linux only.
  */
 final class Compilers {
 
   private Compilers() {}
 
-  /** Processor time of a process's compiler threads since it began; 0 if that is not known. */
+  /** Returns the compiler threads' CPU time since the process started; 0 if unknown. */
   static long nanos(long pid) {
     Path threads = Path.of("/proc", Long.toString(pid), "task");
     if (!Files.isDirectory(threads)) {

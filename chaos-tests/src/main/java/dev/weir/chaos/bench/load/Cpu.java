@@ -3,28 +3,25 @@ package dev.weir.chaos.bench.load;
 import java.time.Duration;
 
 /**
- * Processor time, as the system counts it: in steps of 10 ms.
- *
- * @param clientNanos of this process, which sends the load
- * @param nodeNanos of the node
- * @param databaseNanos of the database
+ * CPU time of the three processes of a benchmark, with a resolution of 10 ms. The client is this
+ * process.
  */
 public record Cpu(long clientNanos, long nodeNanos, long databaseNanos) {
 
   /**
-   * Whose time it is.
+   * Reads the CPU time of the three processes.
    *
-   * @param node its process
-   * @param database its process
+   * @param node the node's process id
+   * @param database the database's process id
    */
   public record Meter(long node, long database) {
 
-    /** Since each process began. */
+    /** Returns the CPU time since each process started. */
     public Cpu read() {
       return new Cpu(nanos(ProcessHandle.current().pid()), nanos(node), nanos(database));
     }
 
-    /** Of that, what their compilers took. */
+    /** Returns the part spent on JIT compilation. */
     long compilerNanos() {
       return Compilers.nanos(ProcessHandle.current().pid())
           + Compilers.nanos(node)
@@ -32,7 +29,7 @@ public record Cpu(long clientNanos, long nodeNanos, long databaseNanos) {
     }
   }
 
-  /** Of one process; 0 if it is gone. */
+  /** Returns one process's CPU time; 0 if it has ended. */
   public static long nanos(long pid) {
     return ProcessHandle.of(pid)
         .flatMap(handle -> handle.info().totalCpuDuration())
@@ -40,7 +37,6 @@ public record Cpu(long clientNanos, long nodeNanos, long databaseNanos) {
         .orElse(0L);
   }
 
-  /** All three together. */
   public long total() {
     return clientNanos + nodeNanos + databaseNanos;
   }

@@ -3,7 +3,7 @@ package dev.weir.chaos.bench.load;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Times of requests, three digits of each, up to two minutes. May be shared by threads. */
+/** A thread-safe histogram of latencies up to two minutes, with three significant digits. */
 public final class Latencies {
 
   private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(2);
@@ -20,7 +20,7 @@ public final class Latencies {
     return micros.getTotalCount();
   }
 
-  /** In milliseconds: so many percent of the requests took no longer. */
+  /** Returns a percentile in milliseconds. */
   public double millis(double percent) {
     return micros.getValueAtPercentile(percent) / MICROS_PER_MILLI;
   }

@@ -3,13 +3,13 @@ package dev.weir.chaos.bench.load;
 import dev.weir.messages.Ticker;
 import java.time.Duration;
 
-/** How requests follow one another. */
+/** Decides when requests are sent. */
 public sealed interface Load permits ClosedLoad, OpenLoad {
 
-  /** Sends for a while; blocks until each request has ended. */
+  /** Sends requests for {@code time} and blocks until all have ended. */
   Sample run(Requests requests, Duration time, Ticker ticker);
 
-  /** What makes a server warm for this load soonest. */
+  /** Returns the load that warms a server fastest for this one. */
   default Load warming() {
     return this;
   }

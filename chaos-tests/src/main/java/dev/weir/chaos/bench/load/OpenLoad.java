@@ -5,10 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Requests at a rate, whatever becomes of the earlier ones. The sender sleeps until the next one is
- * due: one that looked for it all the time would take the processor from those it measures. Times
- * count from when a request was due, so that one that stalls the sender is charged with all that it
- * held up (Gil Tene's coordinated omission).
+ * Sends requests at a fixed rate, regardless of answers. The sender sleeps between requests,
+ * because spinning would take CPU time from the measured processes. Latency counts from the time a
+ * request was due, which avoids coordinated omission.
  */
 public record OpenLoad(double perSecond) implements Load {
 
@@ -31,18 +30,18 @@ public record OpenLoad(double perSecond) implements Load {
     return tally.sample(begun, ticker, perSecond);
   }
 
-  /** At a rate that is carried with ease, compilers would take minutes to find what is hot. */
+  /** At a low rate the JIT compiler would need minutes to find the hot code. */
   @Override
   public Load warming() {
     return WARMING;
   }
 
-  /** How many requests are due within a time. */
+  /** Returns how many requests are due within {@code nanos}. */
   long dueBy(long nanos) {
     return (long) (nanos * perSecond / SECOND) + 1;
   }
 
-  /** When a request is due, counted from the first. */
+  /** Returns when a request is due, relative to the first. */
   long dueNanos(long number) {
     return (long) (number * SECOND / perSecond);
   }

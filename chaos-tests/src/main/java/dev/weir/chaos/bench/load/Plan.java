@@ -3,10 +3,10 @@ package dev.weir.chaos.bench.load;
 import java.time.Duration;
 
 /**
- * How long to measure.
+ * The length of a measurement.
  *
- * @param rounds of each side
- * @param window of a round
- * @param warmUp the most windows that come before, of each side
+ * @param rounds rounds per contender
+ * @param window duration of a round
+ * @param warmUp maximum warm-up windows per contender
  */
 public record Plan(int rounds, Duration window, int warmUp) {}

@@ -2,14 +2,14 @@ package dev.weir.chaos.bench.load;
 
 import java.util.concurrent.CompletionStage;
 
-/** What a load sends. */
+/** Sends the requests of a load. */
 @FunctionalInterface
 public interface Requests {
 
   /**
-   * Sends one; does not block.
+   * Sends one request without blocking.
    *
-   * @param number how many were sent before, by the same load
+   * @param number how many requests this load has sent before
    */
   CompletionStage<?> send(long number);
 }

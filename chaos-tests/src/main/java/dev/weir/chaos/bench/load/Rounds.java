@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Measures sides in turns, A B A B: noise that lasts longer than a round hits both. Each side is
- * warmed up until it does not get faster any more and its compilers are at rest. Refuses to give
- * figures if any request failed once both were warm.
+ * Measures contenders in turns (A B A B), so that noise longer than a round affects all. Each
+ * contender is warmed up until it stops getting faster and its JIT compilers are idle. A failed
+ * request after the warm-up invalidates the measurement.
  */
 public final class Rounds {
 
   private static final double STABLE = 1.05;
 
-  /** Compilers that take more than this share of all processor time are still at work. */
+  /** Above this share of all CPU time, JIT compilation is still in progress. */
   private static final double COMPILING = 0.05;
 
   private final Plan plan;
@@ -33,11 +33,11 @@ public final class Rounds {
   }
 
   /**
-   * Puts a load on each side in turns; blocks.
+   * Applies a load to each contender in turns. Blocks.
    *
-   * @param what names the load
-   * @return the samples of each side by its name, one a round
-   * @throws NoFigureException if any request failed after the sides were warmed up
+   * @param what the load's name
+   * @return one result per round, by contender name
+   * @throws NoFigureException if a request fails after the warm-up
    */
   public Map<String, List<Sample>> run(String what, Load load, List<Side> sides) {
     sides.forEach(side -> warmUp(what, load, side));
@@ -57,7 +57,6 @@ public final class Rounds {
     return samples;
   }
 
-  /** What was not as it should be so far. */
   public List<String> warnings() {
     return List.copyOf(warnings);
   }
@@ -70,7 +69,7 @@ public final class Rounds {
     }
   }
 
-  /** A server that is cold may refuse something: such a window says nothing of how warm it is. */
+  /** A cold server may reject requests. Such a window does not count towards stability. */
   private void warmUp(String what, Load load, Side side) {
     List<Double> costs = new ArrayList<>();
     boolean compiling = true;
@@ -86,7 +85,7 @@ public final class Rounds {
     }
   }
 
-  /** Whether the latest two windows cost no less than the one before them: what was hot is warm. */
+  /** Whether the last two windows are at most 5 % cheaper than the one before them. */
   static boolean isStable(List<Double> costs) {
     int size = costs.size();
     return size >= 3

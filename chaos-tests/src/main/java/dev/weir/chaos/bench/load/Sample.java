@@ -1,12 +1,12 @@
 package dev.weir.chaos.bench.load;
 
 /**
- * What came of a load in one round.
+ * The result of one round.
  *
- * @param answers without those that failed
- * @param firstError what went wrong first, empty if nothing did
- * @param nanos until the last request had ended
- * @param offeredPerSecond the rate that was asked for; 0 for a closed load
+ * @param answers successful requests
+ * @param firstError the first failure; empty if there was none
+ * @param nanos time until the last request ended
+ * @param offeredPerSecond the offered rate; 0 for a closed-loop load
  */
 public record Sample(
     long answers,
@@ -20,22 +20,21 @@ public record Sample(
   private static final double SECOND = 1e9;
   private static final double REACHED = 0.95;
 
-  /** Answers a second. */
+  /** Returns the answers per second. */
   public double perSecond() {
     return answers * SECOND / nanos;
   }
 
-  /** Answers for each second of processor time, of all three processes. */
+  /** Returns the answers per CPU second of all three processes. */
   public double perCpuSecond() {
     return answers * SECOND / Math.max(1, cpu.total());
   }
 
-  /** Processor time of each answer, in microseconds. */
   public double microsPerAnswer(long cpuNanos) {
     return cpuNanos / 1_000.0 / Math.max(1, answers);
   }
 
-  /** Whether the load that was asked for was carried. */
+  /** Whether throughput reached 95 % of the offered rate. */
   public boolean isReached() {
     return perSecond() >= REACHED * offeredPerSecond;
   }

@@ -1,8 +1,8 @@
 package dev.weir.chaos.bench.load;
 
 /**
- * Weir, or what a user would pick instead.
+ * Weir or an alternative to it.
  *
- * @param name as the report calls it
+ * @param name the name in the report
  */
 public record Side(String name, Requests requests) {}

@@ -28,7 +28,7 @@ final class Tally {
     ended.incrementAndGet();
   }
 
-  /** Blocks until so many have ended. */
+  /** Blocks until this many requests have ended. */
   void await(long requests) {
     while (ended.get() < requests) {
       LockSupport.parkNanos(PAUSE_NANOS);

@@ -1,9 +1,8 @@
 /**
- * Load, and what it costs: so many at once, or so many a second; times, errors, and what each
- * process used of the processors.
+ * Open-loop and closed-loop load generators, with latency, error and CPU measurements.
  *
- * <p>Start at {@link dev.weir.chaos.bench.load.Rounds}. Blocks its caller for as long as it
- * measures; requests may end on any thread.
+ * <p>Start at {@link dev.weir.chaos.bench.load.Rounds}. A measurement blocks its caller; requests
+ * may complete on any thread.
  */
 @NullMarked
 package dev.weir.chaos.bench.load;

@@ -15,7 +15,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** A page of 50 messages as a frame, and back: 8 KiB. */
+/** Encodes and decodes a page of 50 messages (8 KiB). */
 @State(Scope.Thread)
 public class CodecBenchmark {
 

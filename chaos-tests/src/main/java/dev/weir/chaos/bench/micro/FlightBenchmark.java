@@ -28,7 +28,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** One query for so many readers: all board, and all are told. */
+/** Joins readers to one flight and completes it. */
 @State(Scope.Thread)
 public class FlightBenchmark {
 
@@ -50,13 +50,13 @@ public class FlightBenchmark {
           FlightEvents.NONE);
   private final Call call = Call.by(Deadline.in(Duration.ofSeconds(10), () -> 0));
 
-  /** Answers when it is told to. */
+  /** Holds each request until {@code answer} is called. */
   private static final class Database implements Room {
 
     private final Queue<CompletableFuture<Served<Answer>>> asked = new ArrayDeque<>();
 
     @Override
-    @SuppressWarnings("unchecked") // Pages alone are asked for.
+    @SuppressWarnings("unchecked") // Only pages are requested.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       CompletableFuture<Served<Answer>> outcome = new CompletableFuture<>();
       asked.add(outcome);

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Who owns a channel, and who is to when a node goes: of 65,536 ranges. */
+/** Looks up owners in a table of 65,536 ranges, and plans the table after a node leaves. */
 @State(Scope.Thread)
 public class TableBenchmark {
 

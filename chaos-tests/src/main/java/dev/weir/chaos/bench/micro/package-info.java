@@ -1,4 +1,4 @@
-/** The innermost parts alone, measured by JMH: what a request cannot do without. */
+/** JMH microbenchmarks of the code on every request's path. */
 @NullMarked
 package dev.weir.chaos.bench.micro;
 

@@ -17,21 +17,20 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The ratios of two runs of one scenario, such as those of two commits. */
+/** Compares the ratios of two runs of one scenario, for example on two commits. */
 public record Comparison(String scenario, List<Change> changes) {
 
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   /**
-   * What became of a ratio.
+   * The change of one ratio.
    *
-   * @param apart whether no round of one run lies within the other's range: more than noise, of
-   *     which a run of one round says nothing
+   * @param apart whether the two runs' ranges are disjoint, so that the change exceeds the noise;
+   *     false for a run of one round
    */
   public record Change(
       String id, double before, double after, boolean apart, boolean metBefore, boolean metAfter) {
 
-    /** How many times as large it is. */
     double times() {
       return after / before;
     }
@@ -46,10 +45,10 @@ public record Comparison(String scenario, List<Change> changes) {
   }
 
   /**
-   * Reads what {@code weir bench run … -o json} printed.
+   * Reads two outputs of {@code weir bench run … -o json}.
    *
-   * @throws WeirException FILE_UNREADABLE if a file cannot be read or holds something else;
-   *     INVALID_ARGUMENT if they are of two scenarios, or have no ratio in common
+   * @throws WeirException FILE_UNREADABLE if a file is unreadable or not a report; INVALID_ARGUMENT
+   *     if the scenarios differ or no ratio is in both
    */
   public static Comparison of(Path before, Path after) {
     JsonNode one = read(before);
@@ -107,7 +106,7 @@ public record Comparison(String scenario, List<Change> changes) {
     }
   }
 
-  /** Prints it; returns 1 if a target that was met is missed. */
+  /** Prints the comparison. Returns 1 if only the earlier run met a target. */
   public int tell(Output output) {
     if (output.isJson()) {
       output.json(json());

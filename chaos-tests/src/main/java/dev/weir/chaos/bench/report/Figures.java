@@ -9,10 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A table of what was measured, beside the ratios.
+ * A table of measurements that accompanies the ratios.
  *
- * @param name its key in JSON, in snake case
- * @param columns their keys in JSON, with the unit last
+ * @param name the table's JSON key, in snake case
+ * @param columns the columns' JSON keys, ending in the unit
  */
 public record Figures(String name, List<String> columns, List<List<Object>> rows) {
 

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Weir's figure divided by its rival's, of each pair of rounds that ran one after the other: noise
- * that lasts longer than a round hits both.
+ * Weir's result divided by a contender's, for each pair of consecutive rounds. Noise that lasts
+ * longer than a round cancels out.
  *
  * @param id short and stable, such as {@code P1}
  * @param meaning what is divided by what
- * @param perRound at least one
+ * @param perRound at least one value
  */
 public record Ratio(String id, String meaning, List<Double> perRound, Target target) {
 
@@ -22,7 +22,7 @@ public record Ratio(String id, String meaning, List<Double> perRound, Target tar
     perRound = perRound.stream().sorted().toList();
   }
 
-  /** Each round's figure of Weir by the same round's of the rival. */
+  /** Divides the two lists element by element. */
   public static Ratio of(
       String id, String meaning, List<Double> weir, List<Double> rival, Target target) {
     if (weir.size() != rival.size()) {
@@ -36,12 +36,11 @@ public record Ratio(String id, String meaning, List<Double> perRound, Target tar
     return new Ratio(id, meaning, ratios, target);
   }
 
-  /** The middle one, or the mean of the two in the middle. */
   public double median() {
     return median(perRound);
   }
 
-  /** The middle of some values, or the mean of the two in the middle. */
+  /** Returns the middle value, or the mean of the two middle values. */
   public static double median(List<Double> values) {
     List<Double> sorted = values.stream().sorted().toList();
     int middle = sorted.size() / 2;

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a scenario showed.
+ * The results of a scenario.
  *
- * @param warnings what a reader must know before he believes it
+ * @param warnings conditions that may have distorted the results
  */
 public record Report(
     String scenario, List<Ratio> ratios, List<Figures> figures, List<String> warnings) {
@@ -26,7 +26,7 @@ public record Report(
     return ratios.stream().allMatch(Ratio::isMet);
   }
 
-  /** One object with {@code -o json}, else tables; returns the exit status. */
+  /** Prints tables, or one object with {@code -o json}. Returns the exit status. */
   public int tell(Output output) {
     warnings.forEach(warning -> output.note("warning: " + warning));
     if (output.isJson()) {

@@ -4,14 +4,10 @@ import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
 import java.util.Locale;
 
-/**
- * What is good enough.
- *
- * @param sense whether more or less is better
- */
+/** The bound that a ratio must meet. */
 public record Target(Sense sense, double value) {
 
-  /** Which way is better. */
+  /** Whether the value is a lower or an upper bound. */
   public enum Sense {
     AT_LEAST("≥"),
     AT_MOST("≤");
@@ -23,17 +19,15 @@ public record Target(Sense sense, double value) {
     }
   }
 
-  /** A ratio that is to be so large. */
   public static Target atLeast(double value) {
     return new Target(Sense.AT_LEAST, value);
   }
 
-  /** A ratio that is to be no larger. */
   public static Target atMost(double value) {
     return new Target(Sense.AT_MOST, value);
   }
 
-  /** Not met by what is not a number. */
+  /** NaN meets no bound. */
   boolean isMetBy(double figure) {
     return switch (sense) {
       case AT_LEAST -> figure >= value;
@@ -41,7 +35,7 @@ public record Target(Sense sense, double value) {
     };
   }
 
-  /** As {@code ≥ 20} or {@code ≤ 0.005}. */
+  /** For example {@code ≥ 20} or {@code ≤ 0.005}. */
   @Override
   public String toString() {
     DecimalFormat plain =

@@ -1,8 +1,8 @@
 /**
- * What a benchmark tells: ratios with their targets, figures beside them, and how two runs compare.
+ * Benchmark reports: ratios with targets, tables, and the comparison of two runs.
  *
- * <p>Start at {@link dev.weir.chaos.bench.report.Report}. Values alone: nothing here blocks, but
- * {@link dev.weir.chaos.bench.report.Comparison#of}, which reads two files.
+ * <p>Start at {@link dev.weir.chaos.bench.report.Report}. All types are values. Only {@link
+ * dev.weir.chaos.bench.report.Comparison#of} blocks, to read two files.
  */
 @NullMarked
 package dev.weir.chaos.bench.report;

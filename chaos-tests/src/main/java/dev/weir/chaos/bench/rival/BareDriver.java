@@ -24,9 +24,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The driver alone: the same rows of the same table, a statement for each request. Knows which
- * bucket to ask, so that it asks once; waits in the driver's own queue rather than drown the
- * database.
+ * Accesses Weir's tables directly with the CQL driver. It knows the bucket, so each request takes
+ * one statement. The driver's throttler queues excess requests to protect the database.
  */
 public final class BareDriver implements AutoCloseable {
 
@@ -43,7 +42,7 @@ public final class BareDriver implements AutoCloseable {
   private final PreparedStatement after;
   private final UserDefinedType bodyType;
 
-  /** Opens a session; blocks. */
+  /** Opens a session. Blocks. */
   public BareDriver(InetSocketAddress database, String datacenter) {
     session =
         CqlSession.builder()
@@ -85,12 +84,12 @@ public final class BareDriver implements AutoCloseable {
         insert.bind(channel.value(), bucket(id), id.value(), 7L, body(content), id.unixMicros()));
   }
 
-  /** Enters the bucket of a message into its channel's index. */
+  /** Adds a message's bucket to its channel's index. */
   public CompletionStage<AsyncResultSet> index(ChannelId channel, MessageId id) {
     return execute(index.bind(channel.value(), bucket(id), id.unixMicros()));
   }
 
-  /** Replaces what a message says. */
+  /** Replaces a message's body. */
   public CompletionStage<AsyncResultSet> edit(
       ChannelId channel, MessageId id, String content, long atMicros) {
     return execute(
@@ -102,13 +101,13 @@ public final class BareDriver implements AutoCloseable {
             id.value()));
   }
 
-  /** The latest messages of the bucket in which {@code last} is. */
+  /** Reads the newest messages of the bucket that contains {@code last}. */
   public CompletionStage<List<Message>> newest(ChannelId channel, MessageId last, int limit) {
     return execute(newest.bind(channel.value(), bucket(last), limit).setPageSize(limit))
         .thenApply(BareDriver::messages);
   }
 
-  /** The earliest messages above an id, of its bucket. */
+  /** Reads the oldest messages after {@code id} in the same bucket. */
   public CompletionStage<List<Message>> after(ChannelId channel, MessageId id, int limit) {
     return execute(after.bind(channel.value(), bucket(id), id.value(), limit).setPageSize(limit))
         .thenApply(BareDriver::messages);

@@ -7,12 +7,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Callers of one process share a read that is under way: a Caffeine cache whose entries go before
- * anybody is answered. Were it left to expiry, an entry would be there until all who waited for it
- * have gone on; who of them asked again would get the old answer, and hold up that end.
+ * Coalesces concurrent reads within one process, using a Caffeine cache. An entry is removed before
+ * its waiters complete. With expiry instead, a waiter that reads again would get the old answer and
+ * delay the removal.
  *
- * <p>A caller may join a read that began before he asked, and so miss what he wrote meanwhile;
- * callers of other processes share nothing.
+ * <p>A caller may join a read that started earlier, and so miss its own write. Separate processes
+ * share nothing.
  */
 public final class SingleFlight<K, V> {
 
@@ -20,12 +20,12 @@ public final class SingleFlight<K, V> {
       Caffeine.newBuilder().executor(Runnable::run).buildAsync();
   private final Function<K, CompletionStage<V>> reads;
 
-  /** Shares what {@code reads} begins; it does not throw. */
+  /** Coalesces calls of {@code reads}, which must not throw. */
   public SingleFlight(Function<K, CompletionStage<V>> reads) {
     this.reads = reads;
   }
 
-  /** The answer to a read that is under way, or that begins. Does not block. */
+  /** Joins the running read or starts one. Does not block. */
   public CompletionStage<V> ask(K key) {
     CompletableFuture<V> mine = new CompletableFuture<>();
     CompletableFuture<V> other = flights.asMap().putIfAbsent(key, mine);

@@ -1,8 +1,8 @@
 /**
- * What a user would pick instead of Weir, well made.
+ * Well-tuned alternatives to Weir, for comparison.
  *
- * <p>Start at {@link dev.weir.chaos.bench.rival.BareDriver}. Nothing but opening and closing
- * blocks; for any thread.
+ * <p>Start at {@link dev.weir.chaos.bench.rival.BareDriver}. Thread-safe; only opening and closing
+ * block.
  */
 @NullMarked
 package dev.weir.chaos.bench.rival;

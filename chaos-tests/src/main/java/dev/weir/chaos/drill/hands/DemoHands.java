@@ -9,7 +9,7 @@ import dev.weir.messages.Ticker;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Orders a demo. It is the demo that heals when this process is gone. */
+/** Injects faults through a demo's control socket. The demo heals them if this process dies. */
 public final class DemoHands implements Hands {
 
   private static final String WELL = "all is well";
@@ -21,11 +21,6 @@ public final class DemoHands implements Hands {
   private final Ticker ticker;
   private boolean harmed;
 
-  /**
-   * Hands that have done nothing.
-   *
-   * @param orders what the drill is at the demo's prompt
-   */
   public DemoHands(DemoLink demo, DemoOrders orders, Ticker ticker) {
     this.demo = demo;
     this.spec = orders.spec();
@@ -58,7 +53,7 @@ public final class DemoHands implements Hands {
   public Evidence heal() {
     AtomicReference<String> told = new AtomicReference<>(demo.ask("heal"));
     harmed = false;
-    // What has just started may not answer at once, under load.
+    // Under load, a restarted process may not answer at once.
     boolean isWell =
         Patience.holdsWithin(
             spec.timing().patience(),

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a drill is at the demo's prompt.
+ * Translates a drill into commands for the demo's prompt.
  *
- * @param nodes of the drill's region, by name
+ * @param nodes the node names of the affected region
  * @param others the names of the other regions
- * @param owner the node that the drill means by its owner
+ * @param owner the node for scope {@code owner}
  */
 public record DemoOrders(DrillSpec spec, List<String> nodes, List<String> others, String owner) {
 
@@ -19,7 +19,7 @@ public record DemoOrders(DrillSpec spec, List<String> nodes, List<String> others
     others = List.copyOf(others);
   }
 
-  /** What is to be said at the demo's prompt. */
+  /** Returns the commands that inject the fault. */
   List<String> all() {
     return switch (spec.mode()) {
       case KILL, DATABASE_ONLY -> each("kill ");
@@ -47,7 +47,7 @@ public record DemoOrders(DrillSpec spec, List<String> nodes, List<String> others
     };
   }
 
-  /** The owner is cut from its database, and still hears the other nodes. */
+  /** The owner is cut off from its database but still reaches its peers. */
   private List<String> partition() {
     return switch (spec.scope().part()) {
       case LINK -> cuts(" ");

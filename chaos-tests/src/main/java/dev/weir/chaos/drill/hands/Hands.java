@@ -2,25 +2,22 @@ package dev.weir.chaos.drill.hands;
 
 import dev.weir.chaos.observed.Evidence;
 
-/** Harms what a drill is about, and heals it. */
+/** Injects, verifies and heals a drill's fault. */
 public interface Hands extends AutoCloseable {
 
-  /**
-   * Does the harm; returns as soon as it is done. From then on it ends by itself: after the drill's
-   * expiry, or when this process ends.
-   */
+  /** Injects the fault. It ends by itself after the drill's expiry, or when this process exits. */
   Evidence inject();
 
-  /** Looks whether the harm is there. */
+  /** Checks whether the fault is in effect. */
   Evidence check();
 
-  /** Undoes it; may be called more than once. */
+  /** Removes the fault. Idempotent. */
   Evidence heal();
 
-  /** Starts the nodes of the other regions anew. */
+  /** Restarts the nodes of the other regions. */
   Evidence cold();
 
-  /** Heals what is not, and lets go. */
+  /** Heals any remaining fault. */
   @Override
   void close();
 }

@@ -19,14 +19,16 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of the drill file. A {@link Guardian} runs the one that heals if this process
- * is gone, or the expiry has passed.
+ * Runs the shell hooks of the drill file. A {@link Guardian} runs the heal hook if this process
+ * dies or the expiry passes.
  */
 public final class HookHands implements Hands {
 
   private static final int MOST_TOLD = 300;
 
-  /** So long may whoever has ended keep the pipe of his output. */
+  /**
+   * How long to wait for a hook's output after it exits. A child process may hold the pipe open.
+   */
   private static final int STRAGGLER_SECONDS = 1;
 
   private final DrillSpec spec;
@@ -34,9 +36,9 @@ public final class HookHands implements Hands {
   private @Nullable Guardian guardian;
 
   /**
-   * Hands that have done nothing.
+   * Creates the injector.
    *
-   * @param directory keeps what a guardian's command says
+   * @param directory holds the watchdog's log
    */
   public HookHands(DrillSpec spec, Path directory) {
     this.spec = spec;
@@ -122,7 +124,7 @@ public final class HookHands implements Hands {
     }
   }
 
-  /** One that could not heal leaves that to the guardian. */
+  /** If healing fails, the watchdog stays active. */
   @Override
   public void close() {
     if (guardian != null) {

@@ -2,7 +2,7 @@ package dev.weir.chaos.drill.hands;
 
 import dev.weir.chaos.observed.Evidence;
 
-/** Harms nothing: what is out of the ordinary is what callers do. */
+/** The injector for surges, where the load itself is the fault. */
 public final class IdleHands implements Hands {
 
   @Override
@@ -27,6 +27,6 @@ public final class IdleHands implements Hands {
 
   @Override
   public void close() {
-    // Nothing is held.
+    // There is nothing to heal.
   }
 }

@@ -11,9 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/**
- * Evacuates the region, by the order that operators give; it expires by itself, whoever gave it.
- */
+/** Evacuates the region with an operator's override, which expires by itself. */
 public final class ShiftHands implements Hands {
 
   private final DrillSpec spec;
@@ -23,10 +21,10 @@ public final class ShiftHands implements Hands {
   private boolean ordered;
 
   /**
-   * Hands that have done nothing.
+   * Creates the injector.
    *
-   * @param operators ports of nodes that live meanwhile
-   * @param force whatever the other regions can carry
+   * @param operators admin addresses of nodes that stay up
+   * @param force whether to skip the capacity check
    */
   public ShiftHands(DrillSpec spec, List<NodeAddress> operators, AdminPort port, boolean force) {
     this.port = port;

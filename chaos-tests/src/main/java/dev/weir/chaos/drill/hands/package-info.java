@@ -1,8 +1,8 @@
 /**
- * How a drill's harm is done, seen and undone: to a demo, by a region's own orders, or by commands
- * of the drill file. Whatever is done undoes itself when the one who did it is gone.
+ * Injects a drill's fault into a demo, by an evacuation, or with shell hooks. Every fault ends by
+ * itself if the drill's process dies.
  *
- * <p>Start at {@link dev.weir.chaos.drill.hands.Hands}. Everything blocks, and is for one thread.
+ * <p>Start at {@link dev.weir.chaos.drill.hands.Hands}. All methods block and belong to one thread.
  */
 @NullMarked
 package dev.weir.chaos.drill.hands;

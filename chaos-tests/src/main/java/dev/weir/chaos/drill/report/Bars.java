@@ -9,12 +9,12 @@ import dev.weir.chaos.history.Stretch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a drill asks, and whether it is met. */
+/** Checks a recording against the drill's objectives. */
 final class Bars {
 
   private static final double PERCENT = 100;
 
-  /** What a request has, and what a busy process may take to tell its caller. */
+  /** The request deadline plus 250 ms for a busy process to complete the call. */
   private static final double MOST_MILLIS = 3_250;
 
   private final DrillSpec spec;
@@ -31,9 +31,9 @@ final class Bars {
   }
 
   /**
-   * All of them.
+   * Returns the results of all checks.
    *
-   * @param recovered what the harmed region's callers noticed from the recovery until the heal
+   * @param recovered the affected region's requests from the recovery until the heal
    */
   List<Bar> judged(Stretch recovered) {
     objectives(recovered);
@@ -122,7 +122,7 @@ final class Bars {
         spec.objectives().errorPercent());
   }
 
-  /** Nobody is kept waiting beyond the time that he has. */
+  /** No request may outlast its deadline. */
   private void slowest() {
     Stretch all =
         Stretch.of(tape.history(), tape.moments().baseline(), tape.moments().end(), _ -> true);
@@ -147,7 +147,7 @@ final class Bars {
             Kind.BEHAVIOUR));
   }
 
-  /** Where a database is away and its nodes live, they have to leave it, and to take it back. */
+  /** Nodes that lose their database must open their circuit breakers and close them again. */
   private void breakers() {
     boolean asks =
         spec.mode() == Mode.DATABASE_ONLY

@@ -3,7 +3,7 @@ package dev.weir.chaos.drill.report;
 import dev.weir.chaos.history.Stretch;
 
 /**
- * What one region's callers noticed in one part of a drill, of what one region alone can serve.
+ * Statistics of one region's callers in one phase. Covers requests that need only one region.
  *
  * @param part {@code before}, {@code during} or {@code after}
  */

@@ -13,24 +13,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What became of what was written, and of what was shown.
+ * The durability and consistency results of a drill.
  *
- * @param acknowledged writes
- * @param missing of them in the end, in any region; must be 0
- * @param missingAway of them elsewhere while the region was away
- * @param missingAwayEveryRegion of those that every region was to keep; must be 0
- * @param rpoMillis from when the oldest of {@code missingAway} was acknowledged until the fault
- * @param resurrected messages that were deleted and are there
- * @param duplicated requests that were repeated and had a second effect
- * @param reordered pages that lack, misplace or disorder messages
- * @param stale answers that are older than what was promised, and do not say so
- * @param declared answers that said that they may lack something
- * @param unknown writes whose outcome their callers were not told
- * @param unknownApplied of them that are there in the end
- * @param judged what could have violated an invariant
- * @param violated what did, but for outcomes that came after their deadline: how late the latest
- *     one was is a matter of time, and told with the callers
- * @param unswept channels that could not be read in the end
+ * @param acknowledged acknowledged writes
+ * @param missing acknowledged writes that any region lacks at the end; must be 0
+ * @param missingAway acknowledged writes that a survivor lacked during the outage
+ * @param missingAwayEveryRegion those among them with durability EVERY_REGION; must be 0
+ * @param rpoMillis age at the fault of the oldest write in {@code missingAway}
+ * @param resurrected deleted messages that reappeared
+ * @param duplicated repeated requests that took effect twice
+ * @param reordered pages with missing, misplaced or unordered messages
+ * @param stale answers older than promised and not marked degraded
+ * @param declared answers marked degraded
+ * @param unknown writes with an unknown outcome
+ * @param unknownApplied those among them that took effect
+ * @param judged invariant checks performed
+ * @param violated checks that failed, except missed deadlines, which count as latency
+ * @param unswept channels that were unreadable at the end
  */
 public record DataFindings(
     long acknowledged,
@@ -116,7 +115,7 @@ public record DataFindings(
         .sum();
   }
 
-  /** The oldest of the first that are told: they are told in the order in which they ended. */
+  /** The listed losses are the earliest to complete, so they include the oldest. */
   private static double rpo(Losses losses, Moments moments) {
     return Arrays.stream(losses.first().toArray(Operation[]::new))
         .mapToDouble(each -> (moments.fault() - each.span().endedNanos()) / 1e6)

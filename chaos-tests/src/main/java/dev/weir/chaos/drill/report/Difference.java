@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What changed since the last report in the same directory.
+ * The changes since the previous report in the same directory.
  *
- * @param started when that drill was
- * @param sameConfig whether its file was the same
+ * @param started start time of the previous drill
+ * @param sameConfig whether it had the same configuration
  */
 public record Difference(
     String started, Outcome outcome, boolean sameConfig, List<Change> changes) {
 
-  /** A figure then and now. */
+  /** One measurement in both reports. */
   public record Change(String what, double before, double now) {}
 
   public Difference {

@@ -7,16 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What came of a drill.
+ * The result of a drill, as written to {@code report.json}.
  *
- * @param reasons for the outcome; empty for a pass
- * @param spanSeconds the fault's, since the fault: its end and that of the healing
- * @param bars what was asked, and what came of it
- * @param returnMillis from the end of the healing until callers were at home again
- * @param usage by part
- * @param openings of breakers since the fault
- * @param closings of them
- * @param failures the first of each kind, in its own words
+ * @param reasons why the drill did not pass; empty if it did
+ * @param spanSeconds start and end of the healing, in seconds since the fault
+ * @param bars the result of each objective
+ * @param returnMillis time from the end of the healing until the home region served its callers
+ *     again
+ * @param usage node counters by phase
+ * @param openings circuit breakers opened since the fault
+ * @param closings circuit breakers closed since the fault
+ * @param failures the first error message for each error code
  */
 public record DrillReport(
     String drill,

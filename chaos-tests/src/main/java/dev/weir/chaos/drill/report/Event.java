@@ -3,17 +3,17 @@ package dev.weir.chaos.drill.report;
 import java.util.Locale;
 
 /**
- * Something that happened.
+ * An entry in a drill's timeline.
  *
- * @param seconds since the fault; negative before it
+ * @param seconds time since the fault; negative before it
  * @param kind {@code drill}, {@code breaker}, {@code view} or {@code bridge}
- * @param who tells
- * @param what for people
+ * @param who the source, such as a node
+ * @param what a description
  */
 public record Event(double seconds, String kind, String who, String what) {
 
   /**
-   * Whether a breaker came to a state by it.
+   * Whether this is a circuit breaker's transition into a state.
    *
    * @param state such as {@code open}
    */
@@ -22,15 +22,15 @@ public record Event(double seconds, String kind, String who, String what) {
         && what.toLowerCase(Locale.ROOT).matches("[^:]+:[^:]+(→|->)\\s*" + state + "\\b.*");
   }
 
-  /** Of the drill itself. */
+  /** A step of the drill. */
   public static final String DRILL = "drill";
 
-  /** Of a region's breaker at a node. */
+  /** A circuit breaker transition. */
   public static final String BREAKER = "breaker";
 
-  /** Of who belongs to a region, as a node sees it. */
+  /** A change in a node's view of its region's members. */
   public static final String VIEW = "view";
 
-  /** Of the bridge between regions. */
+  /** A change in the bridge between regions. */
   public static final String BRIDGE = "bridge";
 }

@@ -9,8 +9,8 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 
 /**
- * A report as continuous integration reads test results: a suite for the drill, a case for each
- * thing that was asked. What proves nothing is an error, never a success.
+ * Renders a report as JUnit XML, with one test case per objective. An aborted or inconclusive drill
+ * is an error.
  */
 final class JUnitXml {
 
@@ -29,7 +29,7 @@ final class JUnitXml {
     } catch (XMLStreamException e) {
       throw new IllegalStateException("a string can be written", e);
     }
-    // XML has no place for control characters, and hooks may print any.
+    // XML forbids control characters, and hooks may print them.
     return ControlCharacters.escape(text.toString()) + "\n";
   }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Judges a drill by what was recorded of it. */
+/** Evaluates a drill's recording and produces its report. */
 public final class Judge {
 
   private static final int MOST_TOLD = 20;
@@ -21,14 +21,12 @@ public final class Judge {
   private final Tape tape;
   private final Moments moments;
 
-  /** A judge of one drill. */
   public Judge(DrillSpec spec, Tape tape) {
     this.spec = spec;
     this.tape = tape;
     this.moments = tape.moments();
   }
 
-  /** The report; its provenance was somebody else's to see. */
   public DrillReport report(Provenance provenance) {
     Recovery recovery =
         Recovery.of(
@@ -39,7 +37,7 @@ public final class Judge {
             spec.objectives().p99().toMillis());
     DataFindings data = DataFindings.of(tape, spec.load().channels());
     List<Callers> callers = callers();
-    // Where nothing was harmed there is nothing to be asked.
+    // Objectives apply only if a fault was injected.
     List<Bar> bars =
         tape.evidence().isEmpty()
             ? List.of()
@@ -108,7 +106,7 @@ public final class Judge {
     return moments.fault() + (long) (recovery.total().orElse(0.0) * 1e6);
   }
 
-  /** Of the harmed region's callers, from a moment until the heal. */
+  /** Summarises a home region's requests from {@code from} until the heal. */
   private Stretch stretch(int home, long from) {
     return stretch(home, from, moments.heal());
   }
@@ -149,7 +147,7 @@ public final class Judge {
         .toList();
   }
 
-  /** When the first breaker of the harmed region opened, since the fault. */
+  /** Returns when a circuit breaker first opened for the affected region after the fault. */
   private OptionalLong firstOpening() {
     String region = tape.regions().getOrDefault(tape.home(), "");
     return tape.events().stream()

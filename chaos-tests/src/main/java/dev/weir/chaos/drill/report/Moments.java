@@ -1,17 +1,17 @@
 package dev.weir.chaos.drill.report;
 
 /**
- * When the parts of a drill began, on the ticker of its process.
+ * The phase boundaries of a drill, in ticker nanoseconds.
  *
- * @param baseline the measuring
- * @param fault the harm
- * @param heal its undoing
- * @param healed when that was done
- * @param end of the load
+ * @param baseline start of the baseline
+ * @param fault injection of the fault
+ * @param heal start of the healing
+ * @param healed end of the healing
+ * @param end end of the load
  */
 public record Moments(long baseline, long fault, long heal, long healed, long end) {
 
-  /** Seconds since the fault. */
+  /** Converts a ticker time to seconds since the fault. */
   public double seconds(long nanos) {
     return (nanos - fault) / 1e9;
   }

@@ -2,13 +2,16 @@ package dev.weir.chaos.drill.report;
 
 /** How a drill ended. */
 public enum Outcome {
-  /** It took place, and all that was asked was met. */
+  /** All objectives were met. */
   PASS(0, "it took place, and all that was asked was met"),
-  /** It took place, and something that was asked was missed. */
+  /** An objective was missed. */
   DEVIATED(1, "it took place, and something that was asked was missed"),
-  /** It was broken off, by a stop condition or by somebody. */
+  /** A stop condition or an operator stopped the drill. */
   ABORTED(3, "it was broken off, by a stop condition or by somebody"),
-  /** It proves nothing, one way or the other. */
+  /**
+   * The drill proves nothing: traffic was too low, the cluster was unhealthy, or the fault was not
+   * observed.
+   */
   INCONCLUSIVE(4, "it proves nothing: too little traffic, no calm before, or no fault seen");
 
   private final int status;
@@ -19,7 +22,7 @@ public enum Outcome {
     this.meaning = meaning;
   }
 
-  /** What the process ends with. */
+  /** Returns the process exit status. */
   public int status() {
     return status;
   }

@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
 
-/** A report as one page that needs nothing else: plots, tables, and their data within. */
+/** Renders a report as a self-contained HTML page with plots and tables. */
 final class Page {
 
   private static final String WEBJAR = "/META-INF/maven/org.webjars.npm/uplot/pom.properties";
@@ -27,7 +27,7 @@ final class Page {
         .replace("{{data}}", embedded(json));
   }
 
-  /** Text that opens neither a tag nor a placeholder. */
+  /** Escapes text so that it opens neither a tag nor a placeholder. */
   private static String html(String text) {
     return ControlCharacters.escape(text)
         .replace("&", "&amp;")
@@ -35,7 +35,7 @@ final class Page {
         .replace("{", "&#123;");
   }
 
-  /** Nothing in it may end the script that holds it. */
+  /** Escapes JSON so that it cannot close its script element. */
   private static String embedded(String json) {
     return json.replace("<", "\\u003c");
   }

@@ -3,14 +3,14 @@ package dev.weir.chaos.drill.report;
 import java.util.Map;
 
 /**
- * Where a report comes from, and how to have another one.
+ * The origin of a report, and how to reproduce it.
  *
- * @param started when, as in ISO 8601
- * @param seconds that it took, from the first process to the report
- * @param versions of Weir, Java, the system
- * @param configHash of the drill file and what was set beside it
- * @param seed of the load
- * @param command that repeats it
+ * @param started start time in ISO 8601
+ * @param seconds total duration, including the start of processes
+ * @param versions versions of Weir, Java and the operating system
+ * @param configHash hash of the drill file and the {@code --set} values
+ * @param seed the load's seed
+ * @param command the command that repeats the drill
  */
 public record Provenance(
     String started,

@@ -13,14 +13,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long the harmed region's callers noticed the fault, in milliseconds since it.
+ * How long the fault affected the region's callers, in milliseconds.
  *
- * @param detection until a breaker opened, or the first caller was answered by another region,
- *     whichever was first; empty if nothing had to go elsewhere
- * @param rerouting from then on until the recovery; empty as above
- * @param total until the last of those requests had ended that failed or took too long before all
- *     went well for a second; empty if it never did before the heal
- * @param channels the same of each channel, by percentile
+ * @param detection from the fault until a circuit breaker opened or a remote region answered; empty
+ *     if neither happened
+ * @param rerouting from the detection until the recovery; empty without either
+ * @param total from the fault until the last failed or slow request before a healthy second; empty
+ *     without a recovery before the heal
+ * @param channels percentiles of the recovery time per channel
  */
 public record Recovery(
     Optional<Double> detection,
@@ -35,10 +35,10 @@ public record Recovery(
       Map.of("p50", 0.5, "p90", 0.9, "p99", 0.99);
 
   /**
-   * Of a history.
+   * Computes the times from a history.
    *
-   * @param opened the first opening of a breaker of the region, on the ticker; empty if none opened
-   * @param limitMillis what takes longer is not well
+   * @param opened ticker time at which a circuit breaker first opened for the region
+   * @param limitMillis a request that takes longer counts as slow
    */
   static Recovery of(
       RecordedHistory history, int home, Moments moments, OptionalLong opened, double limitMillis) {
@@ -63,7 +63,7 @@ public record Recovery(
         channels(bad, operations, moments));
   }
 
-  /** Those that the fault can have hurt: not over when it came, and begun before it was healed. */
+  /** Returns the operations that overlap the fault, ordered by start time. */
   private static List<Operation> asked(RecordedHistory history, int home, Moments moments) {
     List<Operation> asked = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
@@ -121,7 +121,7 @@ public record Recovery(
     return !operation.isOk() || millis > limitMillis;
   }
 
-  /** When the last of the bad ones ended; without any, how long the first caller waited. */
+  /** Returns when the last bad request ended. Without one, returns the first request's latency. */
   private static double ended(List<Operation> bad, List<Operation> all, Moments moments) {
     return bad.isEmpty()
         ? all.stream()

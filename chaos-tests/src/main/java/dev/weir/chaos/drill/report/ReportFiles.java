@@ -15,8 +15,8 @@ import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The files of a report in its directory: {@value #JSON}, {@value #JUNIT}, {@value #PAGE}. The JSON
- * of the one before is kept as {@value #LAST}.
+ * Reads and writes a report directory: {@value #JSON}, {@value #JUNIT} and {@value #PAGE}. The
+ * previous JSON is kept as {@value #LAST}.
  */
 public final class ReportFiles {
 
@@ -34,7 +34,7 @@ public final class ReportFiles {
   private ReportFiles() {}
 
   /**
-   * Writes all of them, and returns the report with what changed since the last one there.
+   * Writes all files. Returns the report with its difference to the previous one.
    *
    * @throws WeirException {@code FILE_UNREADABLE}
    */
@@ -79,12 +79,12 @@ public final class ReportFiles {
     }
   }
 
-  /** A report as a document, for whoever writes JSON of his own. */
+  /** Converts a report to maps and lists for another JSON writer. */
   static Object document(DrillReport report) {
     return MAPPER.convertValue(report, Object.class);
   }
 
-  /** A report as one line of JSON. */
+  /** Renders a report as one line of JSON. */
   static String json(DrillReport report) {
     return ControlCharacters.escapeJson(MAPPER.writeValueAsString(report));
   }

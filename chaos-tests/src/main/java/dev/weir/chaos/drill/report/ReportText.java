@@ -6,14 +6,14 @@ import dev.weir.node.cli.TextTable;
 import java.util.List;
 import java.util.Map;
 
-/** A report on a terminal. */
+/** Prints a report to the terminal. */
 public final class ReportText {
 
   private static final double PERCENT = 100;
 
   private ReportText() {}
 
-  /** Prints it, as text or as one JSON value. */
+  /** Prints text, or one JSON value. */
   public static void tell(Output output, DrillReport report) {
     if (output.isJson()) {
       output.json(ReportFiles.document(report));

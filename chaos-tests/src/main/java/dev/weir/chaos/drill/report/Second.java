@@ -1,12 +1,12 @@
 package dev.weir.chaos.drill.report;
 
 /**
- * One second of one region's callers, for a plot.
+ * One second of one region's requests, for plotting.
  *
- * @param second since the fault; negative before it
- * @param region where they are at home
- * @param goodput requests that were answered
- * @param away of them by another region's database
+ * @param second time since the fault; negative before it
+ * @param region the callers' home region
+ * @param goodput answered requests
+ * @param away requests answered from a remote region's database
  */
 public record Second(
     long second,

@@ -9,20 +9,19 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that was recorded of a drill.
+ * Everything recorded during a drill.
  *
- * @param regions the names, by their numbers; the harmed region's number is {@code home}
- * @param usage before, during and after the fault
- * @param evidence of what was done
- * @param contents of each channel in the end, the version of each message by its id; empty if they
- *     could not be read
- * @param lossesAway what the other regions lacked while the region was away; empty if that was not
- *     looked at
- * @param missingAfter acknowledged writes that a region lacked in the end, by the region's name
- * @param verdict of the checkers
- * @param inconclusive why it proves nothing; empty if it does
- * @param aborted why it was broken off
- * @param callerFailures the first failure of each kind, in its own words
+ * @param home the affected region's number
+ * @param regions region names by number
+ * @param usage node counters before, during and after the fault
+ * @param evidence the observed effect of each injector step
+ * @param contents final version of each message, by channel and id; omits unreadable channels
+ * @param lossesAway writes that a survivor lacked during the outage; empty if not checked
+ * @param missingAfter acknowledged writes missing at the end, by region name
+ * @param verdict the result of the consistency checkers
+ * @param inconclusive reasons why the drill proves nothing
+ * @param aborted the reason for an abort
+ * @param callerFailures the first error message for each error code
  */
 public record Tape(
     int home,
@@ -40,7 +39,7 @@ public record Tape(
     Optional<String> aborted,
     Map<String, String> callerFailures) {
 
-  /** Names of the parts, as of {@link #usage}. */
+  /** The phase names, which are the keys of {@link #usage}. */
   public static final String BEFORE = "before";
 
   public static final String DURING = "during";

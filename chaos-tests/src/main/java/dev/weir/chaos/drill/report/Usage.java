@@ -1,16 +1,16 @@
 package dev.weir.chaos.drill.report;
 
 /**
- * What the nodes of all regions counted in a part of a drill.
+ * The counters of all nodes, summed over one phase of a drill.
  *
  * @param asked reads that callers sent
- * @param databaseReads that the databases were given
- * @param requests that nodes were sent
- * @param retries of nodes
- * @param hedges of nodes
- * @param refused second attempts that the budget refused
- * @param credit second attempts that the nodes might make when this part began
- * @param beyond second attempts that a node made beyond its own budget
+ * @param databaseReads reads that reached the databases
+ * @param requests requests that the nodes received
+ * @param retries retries that the nodes sent
+ * @param hedges hedges that the nodes sent
+ * @param refused retries and hedges that the retry budget refused
+ * @param credit retry budget available at the start of the phase
+ * @param beyond retries and hedges that exceeded a node's budget
  */
 public record Usage(
     long asked,
@@ -22,17 +22,16 @@ public record Usage(
     long credit,
     long beyond) {
 
-  /** The share of the requests that earns a second attempt. */
+  /** Retry budget earned per request. */
   static final double EARNED = 0.1;
 
   static final Usage NONE = asked(0);
 
-  /** Of callers alone. */
+  /** Creates counts that hold only the callers' reads. */
   public static Usage asked(long asked) {
     return new Usage(asked, 0, 0, 0, 0, 0, 0, 0);
   }
 
-  /** Of one node. */
   public static Usage ofNode(
       long databaseReads, long requests, long retries, long hedges, long refused, long credit) {
     long allowed = credit + Math.round(EARNED * requests);
@@ -40,7 +39,7 @@ public record Usage(
     return new Usage(0, databaseReads, requests, retries, hedges, refused, credit, beyond);
   }
 
-  /** These and those. */
+  /** Returns the sum of both counts. */
   public Usage and(Usage other) {
     return new Usage(
         asked + other.asked,
@@ -53,17 +52,16 @@ public record Usage(
         beyond + other.beyond);
   }
 
-  /** Reads of the databases for each read that was asked; 0 if none was. */
+  /** Returns the database reads per caller read; 0 without reads. */
   public double amplification() {
     return asked == 0 ? 0 : databaseReads / (double) asked;
   }
 
-  /** The share of the reads that needed none of their own, 0 to 1. */
+  /** Returns the share of reads that needed no query of their own, 0 to 1. */
   public double coalesced() {
     return asked == 0 ? 0 : Math.max(0, 1 - amplification());
   }
 
-  /** Requests that were sent again or beside another. */
   public long repeated() {
     return retries + hedges;
   }

@@ -1,9 +1,8 @@
 /**
- * What came of a drill: what was recorded, how it is judged, and how it is told, as JSON, JUnit's
- * XML and a page.
+ * Evaluates a drill's recording and renders the report as text, JSON, JUnit XML and HTML.
  *
  * <p>Start at {@link dev.weir.chaos.drill.report.Judge}, then {@link
- * dev.weir.chaos.drill.report.DrillReport}. Values; for one thread.
+ * dev.weir.chaos.drill.report.DrillReport}. The types are values for one thread.
  */
 @NullMarked
 package dev.weir.chaos.drill.report;

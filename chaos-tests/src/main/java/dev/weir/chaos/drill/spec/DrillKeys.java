@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Every key of a drill file. */
+/** The keys of a drill file. */
 public final class DrillKeys {
 
   private static final double ALL = 100;
@@ -148,7 +148,7 @@ public final class DrillKeys {
 
   private DrillKeys() {}
 
-  /** All of them, in the order in which they are told. */
+  /** Returns all keys in documentation order. */
   public static List<Key<?>> all() {
     List<Key<?>> all = new ArrayList<>();
     all.addAll(List.of(ABOUT, MODE, REGION, PART, COLD, RTO, RPO, ERRORS, P99, STALE));

@@ -11,13 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A drill, as its file says it.
+ * A parsed drill file.
  *
- * @param name that of the file, without its ending
- * @param cold whether the nodes that stand in are started anew just before
- * @param targets the regions of a cluster that is not the demo's, in the order of failover; empty
- *     for the demo
- * @param hash of the file and of what was set beside it
+ * @param name the file name without its extension
+ * @param cold whether the other regions' nodes are restarted just before the fault
+ * @param targets the cluster's regions in failover order; empty for the demo
+ * @param hash hash of the file and the {@code --set} values
  */
 public record DrillSpec(
     String name,
@@ -38,16 +37,16 @@ public record DrillSpec(
   }
 
   /**
-   * Reads a file.
+   * Parses a file.
    *
-   * @param set key to value, which win over the file
-   * @throws ConfigException with all mistakes
+   * @param set values that override the file, by key
+   * @throws ConfigException listing all mistakes
    */
   public static DrillSpec read(ConfigFile file, Map<String, String> set) {
     return new SpecReader(file, set).read(nameOf(file), hash(file, set));
   }
 
-  /** Whether it is done to the demo, rather than to a cluster that the file names. */
+  /** Whether the drill runs on the demo rather than on a cluster named in the file. */
   public boolean isOfDemo() {
     return targets.isEmpty();
   }

@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Commands that harm and heal a cluster that is not the demo's, run by {@code /bin/sh -c}.
+ * Commands that inject and heal faults in a user's cluster, run by {@code /bin/sh -c}.
  *
- * @param commands by what they do; none if the drill is done to the demo
- * @param timeout of each
+ * @param commands commands by hook name; empty for the demo
+ * @param timeout time limit of each command
  */
 public record Hooks(Map<String, String> commands, Duration timeout) {
 
-  /** Undoes whatever was done; may be run more than once. */
+  /** Removes the fault. May run more than once. */
   public static final String HEAL = "heal";
 
-  /** Ends with 0 if the fault is there, with 1 if it is not: evidence that it fired. */
+  /** Exits with 0 if the fault is in effect, otherwise with 1. */
   public static final String CHECK = "check";
 
   /** Restarts the nodes of the other regions, so that they are cold. */
@@ -25,7 +25,6 @@ public record Hooks(Map<String, String> commands, Duration timeout) {
     commands = Map.copyOf(commands);
   }
 
-  /** The command of a name. */
   public Optional<String> command(String name) {
     return Optional.ofNullable(commands.get(name));
   }

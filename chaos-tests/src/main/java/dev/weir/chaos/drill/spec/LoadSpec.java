@@ -3,17 +3,16 @@ package dev.weir.chaos.drill.spec;
 import java.time.Duration;
 
 /**
- * What callers do meanwhile.
+ * The load during a drill.
  *
- * @param sessions of all regions together, each with one request under way
- * @param think how long a session waits after each answer
- * @param channels that they share
- * @param strongPercent of the reads, that see what every region acknowledged
- * @param everyRegionPercent of the writes, that every region keeps
- * @param hotReads of one channel, a second in each region; 0 for none
- * @param surge requests a second that callers of the region send in addition at most, during the
- *     fault
- * @param seed of what they choose
+ * @param sessions sessions in all regions together, each with one request in flight
+ * @param think a session's pause after each answer
+ * @param channels channels that the sessions share
+ * @param strongPercent share of reads at level STRONG
+ * @param everyRegionPercent share of writes with durability EVERY_REGION
+ * @param hotReads reads per second of one channel, in each region
+ * @param surge maximum extra requests per second in the affected region
+ * @param seed seed of the sessions' random choices
  */
 public record LoadSpec(
     int sessions,

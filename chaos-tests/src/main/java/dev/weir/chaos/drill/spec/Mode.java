@@ -2,27 +2,27 @@ package dev.weir.chaos.drill.spec;
 
 import java.util.Locale;
 
-/** In which way a drill harms its scope. */
+/** The kind of fault that a drill injects. */
 public enum Mode {
-  /** Harms nothing: the region's requests are sent away by an evacuation, step by step. */
+  /** Evacuates the region in steps, without a fault. */
   PRACTICE("evacuates, in steps; harms nothing", "", true),
-  /** Nodes are stopped in order, one after the other, and started again. */
+  /** Restarts nodes gracefully, one at a time. */
   GRACEFUL("stops in order, one node after the other, and starts each again", "stop", false),
-  /** Processes die on the spot (SIGKILL). */
+  /** Kills processes (SIGKILL). */
   KILL("kills (SIGKILL)", "kill", true),
-  /** Nothing passes, in either direction. */
+  /** Drops all packets in both directions. */
   PARTITION("lets nothing pass, in either direction", "cut", false),
-  /** Nothing passes from the scope to the others; what they send arrives. */
+  /** Drops all packets from the scope to the other regions. */
   ONE_WAY("lets nothing pass in one direction", "cut", false),
-  /** Processes run for a tenth of the time. */
+  /** Lets processes run for a tenth of the time. */
   GRAY_SLOW("lets it run for a tenth of the time", "slow", true),
-  /** Processes stand still and hold their connections (SIGSTOP). */
+  /** Freezes processes (SIGSTOP). Their connections stay open. */
   PAUSE("freezes (SIGSTOP)", "pause", true),
-  /** The database answers some of what it is asked with errors: too few to be left for it. */
+  /** Fails some database statements, too few to cause a failover. */
   FLAKY("has it answer some statements with errors", "spoil", false),
-  /** The database alone dies (SIGKILL); the nodes before it live. */
+  /** Kills the database (SIGKILL) and leaves its nodes running. */
   DATABASE_ONLY("kills the database (SIGKILL), not the nodes before it", "kill", true),
-  /** Harms nothing: callers ask for more than usual. */
+  /** Adds load, without a fault. */
   SURGE("asks for more than usual; harms nothing", "", false);
 
   private final String meaning;
@@ -35,27 +35,30 @@ public enum Mode {
     this.takesAway = takesAway;
   }
 
-  /** What it does to its scope, for people. */
+  /** Describes the fault. */
   public String meaning() {
     return meaning;
   }
 
-  /** The hook that does it outside of the demo, such as {@code kill}; empty if none is needed. */
+  /**
+   * Returns the name of the hook that injects this fault, such as {@code kill}; empty if none is
+   * needed.
+   */
   public String hook() {
     return hook;
   }
 
-  /** Whether something of a process or a network is harmed, and has to be healed. */
+  /** Whether the fault affects a process or a network and needs healing. */
   public boolean isHarm() {
     return !hook.isEmpty();
   }
 
-  /** Whether a region may miss writes for as long as it lasts. */
+  /** Whether a region may miss writes during the fault. */
   public boolean takesAway() {
     return takesAway;
   }
 
-  /** Its name in a file, such as {@code gray-slow}. */
+  /** Returns the name in a drill file, such as {@code gray-slow}. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -3,14 +3,14 @@ package dev.weir.chaos.drill.spec;
 import java.time.Duration;
 
 /**
- * What callers may notice at worst, of requests that one region alone can serve.
+ * A drill's objectives, for requests that need only one region.
  *
- * @param rto until all of them are answered again, and in less than {@code p99}
- * @param rpo for how long before the fault acknowledged writes may be missing elsewhere while the
- *     region is away; those that every region was to keep, never
- * @param errorPercent of the requests from the fault until the heal
- * @param p99 of those begun after the recovery, until the heal
- * @param stalePercent of the answers that may own up to lacking something
+ * @param rto maximum time until all requests succeed within {@code p99} again
+ * @param rpo maximum age at the fault of an acknowledged write that survivors lack; EVERY_REGION
+ *     writes must never be missing
+ * @param errorPercent maximum error rate from the fault until the heal
+ * @param p99 maximum p99 from the recovery until the heal
+ * @param stalePercent maximum share of degraded answers
  */
 public record Objectives(
     Duration rto, Duration rpo, double errorPercent, Duration p99, double stalePercent) {}

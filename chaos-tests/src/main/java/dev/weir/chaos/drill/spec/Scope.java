@@ -2,36 +2,30 @@ package dev.weir.chaos.drill.spec;
 
 import java.util.Locale;
 
-/**
- * To whom a drill is done.
- *
- * @param region its name
- * @param part of it
- */
+/** The part of a region that gets the fault. */
 public record Scope(String region, Part part) {
 
-  /** What of a region is meant. */
+  /** The parts that a drill can select. */
   public enum Part {
-    /** Its database and all of its nodes. */
+    /** The region's database and all its nodes. */
     REGION,
-    /** Its database. */
+    /** The region's database. */
     DATABASE,
-    /** Its database and those of the other regions. */
+    /** The databases of all regions. */
     DATABASES,
-    /** All of its nodes; apart from one another, if they are partitioned. */
+    /** All nodes of the region. A partition separates them from each other. */
     NODES,
     /** The node that owns most of the drill's channels. */
     OWNER,
-    /** The way to the other regions. */
+    /** The network link to the other regions. */
     LINK;
 
-    /** Its name in a file. */
+    /** Returns the name in a drill file. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** For people. */
   @Override
   public String toString() {
     return switch (part) {

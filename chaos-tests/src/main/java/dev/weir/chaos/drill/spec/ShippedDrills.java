@@ -14,7 +14,7 @@ import java.util.List;
 /** The drills that come with Weir. */
 public final class ShippedDrills {
 
-  /** Their names, in the order in which a newcomer may try them. */
+  /** The names, in a suggested order for trying them. */
   public static final List<String> NAMES =
       List.of(
           "region-loss",
@@ -36,9 +36,9 @@ public final class ShippedDrills {
   private ShippedDrills() {}
 
   /**
-   * A shipped drill's file, or one of one's own.
+   * Loads a shipped drill or a user's file.
    *
-   * @param nameOrFile a name of {@link #NAMES}, or a path
+   * @param nameOrFile one of {@link #NAMES}, or a path
    * @throws WeirException {@code INVALID_ARGUMENT} if it is neither
    */
   public static ConfigFile file(String nameOrFile) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads a drill file, key by key, then what must fit together. */
+/** Parses a drill file and validates the combination of its values. */
 final class SpecReader {
 
   private final Settings settings;
@@ -180,7 +180,6 @@ final class SpecReader {
     }
   }
 
-  /** How a list of addresses is read. */
   static List<NodeAddress> addresses(String text) {
     return java.util.Arrays.stream(text.split(","))
         .map(String::strip)

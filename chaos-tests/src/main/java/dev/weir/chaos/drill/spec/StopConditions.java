@@ -3,12 +3,12 @@ package dev.weir.chaos.drill.spec;
 import java.time.Duration;
 
 /**
- * When a drill is broken off by itself: if any of it holds for a window's requests.
+ * Limits that abort a drill when any of them is exceeded.
  *
- * @param errorPercent of the harmed region's callers
- * @param survivorErrorPercent of the others' callers
- * @param survivorP99 of the others' callers
- * @param window what is looked at, up to now
+ * @param errorPercent error rate in the affected region
+ * @param survivorErrorPercent error rate in any other region
+ * @param survivorP99 p99 in any other region
+ * @param window length of the sliding window
  */
 public record StopConditions(
     double errorPercent, double survivorErrorPercent, Duration survivorP99, Duration window) {}

@@ -5,11 +5,9 @@ import dev.weir.topology.Region;
 import java.util.List;
 
 /**
- * A region that a drill is done to, or that stands in.
+ * The addresses of a region's nodes.
  *
- * @param number as in message ids
- * @param clients where clients reach its nodes
- * @param admin where operators do
+ * @param number the region's number in message ids
  */
 public record Target(
     Region region, int number, List<NodeAddress> clients, List<NodeAddress> admin) {

@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How long the parts of a drill take.
+ * The durations of a drill's phases.
  *
- * @param preconditions for so long all must be calm before it begins
- * @param patience how long it is waited for that, and for the return of a healed region
- * @param baseline before the fault
- * @param steps of an evacuation, percentages; the last one holds
- * @param step how long each but the last lasts
- * @param hold how long the fault lasts, or the last step
- * @param settle how long the load goes on when all is well again
- * @param expiry after which a fault ends by itself, whatever became of who controls it
- * @param gcGrace the database forgets after it what was deleted: nothing is kept away so long
+ * @param preconditions how long the cluster must be healthy before the drill
+ * @param patience maximum wait for the preconditions, and for the return after the heal
+ * @param baseline measuring time before the fault
+ * @param steps percentages of an evacuation
+ * @param step duration of each step but the last
+ * @param hold duration of the fault, or of the last step
+ * @param settle how long the load continues after the return
+ * @param expiry time after which the fault ends by itself
+ * @param gcGrace the database's tombstone lifetime, which no outage may reach
  */
 public record Timing(
     Duration preconditions,
@@ -31,7 +31,7 @@ public record Timing(
     steps = List.copyOf(steps);
   }
 
-  /** From the fault until the heal, as planned. */
+  /** Returns the planned time from the fault until the heal. */
   public Duration away(Mode mode) {
     return mode == Mode.PRACTICE ? step.multipliedBy(steps.size() - 1L).plus(hold) : hold;
   }

@@ -1,8 +1,8 @@
 /**
- * Drill files: what a drill does, to whom, for how long, and what is asked of callers meanwhile.
+ * Drill files: the fault, its scope, the load, the durations and the objectives.
  *
- * <p>Start at {@link dev.weir.chaos.drill.spec.DrillSpec}. Values, read once by one thread; every
- * mistake of a file is told at once, as {@code CONFIG_INVALID}.
+ * <p>Start at {@link dev.weir.chaos.drill.spec.DrillSpec}. The types are immutable values. One
+ * {@code CONFIG_INVALID} error lists all mistakes of a file.
  */
 @NullMarked
 package dev.weir.chaos.drill.spec;

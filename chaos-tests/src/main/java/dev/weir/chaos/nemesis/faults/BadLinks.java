@@ -16,12 +16,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * F13, F14, F15: packets between databases and nodes get lost, come late, twice and in another
- * order, or find no room. What clients send comes as ever.
+ * F13, F14, F15: packet loss, delay, duplication, reordering and low bandwidth between databases
+ * and nodes. Client traffic is unaffected.
  */
 final class BadLinks extends Harm {
 
-  /** That much loss is a bad day, and no reason to take anybody for dead. */
+  /** This loss rate must not make the cluster declare a node dead. */
   private static final double LOST = 0.05;
 
   private static final double OFTEN = 0.1;
@@ -77,7 +77,7 @@ final class BadLinks extends Harm {
     return Cuts.hosts(scene).harmed(all(), all(), mishap);
   }
 
-  /** Whoever is taken for dead changes them. */
+  /** The epochs change if a node is declared dead. */
   private Map<NodePlan, Long> epochs() {
     return scene.regions().nodes().stream()
         .collect(Collectors.toMap(node -> node, node -> NodeMetrics.of(node).epoch()));

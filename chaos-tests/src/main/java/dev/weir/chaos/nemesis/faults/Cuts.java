@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Packets that do not arrive. */
+/** Network partitions within and between regions. */
 final class Cuts {
 
   private Cuts() {}
@@ -26,7 +26,7 @@ final class Cuts {
             () -> new WeirException(ErrorCode.UNAVAILABLE, "links can only be cut between hosts"));
   }
 
-  /** F10, F11, F12: one node of a region, and the others. All reach their database. */
+  /** F10, F11, F12: isolates one node from its peers. All nodes still reach their database. */
   static final class Between extends Harm {
 
     private static final Duration NOTICED = Duration.ofSeconds(10);
@@ -77,7 +77,7 @@ final class Cuts {
       }
     }
 
-    /** Clients follow the others' table, which is younger: only who knows no table comes here. */
+    /** Clients follow the majority's newer table, so the isolated node needs direct requests. */
     private void askAlone() {
       try {
         Speakers.ask(alone, () -> scene.crowd().channel(random));
@@ -111,7 +111,7 @@ final class Cuts {
     }
   }
 
-  /** F16. */
+  /** F16: cuts the link between the regions in one or both directions. */
   static final class Regions extends Harm {
 
     Regions(Scene scene, PlannedFault plan) {

@@ -17,8 +17,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault at work on real processes. It has fired if it was seen: by the kernel, by those whom it
- * was done to, or by what they counted.
+ * A fault injected into real processes. It counts as fired only with evidence from the kernel, the
+ * affected processes or their metrics.
  */
 public abstract sealed class Harm
     permits BadLinks,
@@ -53,7 +53,7 @@ public abstract sealed class Harm
 
   final Scene scene;
 
-  /** Its own: what others draw does not change it. */
+  /** Separate for each fault, so that faults do not change each other's choices. */
   final SplittableRandom random;
 
   private final PlannedFault plan;
@@ -69,7 +69,7 @@ public abstract sealed class Harm
     this.random = new SplittableRandom(plan.seed());
   }
 
-  /** Makes a planned fault, which has not begun. */
+  /** Creates the fault without injecting it. */
   public static Harm of(PlannedFault plan, Scene scene) {
     return switch (plan.fault()) {
       case NODE_KILLED -> new Kills.One(scene, plan);
@@ -109,47 +109,47 @@ public abstract sealed class Harm
     return plan.fault();
   }
 
-  /** Does it; notes when. */
+  /** Injects the fault and records the time. */
   final void begin() {
     begunNanos = scene.ticker().nanos();
     inject();
   }
 
-  /** Looks at it, and heals it; notes when. */
+  /** Verifies and heals the fault, and records the time. */
   final void end() {
     look();
     heal();
     healedNanos = scene.ticker().nanos();
   }
 
-  /** From when it began until all of it was healed, if it ever was as planned. */
+  /** Returns the period from injection to healing, or empty if the fault did not end normally. */
   public final Optional<Period> period() {
     return healedNanos == 0 ? Optional.empty() : Optional.of(new Period(begunNanos, healedNanos));
   }
 
-  /** Does it; blocks until it is there. */
+  /** Injects the fault and blocks until it is in effect. */
   abstract void inject();
 
-  /** Looks whether it is there, when it has lasted for long enough and is about to be healed. */
+  /** Collects evidence of the fault just before it is healed. */
   void look() {}
 
   /**
-   * Undoes it, whatever of it was done; blocks until all that it broke runs again. Once, or more
-   * often.
+   * Undoes the fault, even a partly injected one, and blocks until everything runs again.
+   * Idempotent.
    */
   abstract void heal();
 
-  /** Whether it is there all the time, rather than comes again and again. */
+  /** Whether the fault is continuous rather than intermittent. */
   public boolean isSteady() {
     return true;
   }
 
-  /** Has something done again and again from now on, on a thread of its own. */
+  /** Runs the task repeatedly on a separate thread. */
   final void again(Duration pause, Runnable task) {
     pulse = new Pulse(pause, task);
   }
 
-  /** Ends that; blocks until the last time is over. */
+  /** Stops the repeated task and waits for its last run. */
   final void rest() {
     if (pulse != null) {
       pulse.close();
@@ -157,7 +157,7 @@ public abstract sealed class Harm
     }
   }
 
-  /** The channel that nearly all readers want, if the fault is about one. */
+  /** Returns the channel that this fault makes hot, if any. */
   public Optional<ChannelId> hotChannel() {
     return Optional.empty();
   }
@@ -166,29 +166,27 @@ public abstract sealed class Harm
     evidence.add(new Evidence(what, seen, told));
   }
 
-  /** What was seen of it. */
   public final List<Evidence> evidence() {
     return List.copyOf(evidence);
   }
 
-  /** Something that this fault must not lead to has come to pass. */
   final synchronized void broke(String invariant, String told) {
     if (breaches.size() < MOST_TOLD) {
       breaches.add(new Breach(invariant, told));
     }
   }
 
-  /** What came of it that must not, beside what the history tells. */
+  /** Returns the violations that the fault observed itself, outside the recorded history. */
   public final synchronized List<Breach> breaches() {
     return List.copyOf(breaches);
   }
 
-  /** Whether it was seen, and nothing that it should have done was not. */
+  /** Whether there is evidence and every expected effect was observed. */
   public final boolean hasFired() {
     return !evidence.isEmpty() && evidence.stream().allMatch(Evidence::seen);
   }
 
-  /** A node that another fault has not killed. */
+  /** Picks a node that no other fault has killed. */
   final NodePlan anyRunning() {
     List<NodePlan> running =
         scene.nodes().stream().filter(node -> scene.cluster().isRunning(node.id())).toList();

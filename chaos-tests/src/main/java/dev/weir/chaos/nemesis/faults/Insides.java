@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Parts of a node that do not work, while all others do. */
+/** Faults inside a node's JVM, injected through the debugger. */
 final class Insides {
 
-  /** Of the threads that a node's timers, its driver's and the JVM's run on. */
+  /** Name fragments of the timer threads of the node, the driver and the JVM. */
   static final List<String> TIMERS = List.of("weir-flights", "timer", "delay");
 
   private Insides() {}
@@ -25,10 +25,12 @@ final class Insides {
     return Debugger.attach(scene.debuggable().listen().host(), ClusterTuning.DEBUGGER_PORT);
   }
 
-  /** F19, F29: some threads of a node stand still. */
+  /** F19, F29: suspends some threads of a node. */
   static final class Threads extends Harm {
 
-    /** A node that serves nobody has to say so within a second, and its port may be slow. */
+    /**
+     * A blocked node must report not ready within a second; the rest allows for a slow admin port.
+     */
     private static final Duration NOTICED = Duration.ofSeconds(2);
 
     private final NodePlan victim;
@@ -36,9 +38,9 @@ final class Insides {
     private @Nullable Debugger debugger;
 
     /**
-     * Not begun.
+     * Creates the fault.
      *
-     * @param names parts of the names of the threads, in lower case
+     * @param names lower-case fragments of thread names
      */
     Threads(Scene scene, PlannedFault plan, List<String> names) {
       super(scene, plan);
@@ -68,7 +70,7 @@ final class Insides {
     }
   }
 
-  /** F30. */
+  /** F30: fills 90 % of a node's heap. */
   static final class FullMemory extends Harm {
 
     private static final double SHARE = 0.9;

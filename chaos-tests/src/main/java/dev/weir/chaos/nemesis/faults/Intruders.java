@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Peers who are broken, or mean it. */
+/** Faults caused by broken or malicious clients. */
 final class Intruders {
 
   private static final Duration PAUSE = Duration.ofMillis(20);
@@ -42,12 +42,12 @@ final class Intruders {
     return all;
   }
 
-  /** Whether the other end closes, whatever it says before. */
+  /** Whether the node closes the connection before the timeout. */
   private static boolean isClosed(Socket socket) {
     try {
       InputStream from = socket.getInputStream();
       while (from.read() >= 0) {
-        // What it says is of no interest here.
+        // Discard the response.
       }
       return true;
     } catch (SocketTimeoutException _) {
@@ -57,7 +57,7 @@ final class Intruders {
     }
   }
 
-  /** Says something that no node should bear, again and again, and expects to be shown out. */
+  /** Repeatedly sends invalid bytes and expects the node to close the connection. */
   abstract static sealed class Intruder extends Harm permits Broken, Lengths {
 
     private final NodePlan victim;
@@ -68,7 +68,6 @@ final class Intruders {
       this.victim = any(scene.nodes());
     }
 
-    /** What is said next. */
     abstract byte[] speech();
 
     @Override
@@ -86,7 +85,7 @@ final class Intruders {
           broke(fault().number(), "%s leaves a broken connection open".formatted(victim.id()));
         }
       } catch (IOException _) {
-        // Closed while it was spoken to.
+        // The node closed the connection during the write.
         closed.incrementAndGet();
       }
     }
@@ -102,14 +101,14 @@ final class Intruders {
     }
   }
 
-  /** F31. */
+  /** F31: sends malformed frames. */
   static final class Broken extends Intruder {
 
     Broken(Scene scene, PlannedFault plan) {
       super(scene, plan);
     }
 
-    /** A hello and a question, cut short, or with a few bits flipped; or anything. */
+    /** Returns random bytes, or a truncated HELLO and request with up to three flipped bits. */
     @Override
     byte[] speech() {
       LaterVersion speaker = new LaterVersion();
@@ -129,7 +128,7 @@ final class Intruders {
     }
   }
 
-  /** F32. */
+  /** F32: sends a huge frame length or many empty frames. */
   static final class Lengths extends Intruder {
 
     private static final int TINY = 20_000;
@@ -146,7 +145,7 @@ final class Intruders {
     }
   }
 
-  /** F33: some send a byte now and then, some ask and never read. */
+  /** F33: some clients trickle bytes; one sends requests and never reads. */
   static final class Slow extends Harm {
 
     private static final int PEERS = 50;
@@ -197,9 +196,7 @@ final class Intruders {
       }
     }
 
-    /**
-     * Whether the other end takes nothing more; it answers the first byte that it does not want.
-     */
+    /** Whether a write fails. The first write after the node closes only triggers the reset. */
     private static boolean isCut(Socket socket) {
       try {
         socket.getOutputStream().write(0);
@@ -260,7 +257,7 @@ final class Intruders {
               new InetSocketAddress(victim.listen().host(), victim.listen().port()), 200);
         }
       } catch (IOException _) {
-        // As many as it takes.
+        // The node accepts no more connections.
       }
       most.accumulateAndGet(scene.cluster().openFiles(victim.id()), Math::max);
     }
@@ -289,7 +286,7 @@ final class Intruders {
     try {
       socket.close();
     } catch (IOException _) {
-      // It is closed all the same.
+      // Already closed.
     }
   }
 }

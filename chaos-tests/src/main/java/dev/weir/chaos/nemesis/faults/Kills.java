@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/** Processes that end, and start again. */
+/** Faults that kill and restart processes. */
 final class Kills {
 
   private Kills() {}
@@ -24,7 +24,7 @@ final class Kills {
     harm.saw("kill " + node.id(), !harm.scene.cluster().isRunning(node.id()), "it is gone");
   }
 
-  /** F1. */
+  /** F1: kills a random node. */
   static final class One extends Harm {
 
     One(Scene scene, PlannedFault plan) {
@@ -42,13 +42,13 @@ final class Kills {
     }
   }
 
-  /** F2. */
+  /** F2: kills a channel's owner while many reads wait on its flight. */
   static final class Owner extends Harm {
 
     private static final int READERS = 400;
     private static final int LEAST_WAITERS = 100;
 
-    /** A database that is silent for longer is taken for dead, and others answer. */
+    /** After a longer pause the database counts as stalled and reads go to the remote region. */
     private static final Duration GATHERING = Duration.ofMillis(350);
 
     Owner(Scene scene, PlannedFault plan) {
@@ -89,7 +89,7 @@ final class Kills {
     }
   }
 
-  /** F3. */
+  /** F3: kills the coordinator during a view change. */
   static final class Coordinator extends Harm {
 
     Coordinator(Scene scene, PlannedFault plan) {
@@ -122,7 +122,7 @@ final class Kills {
     }
   }
 
-  /** F6. */
+  /** F6: restarts all nodes gracefully, one at a time. */
   static final class Rolling extends Harm {
 
     Rolling(Scene scene, PlannedFault plan) {
@@ -149,7 +149,7 @@ final class Kills {
     }
   }
 
-  /** F7. */
+  /** F7: kills all nodes of a region. */
   static final class Region extends Harm {
 
     Region(Scene scene, PlannedFault plan) {
@@ -171,7 +171,7 @@ final class Kills {
     }
   }
 
-  /** F8. */
+  /** F8: kills all nodes and databases. */
   static final class All extends Harm {
 
     All(Scene scene, PlannedFault plan) {

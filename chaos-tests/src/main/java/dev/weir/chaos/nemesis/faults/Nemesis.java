@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Does what a schedule says, when it says so, and heals everything in the end, whatever happens.
- * One thing after the other: what takes long lets the next one wait, which lasts as long all the
- * same.
+ * Injects faults on schedule and always heals them at the end. Steps run sequentially: a slow step
+ * delays the next fault without shortening it.
  */
 public final class Nemesis {
 
-  /** Something that is to be done. */
+  /** An action and its time from the start of the run. */
   private record Step(Duration at, Runnable what) {}
 
   private final Scene scene;
@@ -24,7 +23,6 @@ public final class Nemesis {
   private final PriorityQueue<Step> steps = new PriorityQueue<>(Comparator.comparing(Step::at));
   private long begunNanos;
 
-  /** A nemesis that has not begun. */
   public Nemesis(List<PlannedFault> schedule, Scene scene) {
     this.scene = scene;
     for (PlannedFault plan : schedule) {
@@ -57,7 +55,7 @@ public final class Nemesis {
     }
   }
 
-  /** A fault that cannot be done has not fired, and the others go on. */
+  /** Marks a fault as not fired if it throws, so that the other faults continue. */
   private static void tried(Harm harm, Runnable what) {
     try {
       what.run();
@@ -66,7 +64,7 @@ public final class Nemesis {
     }
   }
 
-  /** What was done, in the order of the schedule. */
+  /** Returns the faults in schedule order. */
   public List<Harm> harms() {
     return List.copyOf(harms);
   }

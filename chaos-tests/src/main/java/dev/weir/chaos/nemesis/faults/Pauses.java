@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes that stand still (SIGSTOP), and do not know it. */
+/** Faults that freeze a node with SIGSTOP. */
 final class Pauses {
 
   private Pauses() {}
 
-  /** A node that runs and is to stand still; it goes on when this is closed, or its maker dies. */
+  /** The node to freeze. It resumes on close, or when this process dies. */
   private static final class Victim implements AutoCloseable {
 
     private final Scene scene;
@@ -54,7 +54,7 @@ final class Pauses {
     }
   }
 
-  /** F4. */
+  /** F4: freezes a node for the whole duration. */
   static final class Long extends Harm {
 
     private @Nullable Victim victim;
@@ -83,7 +83,7 @@ final class Pauses {
     }
   }
 
-  /** F5. */
+  /** F5: repeatedly freezes a node for 200 to 1,200 ms. */
   static final class Short extends Harm {
 
     private static final Duration BREAK = Duration.ofMillis(300);

@@ -5,7 +5,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Does something again and again, on a thread of its own, until it is closed. */
+/** Runs a task repeatedly on its own thread until closed. */
 final class Pulse implements AutoCloseable {
 
   private static final int END_SECONDS = 10;
@@ -14,12 +14,12 @@ final class Pulse implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("nemesis").factory());
 
-  /** Begins. If the task throws, nothing more is done. */
+  /** Starts the task. An exception ends the repetition. */
   Pulse(Duration pause, Runnable task) {
     var _ = scheduler.scheduleWithFixedDelay(task, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Blocks until the last time is over. */
+  /** Stops the task and waits for its last run. */
   @Override
   public void close() {
     scheduler.shutdown();

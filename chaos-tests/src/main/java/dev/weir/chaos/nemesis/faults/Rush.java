@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Readers who come in the wrong way, all to one place, or too many. */
+/** Faults caused by load: misdirected clients, a hot channel and overload. */
 final class Rush {
 
   private Rush() {}
 
-  /** By how much a figure of the nodes has grown, some of which may have been started anew. */
+  /** The increase of a counter across all nodes, allowing for restarts. */
   private static final class Growth {
 
     private final String series;
@@ -43,7 +43,7 @@ final class Rush {
     }
   }
 
-  /** F26: who has just come knows no table, and one node at most, beside one that is not there. */
+  /** F26: new clients have no range table, one live contact point and one dead one. */
   static final class LostClient extends Harm {
 
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -88,7 +88,7 @@ final class Rush {
     }
   }
 
-  /** F27. */
+  /** F27: sends bursts of reads to one channel. */
   static final class Storm extends Harm {
 
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -138,7 +138,7 @@ final class Rush {
     }
   }
 
-  /** F28: the database gets a small part of a processor, and reads that nobody can share. */
+  /** F28: limits the database's CPU and sends reads that cannot be coalesced. */
   static final class Overload extends Harm {
 
     private static final double PROCESSOR = 0.1;

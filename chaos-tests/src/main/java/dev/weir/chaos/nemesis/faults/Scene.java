@@ -18,10 +18,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What faults are done to, and whom they may use for it.
+ * The cluster and tools available to a fault.
  *
- * @param client at home in eu
- * @param crowd readers beside those whose history is recorded
+ * @param client a client with home region eu
+ * @param crowd extra readers, whose operations are not recorded
  */
 public record Scene(
     TwoRegions regions, Instruments instruments, WeirClient client, Crowd crowd, Ticker ticker) {
@@ -29,7 +29,7 @@ public record Scene(
   /** The file with the nodes' keys. */
   public static final String KEYS = "nodes.p12";
 
-  /** Nothing stands still for longer, even if this process is killed meanwhile. */
+  /** The longest time for which a process can stay frozen. */
   private static final Duration LONGEST = Duration.ofMinutes(5);
 
   private static final Duration GUARDIAN_LIMIT = Duration.ofSeconds(10);
@@ -46,7 +46,7 @@ public record Scene(
     return regions.cluster();
   }
 
-  /** The region that things are done to. */
+  /** The region into which faults are injected. */
   RegionPlan eu() {
     return regions.eu();
   }
@@ -55,12 +55,12 @@ public record Scene(
     return regions.eu().nodes();
   }
 
-  /** The one node that a debugger can reach into. */
+  /** The only node with a debug port. */
   NodePlan debuggable() {
     return regions.eu().nodes().getFirst();
   }
 
-  /** Has a process go on when this one is gone. */
+  /** Starts a watchdog that resumes the given process if this one dies. */
   Guardian guard(long pid) {
     return Guardian.watch(
         LONGEST,
@@ -69,7 +69,7 @@ public record Scene(
         cluster().directory().resolve("guardian.log").toFile());
   }
 
-  /** Whether a process stands still (SIGSTOP), as the kernel sees it. */
+  /** Whether the kernel reports the process as stopped. */
   static boolean isStopped(long pid) {
     try {
       String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));

@@ -11,17 +11,17 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A database that is not well. */
+/** Faults of a region's database. */
 final class Sickness {
 
   private Sickness() {}
 
-  /** F21. */
+  /** F21: throttles the database process. */
   static final class Slow extends Harm {
 
     private static final int PINGS = 10;
 
-    /** They are to meet the database at different times of its beat. */
+    /** Spreads the pings over the phases of the throttling cycle. */
     private static final Duration BETWEEN = Duration.ofMillis(37);
 
     private static final double LEAST_MILLIS = 10;
@@ -64,7 +64,7 @@ final class Sickness {
     }
   }
 
-  /** F20: nothing that the database writes is safe, for which it stops serving until restarted. */
+  /** F20: fails every disk sync, so the database stops serving until it is restarted. */
   static final class BadDisk extends Harm {
 
     private static final Duration NOTICED = Duration.ofSeconds(10);
@@ -100,7 +100,7 @@ final class Sickness {
     }
   }
 
-  /** F22. */
+  /** F22: answers some or all statements with errors. */
   static final class Errors extends Harm {
 
     private static final double FEW = 0.3;
@@ -128,7 +128,7 @@ final class Sickness {
     }
   }
 
-  /** F23. */
+  /** F23: kills the database, or repeatedly freezes it. */
   static final class Lost extends Harm {
 
     private static final Duration BETWEEN = Duration.ofSeconds(2);
@@ -189,7 +189,7 @@ final class Sickness {
     }
   }
 
-  /** F25. */
+  /** F25: drops responses to applied writes. */
   static final class Unheard extends Harm {
 
     private static final double SHARE = 0.2;

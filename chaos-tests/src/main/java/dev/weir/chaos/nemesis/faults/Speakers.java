@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Peers who do not speak as everybody does. */
+/** Clients that speak a newer protocol version than the nodes. */
 final class Speakers {
 
   private static final int QUESTIONS = 10;
@@ -22,10 +22,7 @@ final class Speakers {
 
   private Speakers() {}
 
-  /**
-   * Asks exactly this node: a connection, a few questions of some channels, and as many answers,
-   * whose number is returned. Blocks.
-   */
+  /** Sends a few reads directly to the node, waits for the responses and returns their number. */
   static int ask(NodePlan node, Supplier<ChannelId> channels) throws IOException {
     LaterVersion speaker = new LaterVersion();
     try (Socket socket = new Socket(node.listen().host(), node.listen().port())) {
@@ -39,7 +36,6 @@ final class Speakers {
     }
   }
 
-  /** Blocks until so many answers have come. */
   private static int hear(Socket socket, LaterVersion speaker, int least) throws IOException {
     byte[] some = new byte[1 << 16];
     int answers = 0;
@@ -57,7 +53,7 @@ final class Speakers {
     socket.getOutputStream().write(frame.array(), frame.position(), frame.remaining());
   }
 
-  /** F9. */
+  /** F9: repeatedly reads from a random node as a newer client. */
   static final class Later extends Harm {
 
     private static final Duration PAUSE = Duration.ofMillis(100);

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * F35: a node with a bad certificate comes to a region whose nodes prove who they are, and one of
- * those gets a new certificate.
+ * F35: a node with an invalid certificate tries to join a region, and a member rotates its
+ * certificate.
  */
 final class Strangers extends Harm {
 
@@ -76,7 +76,7 @@ final class Strangers extends Harm {
     return settings;
   }
 
-  /** A node that is started anew with a new key is let in again. */
+  /** Checks that a node rejoins after a restart with a new key. */
   private void rotate() {
     RegionPlan region = scene.eu();
     NodePlan node = any(scene.nodes());

@@ -12,14 +12,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** F18: the clock of a node jumps, by less than half of what clocks may be apart. */
+/** F18: makes a node's clock jump by less than half of the tolerated skew. */
 final class WrongClock extends Harm {
 
   private static final int MOST_MILLIS = 25_000;
   private static final int LEAST_MILLIS = 5_000;
   private static final Duration BETWEEN = Duration.ofMillis(500);
 
-  /** A jump is felt within a second, and what a node says of its clock is in whole seconds. */
+  /** A jump takes up to a second to apply, and the node reports its clock in whole seconds. */
   private static final Duration FELT = Duration.ofMillis(2_500);
 
   private static final long EXACT_MILLIS = 2_000;

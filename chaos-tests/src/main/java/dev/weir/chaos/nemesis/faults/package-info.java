@@ -1,10 +1,9 @@
 /**
- * The faults of real processes at work: each is done, is seen to be there, and is healed, also if
- * the run dies meanwhile.
+ * Faults of real processes. Each is injected, verified and healed, even if the run dies.
  *
  * <p>Start at {@link dev.weir.chaos.nemesis.faults.Nemesis}, then {@link
- * dev.weir.chaos.nemesis.faults.Harm}. One thread does and heals everything; what is to happen
- * again and again has a thread of its own.
+ * dev.weir.chaos.nemesis.faults.Harm}. One thread injects and heals; each repeated task has its own
+ * thread.
  */
 @NullMarked
 package dev.weir.chaos.nemesis.faults;

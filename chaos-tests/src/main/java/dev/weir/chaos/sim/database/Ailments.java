@@ -2,10 +2,10 @@ package dev.weir.chaos.sim.database;
 
 import java.util.random.RandomGenerator;
 
-/** What is wrong with a region's coordinators; nothing, unless a fault says so. */
+/** Injected error rates of a region's database coordinators. All start at zero. */
 public final class Ailments {
 
-  /** A kind of trouble, and how many statements it has met. */
+  /** The probability of one kind of error, and a count of its occurrences. */
   public static final class Trouble {
 
     private final RandomGenerator random;
@@ -16,12 +16,11 @@ public final class Ailments {
       this.random = random;
     }
 
-    /** Meets this share of the statements from here on, 0 to 1. */
+    /** Sets the fraction of statements that fail, 0 to 1. */
     public void meets(double ofAll) {
       share = ofAll;
     }
 
-    /** How many statements it has met. */
     public long met() {
       return met;
     }
@@ -33,19 +32,18 @@ public final class Ailments {
     }
   }
 
-  /** Refused: too much to do. */
+  /** The statement is rejected for overload. */
   public final Trouble overloaded;
 
-  /** Refused: too few replicas are there, or so it seems. */
+  /** The statement is rejected for lack of live replicas. */
   public final Trouble unavailable;
 
-  /** A read that is not answered in time. */
   public final Trouble readTimeout;
 
-  /** A write that is not confirmed in time: it is kept nowhere, by some, or later. */
+  /** The write times out. It is applied nowhere, on one replica, or later. */
   public final Trouble writeTimeout;
 
-  /** A statement that is done, and whose answer never arrives. */
+  /** The statement runs, but its answer is dropped. */
   public final Trouble answerLost;
 
   Ailments(RandomGenerator random) {

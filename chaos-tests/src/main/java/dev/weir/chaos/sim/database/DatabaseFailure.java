@@ -1,17 +1,17 @@
 package dev.weir.chaos.sim.database;
 
-/** Why a statement failed, as a driver would say it. */
+/** A failed statement, as a database driver reports it. */
 final class DatabaseFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1;
 
-  /** What became of it. */
+  /** The cause of the failure. */
   enum Kind {
     /** No connection to any coordinator. */
     NO_NODE,
-    /** The coordinator knows that too few replicas are there; nothing was done. */
+    /** Too few replicas are alive; nothing was applied. */
     UNAVAILABLE,
-    /** The coordinator has too much to do; nothing was done. */
+    /** The coordinator is overloaded; nothing was applied. */
     OVERLOADED,
     /** Too few replicas answered the coordinator in time. */
     TIMEOUT,

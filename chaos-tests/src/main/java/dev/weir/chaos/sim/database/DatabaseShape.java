@@ -3,17 +3,16 @@ package dev.weir.chaos.sim.database;
 import java.time.Duration;
 
 /**
- * What a database is like when it is well.
+ * Size and timing of a healthy simulated database.
  *
- * @param regions how many hold replicas
- * @param replicas of each region, 1 or 3: each holds everything
- * @param service how long a replica works on one read or write
- * @param atOnce how many of them it works on at once
- * @param backlog what waits for longer than that is refused as overload
- * @param readTimeout what a coordinator gives replicas to answer a read
- * @param writeTimeout and a write
- * @param detection how long a replica must be silent before others take it for dead
- * @param stragglers of the reads, that take some milliseconds longer than they should; 0 to 1
+ * @param replicas per region, 1 or 3; each holds all data
+ * @param service a replica's mean time for one read or write
+ * @param atOnce a replica's concurrency
+ * @param backlog the queueing delay above which statements are rejected
+ * @param readTimeout how long a coordinator waits for the replicas of a read
+ * @param writeTimeout the same for a write
+ * @param detection the silence after which a replica is considered down
+ * @param stragglers the fraction of reads that are delayed
  */
 public record DatabaseShape(
     int regions,
@@ -26,7 +25,7 @@ public record DatabaseShape(
     Duration detection,
     double stragglers) {
 
-  /** As many are a quorum of a region. */
+  /** The size of a local quorum. */
   int quorum() {
     return replicas / 2 + 1;
   }

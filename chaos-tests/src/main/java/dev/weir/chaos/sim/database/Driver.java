@@ -10,8 +10,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's connections to the replicas of its region: each statement goes to one of them as its
- * coordinator, and has its time.
+ * A node's database driver. Sends each statement with a timeout to a local replica, round robin.
  */
 final class Driver {
 
@@ -26,7 +25,7 @@ final class Driver {
   private int next;
   private boolean dead;
 
-  /** Connections of a node's process, which end with it. */
+  /** The driver dies with the node's process. */
   Driver(SimDatabase database, Host node, int region) {
     this.database = database;
     this.node = node;
@@ -58,7 +57,7 @@ final class Driver {
     }
   }
 
-  /** Replicas that a connection stands to. */
+  /** The number of connected replicas. */
   int connected() {
     int count = 0;
     for (Replica each : database.replicas(region)) {
@@ -72,11 +71,10 @@ final class Driver {
   }
 
   /**
-   * Has a coordinator do something.
+   * Runs {@code work} on a coordinator.
    *
-   * @param nanos how long it may take
-   * @param work runs at the coordinator
-   * @return fails with {@link DatabaseFailure}
+   * @param nanos the timeout
+   * @return a future that fails with {@link DatabaseFailure}
    */
   <T> CompletableFuture<T> run(long nanos, BiConsumer<Replica, Reply<T>> work) {
     CompletableFuture<T> answer = new CompletableFuture<>();

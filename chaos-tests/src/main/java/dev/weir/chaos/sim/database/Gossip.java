@@ -6,14 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What replicas believe of each other: one that was silent for long is dead, until it is heard.
- * Whoever believes that another lives again sends it what it has missed.
+ * Failure detection and hinted handoff between replicas. A silent replica is considered down, and
+ * receives its hints when it responds again.
  */
 final class Gossip {
 
   private static final long EVERY_NANOS = 500_000_000;
 
-  /** What was sent and not confirmed is sent again after so long. */
+  /** The interval for resending an unconfirmed hint. */
   private static final long AGAIN_NANOS = 3_000_000_000L;
 
   private static final int HINTS_AT_ONCE = 256;
@@ -35,7 +35,6 @@ final class Gossip {
     database.agenda().after(EVERY_NANOS, this::round);
   }
 
-  /** Whether one takes another for alive. */
   boolean believesUp(Replica from, Replica to) {
     return from == to
         || database.agenda().nanos() - heardNanos[from.number()][to.number()] < detectionNanos;
@@ -75,7 +74,7 @@ final class Gossip {
     }
   }
 
-  /** Whether everybody is taken for alive by everybody, and nothing is yet to be told. */
+  /** Whether all replicas consider each other up and no hints remain. */
   boolean isSettled() {
     List<Replica> all = database.replicas();
     for (Replica from : all) {

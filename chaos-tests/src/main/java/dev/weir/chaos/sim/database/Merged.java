@@ -12,15 +12,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What several replicas hold of a channel, made one, as a coordinator does it: cell by cell the
- * latest wins. Notes which of the rows that somebody looked at differ.
+ * A coordinator's merge of several replicas' rows: the latest cell wins. Records the differences in
+ * visited rows for read repair.
  */
 final class Merged implements Paging.Rows {
 
   private final long channel;
   private final Rows[] replicas;
 
-  /** For each replica what it lacks of the rows that were looked at. */
+  /** For each replica, the visited rows in which it is stale. */
   private final List<List<Mutation.Row>> lacking;
 
   private final boolean single;
@@ -59,7 +59,7 @@ final class Merged implements Paging.Rows {
     return cells == null ? Optional.empty() : cells.message(id);
   }
 
-  /** What the replica at this place is to be told; empty if it knew it all. */
+  /** The rows to repair on the replica with this index. */
   List<Mutation.Row> lacking(int replica) {
     return lacking.get(replica);
   }
@@ -102,7 +102,7 @@ final class Merged implements Paging.Rows {
     return merged;
   }
 
-  /** A walk over the ids of all of them. */
+  /** Iterates over the union of the replicas' ids. */
   private final class Way implements Iterator<Message> {
 
     private final boolean up;

@@ -5,13 +5,11 @@ import dev.weir.messages.MessageId;
 import dev.weir.node.store.Cells;
 import java.util.List;
 
-/** A write as it is sent to replicas: applied twice it has the effect of one. */
+/** An idempotent write, as sent to replicas. */
 sealed interface Mutation {
 
-  /** The channel that it is about. */
   long channel();
 
-  /** What becomes of a channel's rows. */
   Rows apply(Rows rows);
 
   /** One row. */
@@ -40,7 +38,7 @@ sealed interface Mutation {
     }
   }
 
-  /** Everything below an id is deleted. */
+  /** A range tombstone for all ids below a bound. */
   record Below(long channel, long bound, long atMicros) implements Mutation {
 
     @Override

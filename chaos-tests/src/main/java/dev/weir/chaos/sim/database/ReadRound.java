@@ -7,13 +7,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A read at its coordinator: asks as many replicas as its level takes, one more if they are slow,
- * makes one of what they hold, and tells those that lack something of it before it answers, so that
- * the next quorum sees at least as much.
+ * A read at its coordinator. Queries the replicas that its level requires, and one more if they are
+ * slow. Repairs stale replicas before answering, so that quorum reads are monotonic.
  */
 final class ReadRound<T> {
 
-  /** How many replicas a read takes. */
+  /** The consistency level. */
   enum Level {
     ONE,
     QUORUM,
@@ -75,7 +74,7 @@ final class ReadRound<T> {
     }
   }
 
-  /** The coordinator itself, and others at random. */
+  /** Picks live replicas, starting at a random one. */
   private List<Replica> choose(Level level) {
     List<Replica> candidates = new ArrayList<>();
     List<Replica> all =

@@ -7,24 +7,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a region's database keeps beside messages, each of it changed in one order. */
+/**
+ * A region's tables of worker leases and overrides. Each is a single copy, so its changes are
+ * serial.
+ */
 final class Registers {
 
   private final Map<Integer, LeaseRow> leases = new TreeMap<>();
   private final List<String> shared = new ArrayList<>();
   private final List<Order> orders = new ArrayList<>();
 
-  /** The rows of the region's numbers, to be changed in place. */
+  /** The mutable lease rows, by worker number. */
   Map<Integer, LeaseRow> leases() {
     return leases;
   }
 
-  /** Numbers that two holders had for the same time, for people. */
+  /** Descriptions of overlapping leases of one worker number. */
   List<String> shared() {
     return shared;
   }
 
-  /** The orders that were written here, or arrived from elsewhere. */
   List<Order> orders() {
     return orders;
   }

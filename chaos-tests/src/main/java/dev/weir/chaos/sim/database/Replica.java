@@ -10,12 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/**
- * A node of the database: holds all rows, as far as it has heard of them. Keeps them when killed.
- */
+/** A simulated database node that replicates all channels. Its rows survive a kill. */
 public final class Replica {
 
-  /** A write that another replica has missed, and is yet to hear of. */
+  /** A write to be delivered to a replica that missed it. */
   static final class Hint {
 
     final Replica target;
@@ -63,7 +61,7 @@ public final class Replica {
     return region;
   }
 
-  /** Its place among all replicas of all regions. */
+  /** The index among the replicas of all regions. */
   int number() {
     return number;
   }
@@ -72,7 +70,7 @@ public final class Replica {
     return host;
   }
 
-  /** Works so many times slower from here on. A backlog is worked off at a faster pace too. */
+  /** Sets the slowdown factor. A lower factor also shortens the current backlog. */
   public void slow(double times, long nowNanos) {
     if (times < slowness && busyUntilNanos > nowNanos) {
       busyUntilNanos = nowNanos + (long) ((busyUntilNanos - nowNanos) * times / slowness);
@@ -80,58 +78,56 @@ public final class Replica {
     slowness = times;
   }
 
-  /** Does as much as before, but each read and write takes so much longer from here on. */
+  /** Adds latency to each read and write without reducing throughput. */
   public void lag(long nanos) {
     lagNanos = nanos;
   }
 
-  /** Does no more than so many reads and writes a second from here on. */
+  /** Caps the reads and writes per second. */
   public void limit(double perSecond) {
     leastNanos = (long) (1e9 / perSecond);
   }
 
-  /** Does as many as it can. */
   public void unlimit() {
     leastNanos = 0;
   }
 
-  /** Reads and writes that it has worked on. */
+  /** The number of reads and writes processed. */
   public long workSoFar() {
     return worked;
   }
 
-  /** Hears of this share of the writes later, up to so much, in another order than they came. */
+  /** Delays a fraction of the writes by up to {@code mostNanos}, which reorders them. */
   public void late(double share, long mostNanos) {
     lateShare = share;
     lateNanos = mostNanos;
   }
 
-  /** Writes that it heard of late. */
+  /** The number of delayed writes. */
   public long lateSoFar() {
     return late;
   }
 
-  /** How much longer a read takes for no reason that anybody could name, mostly 0. */
+  /** Draws a random extra delay for a read, usually 0. */
   long straggleNanos() {
     return Chance.straggleNanos(random, stragglers);
   }
 
-  /** What it holds of a channel. */
   Rows rows(long channel) {
     return channels.getOrDefault(channel, Rows.NONE);
   }
 
-  /** The channels of which it holds anything, in order. */
+  /** The stored channels, sorted by id. */
   Map<Long, Rows> channels() {
     return channels;
   }
 
-  /** How long what comes now has to wait before it is worked on. */
+  /** The current queueing delay. */
   long backlogNanos(long nowNanos) {
     return Math.max(0, busyUntilNanos - nowNanos);
   }
 
-  /** How long it takes until what comes now is done. */
+  /** Queues one read or write and returns the time until it completes. */
   long workNanos(long nowNanos) {
     long work = (long) (serviceNanos * slowness * (0.5 + random.nextDouble()));
     worked++;
@@ -139,7 +135,7 @@ public final class Replica {
     return busyUntilNanos - nowNanos + work + lagNanos;
   }
 
-  /** Takes a write in, some time from now. */
+  /** Applies a write after its service time, then runs {@code kept}. */
   void take(Mutation mutation, long nowNanos, Runnable kept) {
     long after = workNanos(nowNanos);
     if (lateShare > 0 && random.nextDouble() < lateShare) {
@@ -162,34 +158,32 @@ public final class Replica {
     }
   }
 
-  /** Drops the tombstones that are older than a time. */
   void purge(long beforeMicros) {
     channels.replaceAll((channel, rows) -> rows.purged(beforeMicros));
   }
 
-  /** Those who wait for an answer of it as their coordinator. */
+  /** Open statements that this replica coordinates. */
   Set<Driver.Pending> asked() {
     return asked;
   }
 
-  /** Writes that it coordinates, and of which some replica may not know. */
+  /** Writes that this replica coordinates and that some replica has not confirmed. */
   Set<WriteRound> writing() {
     return writing;
   }
 
-  /** It may never hear of a write, unless it is repaired. */
+  /** Records a write that only a repair is sure to deliver. */
   void miss(Mutation mutation) {
     missed.add(mutation);
   }
 
-  /** Whether there is anything of which only a repair would tell it. */
   boolean needsRepair() {
     missed.removeIf(
         mutation -> mutation.apply(rows(mutation.channel())) == rows(mutation.channel()));
     return !missed.isEmpty();
   }
 
-  /** Takes in all that it has missed, as a repair with the other replicas does. */
+  /** Applies all missed writes, like an anti-entropy repair. */
   void repair() {
     missed.forEach(this::keep);
     missed.clear();

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim.database;
 
 import dev.weir.chaos.sim.database.DatabaseFailure.Kind;
 
-/** Who is to hear from a coordinator, once. */
+/** Receives a coordinator's single response. */
 interface Reply<T> {
 
   void done(T answer);

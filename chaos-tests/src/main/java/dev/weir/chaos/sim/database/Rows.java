@@ -5,10 +5,7 @@ import dev.weir.node.store.Cells;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a replica holds of a channel at one moment: its rows by their ids, and the range tombstones
- * over them. Immutable, so that a read may keep it.
- */
+/** An immutable snapshot of one channel on one replica: rows sorted by id, and range tombstones. */
 final class Rows {
 
   static final Rows NONE = new Rows(new long[0], new Cells[0], 0, new long[0], new long[0]);
@@ -17,7 +14,7 @@ final class Rows {
   private final Cells[] cells;
   private final int size;
 
-  /** Everything below a bound is deleted at its time. */
+  /** Range tombstones. Each deletes the ids below its bound. */
   private final long[] bounds;
 
   private final long[] boundMicros;
@@ -42,7 +39,7 @@ final class Rows {
     return cells[at];
   }
 
-  /** Where a row is; negative as of {@link Arrays#binarySearch} if there is none. */
+  /** Returns the row's index, or a negative number as {@link Arrays#binarySearch} does. */
   int find(long id) {
     if (size > 0 && ids[size - 1] < id) {
       return -size - 1;
@@ -55,7 +52,7 @@ final class Rows {
     return at < 0 ? null : cells[at];
   }
 
-  /** With a write to one row. */
+  /** Returns the rows after a write; this instance if nothing changes. */
   Rows with(long id, Cells write) {
     long covered = deletedMicros(id);
     Cells mine = covered == Cells.NEVER ? write : write.merge(Cells.deleted(covered));
@@ -80,7 +77,7 @@ final class Rows {
     return new Rows(moreIds, moreCells, size + 1, bounds, boundMicros);
   }
 
-  /** With everything below a bound deleted. */
+  /** Returns the rows with a range tombstone below {@code bound}. */
   Rows without(long bound, long atMicros) {
     Cells[] left = cells.clone();
     for (int i = 0; i < size && ids[i] < bound; i++) {
@@ -93,7 +90,7 @@ final class Rows {
     return new Rows(ids, left, size, moreBounds, moreMicros);
   }
 
-  /** Without the tombstones that are older than a time, and without the rows that are no more. */
+  /** Returns the rows without older tombstones and without the rows that become empty. */
   Rows purged(long beforeMicros) {
     long[] leftIds = new long[size];
     Cells[] leftCells = new Cells[size];
@@ -126,7 +123,7 @@ final class Rows {
         : cells;
   }
 
-  /** The latest range tombstone over a row. */
+  /** The timestamp of the latest range tombstone that covers the id. */
   long deletedMicros(long id) {
     long latest = Cells.NEVER;
     for (int i = 0; i < bounds.length; i++) {
@@ -137,7 +134,6 @@ final class Rows {
     return latest;
   }
 
-  /** Whether anything was ever written to it. */
   boolean isEmpty() {
     return size == 0;
   }

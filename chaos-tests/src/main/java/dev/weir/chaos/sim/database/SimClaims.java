@@ -21,14 +21,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * The tables of imports on the simulated replicas, which know messages alone: each row is a message
- * in a channel that no load uses. Rows do not expire.
+ * The import tables on simulated replicas. Replicas store only messages, so each row is a message
+ * in a reserved channel. Rows do not expire.
  */
 record SimClaims(Messages store) implements ClaimProtocol.Table {
 
   private static final ChannelId RUNNING = new ChannelId(-1);
 
-  /** Ids below this one are of 2015, and never from the future. */
+  /** Ids below this date from 2015, so they pass the check for future timestamps. */
   private static final long IDS = 1L << 50;
 
   /** Notes that an import runs, or has ended. */

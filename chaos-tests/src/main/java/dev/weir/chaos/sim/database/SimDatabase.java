@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/** All replicas of all regions, and what they believe of each other. */
+/** The simulated replicas of all regions and their gossip. */
 public final class SimDatabase {
 
   private final Agenda agenda;
@@ -26,7 +26,7 @@ public final class SimDatabase {
   private long writes;
   private long repairs;
 
-  /** An empty database, all of whose replicas run. */
+  /** Creates an empty database with all replicas running. */
   public SimDatabase(Agenda agenda, Network network, SplittableRandom random, DatabaseShape shape) {
     this.agenda = agenda;
     this.network = network;
@@ -44,27 +44,24 @@ public final class SimDatabase {
     gossip.start();
   }
 
-  /** All of them, region by region. */
+  /** All replicas, sorted by region. */
   public List<Replica> replicas() {
     return replicas;
   }
 
-  /** Those of one region. */
   public List<Replica> replicas(int region) {
     return replicas.subList(region * shape.replicas(), (region + 1) * shape.replicas());
   }
 
-  /** What is wrong with a region's coordinators. */
   public Ailments ailments(int region) {
     return ailments.get(region);
   }
 
-  /** Numbers of workers that two holders had for the same time, for people. */
+  /** Descriptions of overlapping leases of one worker number. */
   public List<String> sharedNumbers() {
     return registers.stream().flatMap(each -> each.shared().stream()).toList();
   }
 
-  /** Rows that change by lightweight transactions alone. */
   Registers registers(int region) {
     return registers.get(region);
   }
@@ -79,12 +76,11 @@ public final class SimDatabase {
     replica.writing().clear();
   }
 
-  /** Starts it again. */
   public void start(Replica replica) {
     replica.host().start();
   }
 
-  /** How many replicas of a region hold a row that is enough; one without the row is not asked. */
+  /** Counts the region's replicas whose row exists and matches the predicate. */
   public int holders(int region, long channel, long id, Predicate<Cells> enough) {
     int count = 0;
     for (Replica each : replicas(region)) {
@@ -94,17 +90,17 @@ public final class SimDatabase {
     return count;
   }
 
-  /** As many replicas are a quorum of a region. */
+  /** The size of a local quorum. */
   public int quorum() {
     return shape.quorum();
   }
 
-  /** Whether everybody is there and has been told everything. */
+  /** Whether all replicas consider each other up and no hints remain. */
   public boolean isSettled() {
     return gossip.isSettled();
   }
 
-  /** Whether a replica may lack a write of which no hint tells. */
+  /** Whether a replica lacks a write that has no hint. */
   public boolean needsRepair() {
     boolean needs = false;
     for (Replica each : replicas) {
@@ -114,18 +110,17 @@ public final class SimDatabase {
   }
 
   /**
-   * Has replicas take in what they lack and no hint tells of, because its coordinator was killed:
-   * as operators do it, again and again, before tombstones are dropped.
+   * Delivers the writes that have no hint because their coordinator died. Models the regular repair
+   * that operators run before tombstones expire.
    */
   public void repair() {
     replicas.forEach(Replica::repair);
   }
 
   /**
-   * Has every replica drop the tombstones that are older than a time, if all of them have been told
-   * everything: as a database does that purges what was repaired.
+   * Repairs all replicas and drops older tombstones, but only if the database is settled.
    *
-   * @return whether they did
+   * @return whether it purged
    */
   public boolean purge(long beforeMicros) {
     boolean settled = isSettled();
@@ -136,17 +131,15 @@ public final class SimDatabase {
     return settled;
   }
 
-  /** Reads that coordinators have begun. */
   public long reads() {
     return reads;
   }
 
-  /** Writes that coordinators have begun. */
   public long writes() {
     return writes;
   }
 
-  /** Reads for which replicas had to be told what they lacked. */
+  /** The number of reads that caused a read repair. */
   public long repairs() {
     return repairs;
   }
@@ -163,7 +156,7 @@ public final class SimDatabase {
     repairs++;
   }
 
-  /** Has a replica take a write in, and hears of it when it has. */
+  /** Sends a write to a replica. {@code kept} runs when the confirmation arrives. */
   void deliver(Replica from, Replica to, Mutation mutation, Runnable kept) {
     if (from == to) {
       to.take(mutation, agenda.nanos(), kept);
@@ -176,7 +169,7 @@ public final class SimDatabase {
     }
   }
 
-  /** Has a replica say what it holds of a channel. */
+  /** Reads a channel's rows from a replica. */
   void fetch(Replica from, Replica to, long channel, Consumer<Rows> answered) {
     if (from == to) {
       look(to, channel, answered);
@@ -192,7 +185,7 @@ public final class SimDatabase {
     }
   }
 
-  /** A read may stand still before a replica looks, and after it. */
+  /** A read may be delayed both before and after it takes its snapshot. */
   private void look(Replica replica, long channel, Consumer<Rows> answered) {
     replica
         .host()

@@ -13,18 +13,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The numbers of a region's workers, in its database: changed in one order as long as a quorum of
- * its replicas runs. A change that times out is made, or not, or later.
+ * A region's table of worker leases. Changes are serial and need a quorum of running replicas. A
+ * change that times out may still be applied.
  */
 public final class SimLeases implements LeaseTable {
 
-  /** A lightweight transaction takes that many turns between replicas. */
+  /** Round trips of a lightweight transaction. */
   private static final int ROUNDS = 4;
 
   private final SimDatabase database;
   private final Statements statements;
 
-  /** What a node's store is connected to. */
   public SimLeases(SimDatabase database, SimStore store) {
     this.database = database;
     this.statements = store.statements();

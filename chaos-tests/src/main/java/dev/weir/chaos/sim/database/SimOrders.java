@@ -10,7 +10,7 @@ import dev.weir.node.orders.Orders;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** The orders of operators, in the database: what was written in one region is in all of them. */
+/** The simulated table of operators' overrides. A write reaches all regions at once. */
 public final class SimOrders implements OrderTable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -19,7 +19,6 @@ public final class SimOrders implements OrderTable {
   private final Statements statements;
   private final Ticker ticker;
 
-  /** What a node's store is connected to. */
   public SimOrders(SimDatabase database, SimStore store, Host node) {
     this.database = database;
     this.statements = store.statements();

@@ -36,8 +36,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A node's store in a simulated database: the same levels, refusals, times and failures as the one
- * that speaks CQL.
+ * A node's store on the simulated database, with the consistency levels, timeouts and errors of the
+ * CQL store.
  */
 public final class SimStore implements Store {
 
@@ -47,11 +47,7 @@ public final class SimStore implements Store {
   private final Statements statements;
   private final Doomstones doomstones;
 
-  /**
-   * A store of a node's process, which ends with it.
-   *
-   * @param region whose replicas it asks
-   */
+  /** Creates a store that dies with the node's process. */
   public SimStore(SimDatabase database, Host node, int region, StoreSettings settings) {
     this.database = database;
     this.statements = new Statements(database, node, region, settings);
@@ -146,7 +142,7 @@ public final class SimStore implements Store {
         .thenApply(_ -> new ChannelPage(List.of(), Optional.empty()));
   }
 
-  /** Those of any one replica: tools ask so, and nothing is promised to them. */
+  /** Lists one replica's channels. The operation has no consistency guarantee. */
   @Override
   public CompletionStage<ChannelPage> channels(Channels request, Call call) {
     return statements.read(0, call, ReadRound.Level.ONE, merged -> channels(request));

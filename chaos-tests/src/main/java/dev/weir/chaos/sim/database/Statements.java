@@ -17,10 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a node's statements at the right level, within what is left of a request's deadline, and
- * with failures that say what became of them.
- */
+/** Runs a node's statements within their deadlines and maps database failures to error codes. */
 final class Statements {
 
   private static final Duration BACK_OFF = Duration.ofMillis(500);
@@ -55,7 +52,6 @@ final class Statements {
     return driver.connected();
   }
 
-  /** Reads a channel; fails as a read does. */
   <T> CompletionStage<T> read(
       long channel, Call call, ReadRound.Level level, Function<Merged, T> answer) {
     if (call.caller().isGone()) {
@@ -71,7 +67,7 @@ final class Statements {
         failure -> ofRead(failure, call));
   }
 
-  /** Writes to a quorum of the region, or of every region; fails as a write does. */
+  /** Writes to a quorum of the local region or of every region. */
   CompletionStage<Boolean> write(Mutation mutation, Call call) {
     boolean every = call.durability().orElse(usual) == Durability.EVERY_REGION;
     return run(
@@ -82,7 +78,7 @@ final class Statements {
         Statements::ofWrite);
   }
 
-  /** Does something at a coordinator that changes what is kept; fails as a write does. */
+  /** Runs {@code work} on a coordinator, with the error codes of a write. */
   <T> CompletionStage<T> change(Call call, BiConsumer<Replica, Reply<T>> work) {
     return run(call, false, work, Statements::ofWrite);
   }

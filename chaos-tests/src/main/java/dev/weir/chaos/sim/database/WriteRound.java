@@ -5,8 +5,8 @@ import dev.weir.chaos.sim.world.Appointment;
 import java.util.List;
 
 /**
- * A write at its coordinator: sent to every replica of every region, confirmed once as many have it
- * as its level takes; who does not confirm gets a hint.
+ * A write at its coordinator. It goes to all replicas and is acknowledged when the required quorums
+ * confirm. The coordinator stores a hint for each replica that does not confirm.
  */
 final class WriteRound {
 
@@ -17,14 +17,12 @@ final class WriteRound {
   private final Reply<Boolean> reply;
   private final boolean[] kept;
 
-  /** Those that the coordinator has a hint for. */
   private final boolean[] hinted;
 
   private int keptBy;
   private boolean replied;
   private Appointment patience;
 
-  /** A write that begins now. */
   WriteRound(
       SimDatabase database,
       Replica coordinator,
@@ -66,7 +64,7 @@ final class WriteRound {
     }
   }
 
-  /** The coordinator was killed: no hint tells of those that have not confirmed the write. */
+  /** Handles the coordinator's death: unconfirmed replicas get no hint. */
   void died() {
     for (Replica each : database.replicas()) {
       if (!kept[each.number()] && !hinted[each.number()]) {
@@ -148,7 +146,7 @@ final class WriteRound {
     }
   }
 
-  /** Says that it timed out: nobody has it, or some, or all will have it. */
+  /** Injects a timeout. The write reaches no replica, one replica, or all of them later. */
   private void timeOut() {
     List<Replica> all = database.replicas();
     switch (database.random().nextInt(3)) {

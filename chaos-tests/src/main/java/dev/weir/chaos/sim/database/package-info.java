@@ -1,9 +1,9 @@
 /**
- * A database of several regions, made up: replicas that each have rows of their own, the last write
- * of a cell wins, coordinators ask as many as a level takes, and what was missed is hinted.
+ * A model of multi-region Cassandra: separate replicas, last-write-wins cells, consistency levels,
+ * read repair and hinted handoff.
  *
  * <p>Start at {@link dev.weir.chaos.sim.database.SimDatabase} and {@link
- * dev.weir.chaos.sim.database.SimStore}. For one thread; nothing here blocks.
+ * dev.weir.chaos.sim.database.SimStore}. Single-threaded and non-blocking.
  */
 @NullMarked
 package dev.weir.chaos.sim.database;

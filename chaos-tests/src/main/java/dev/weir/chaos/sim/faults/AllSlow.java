@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * F37: the databases of all regions take as long for each read and write, and as many at once as
- * ever. Regions would be left for it, if others were better, but each call can be answered.
- * Meanwhile readers come to each region, so that there are enough answers to judge.
+ * F37: adds the same latency to all databases, without reducing throughput. It would trigger
+ * failover if any region were faster, but stays within the timeouts. Extra readers add traffic in
+ * each region.
  */
 final class AllSlow extends Trouble {
 
@@ -32,7 +32,7 @@ final class AllSlow extends Trouble {
     ask();
   }
 
-  /** Too slow for {@code failover.local-limit}, if the patience with statements allows for it. */
+  /** The added latency: above {@code failover.local-limit} if the statement timeouts allow. */
   private long nanos() {
     NodeConfig config = stage.nodes().getFirst().config();
     DatabaseShape shape = stage.plan().database();

@@ -13,10 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * F18: wall clocks are wrong, and jump. Mostly by less than half of what clocks may be apart; now
- * and then by an hour, which leaves ids and tokens behind that are refused until that hour is over.
- * And always somebody's clock is an hour ahead whose writes are nobody's business: refused, they
- * leave no trace.
+ * F18: wall clocks jump, usually by less than half the tolerated drift. Some runs jump by up to an
+ * hour, which leaves ids and tokens that nodes reject for that long. One extra client is always an
+ * hour ahead; its rejected writes must have no effect.
  */
 final class Clocks extends Trouble {
 
@@ -53,7 +52,7 @@ final class Clocks extends Trouble {
     later(between(500, 5_000), () -> write(ahead));
   }
 
-  /** Edits a message that does not exist, in an hour. */
+  /** Edits a nonexistent message with a timestamp one hour ahead. */
   private void write(SimClient ahead) {
     MessageId nobodys = new MessageId(1 + random.nextInt(1_000));
     long atMicros = ahead.client().nextMicros();

@@ -12,12 +12,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Links that let nothing through. */
+/** Faults that block network links. */
 final class Cuts {
 
   private Cuts() {}
 
-  /** Closes links, and opens them again. */
+  /** Tracks the blocked links and reopens them on healing. */
   private abstract static class Cutting extends Trouble {
 
     private final List<Link> closed = new ArrayList<>();
@@ -54,7 +54,7 @@ final class Cuts {
       link.open();
     }
 
-    /** Opens all, now and then one after the other. */
+    /** Reopens all links in random order. */
     final void openAll() {
       while (!closed.isEmpty()) {
         open(random.nextInt(closed.size()));
@@ -91,7 +91,7 @@ final class Cuts {
           .toList();
     }
 
-    /** Cuts a region's nodes in two, and perhaps who else is there. */
+    /** Splits a region's nodes in two, and optionally its clients and replicas. */
     final void halve(boolean othersToo) {
       int region = regionOf(2);
       List<Host> all = nodes(region);
@@ -111,7 +111,7 @@ final class Cuts {
     }
   }
 
-  /** F10. */
+  /** F10: splits a region repeatedly. */
   static final class Halves extends Cutting {
 
     Halves(Stage stage, PlannedFault plan) {
@@ -130,7 +130,7 @@ final class Cuts {
     }
   }
 
-  /** F12. */
+  /** F12: splits a region until both sides have their own view, then lets them merge. */
   static final class Merge extends Cutting {
 
     private long mergesBefore = -1;
@@ -144,7 +144,7 @@ final class Cuts {
       if (mergesBefore < 0) {
         mergesBefore = merges();
       }
-      // Both halves have been told that they are alone, and have served for a while.
+      // Long enough for both sides to install a view and serve with it.
       long apart = stage.plan().times().silence().toNanos() + between(2_000, 10_000);
       halve(false);
       later(
@@ -169,7 +169,7 @@ final class Cuts {
     }
   }
 
-  /** F11. */
+  /** F11: asymmetric and partial partitions. */
   static final class OneWay extends Cutting {
 
     OneWay(Stage stage, PlannedFault plan) {
@@ -199,7 +199,7 @@ final class Cuts {
           });
     }
 
-    /** Each hears only the one before it. */
+    /** Each node receives only from its predecessor. */
     private void ring(List<Host> nodes) {
       for (int i = 0; i < nodes.size(); i++) {
         for (int j = 0; j < nodes.size(); j++) {
@@ -213,7 +213,7 @@ final class Cuts {
       }
     }
 
-    /** One is between two halves, and hears both. */
+    /** Only the middle node reaches both sides. */
     private void bridge(List<Host> nodes) {
       int middle = nodes.size() / 2;
       List<Host> left = nodes.subList(0, middle);
@@ -230,7 +230,7 @@ final class Cuts {
     }
   }
 
-  /** F16. */
+  /** F16: cuts two regions apart, in one or both directions. */
   static final class Regions extends Cutting {
 
     Regions(Stage stage, PlannedFault plan) {
@@ -266,7 +266,7 @@ final class Cuts {
     }
   }
 
-  /** F38: a node whose region has others, which reach the database as ever. */
+  /** F38: cuts one node off from the database, while its peers stay connected. */
   static final class Database extends Cutting {
 
     Database(Stage stage, PlannedFault plan) {
@@ -280,7 +280,7 @@ final class Cuts {
     }
   }
 
-  /** F17. */
+  /** F17: blocks random links and reopens them in a different order. */
   static final class Clogged extends Cutting {
 
     private static final int MOST = 24;

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Processes that are killed, and start again with nothing. */
+/** Faults that kill processes and restart them. */
 final class Kills {
 
   private Kills() {}
 
-  /** Kills, and starts again. */
+  /** Tracks the killed nodes and restarts them on healing. */
   private abstract static class Killing extends Trouble {
 
     private final List<SimNode> killed = new ArrayList<>();
@@ -27,7 +27,9 @@ final class Kills {
       super(stage, plan);
     }
 
-    /** Kills a node's process, now and then its machine with it; it starts again after a while. */
+    /**
+     * Kills a running node and schedules its restart. One kill in four also powers its machine off.
+     */
     final boolean kill(SimNode node, long downNanos) {
       if (!node.host().isUp() || node.core().isEmpty()) {
         return false;
@@ -56,7 +58,7 @@ final class Kills {
     }
   }
 
-  /** F1. */
+  /** F1: kills random nodes. */
   static final class One extends Killing {
 
     One(Stage stage, PlannedFault plan) {
@@ -70,7 +72,7 @@ final class Kills {
     }
   }
 
-  /** F2. */
+  /** F2: kills a channel's owner during a flight with many waiters. */
   static final class Owner extends Killing {
 
     private static final int LEAST_READERS = 20;
@@ -136,7 +138,7 @@ final class Kills {
     }
   }
 
-  /** F3. */
+  /** F3: kills the cluster's coordinator during a view change. */
   static final class Coordinator extends Killing {
 
     Coordinator(Stage stage, PlannedFault plan) {
@@ -165,7 +167,7 @@ final class Kills {
     }
   }
 
-  /** F7. */
+  /** F7: kills all nodes of a region. */
   static final class Region extends Killing {
 
     Region(Stage stage, PlannedFault plan) {
@@ -185,7 +187,7 @@ final class Kills {
     }
   }
 
-  /** F8. */
+  /** F8: kills all nodes and replicas. */
   static final class Everything extends Killing {
 
     Everything(Stage stage, PlannedFault plan) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
-/** Notes by whose tables the flights were led that answered a crowd's readers. */
+/** Records the node and epoch of each flight from the explanations of answers (I10). */
 public final class Leads implements ObjLongConsumer<Explanation> {
 
   private final Stage stage;
@@ -22,7 +22,7 @@ public final class Leads implements ObjLongConsumer<Explanation> {
   @Override
   public void accept(Explanation how, long askedNanos) {
     Explanation.Step last = how.steps().getLast();
-    // Who joins a flight of one node may get what another one had answered before he came.
+    // The ages add up, because a joined flight may itself have joined an older one.
     long ageMicros = how.steps().stream().mapToLong(Explanation.Step::ageMicros).sum();
     long nanos = askedNanos - TimeUnit.MICROSECONDS.toNanos(ageMicros);
     for (SimNode node : stage.nodes()) {
@@ -32,7 +32,7 @@ public final class Leads implements ObjLongConsumer<Explanation> {
     }
   }
 
-  /** Those flights, from the earliest moment at which they can have begun. */
+  /** The flights, each with its earliest possible start time. */
   public List<Lead> all() {
     return List.copyOf(leads);
   }

@@ -12,10 +12,7 @@ import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/**
- * F9: a client of a later version, which speaks this one, too, and says things in its requests that
- * nobody here knows. There is no version before the first.
- */
+/** F9: a client with a newer protocol version sends unknown extensions. No older version exists. */
 final class MixedVersions extends Trouble {
 
   private Stream stream;
@@ -65,7 +62,7 @@ final class MixedVersions extends Trouble {
     try {
       stream.write(frame);
     } catch (IOException e) {
-      // Broken or closed: the next question finds out.
+      // The next request detects the broken connection.
     }
   }
 
@@ -75,7 +72,7 @@ final class MixedVersions extends Trouble {
         answered += speaker.hear(some);
       }
     } catch (IOException e) {
-      // As above.
+      // The next request detects the broken connection.
     }
   }
 

@@ -5,7 +5,7 @@ import dev.weir.chaos.sim.stage.Stage;
 import dev.weir.chaos.sim.world.Host;
 import java.util.concurrent.TimeUnit;
 
-/** F39: the clock of one node, which has others beside it, is five minutes ahead or behind. */
+/** F39: the clock of one node with peers is five minutes ahead or behind. */
 final class OneClock extends Trouble {
 
   private static final long OFF_NANOS = TimeUnit.MINUTES.toNanos(5);

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Processes that stand still, whole or in part, and go on. */
+/** Faults that pause a process or its timers. */
 final class Pauses {
 
   private Pauses() {}
 
-  /** Has hosts stand still. */
+  /** Tracks the paused hosts and resumes them on healing. */
   private abstract static class Standing extends Trouble {
 
     private final List<Host> standing = new ArrayList<>();
@@ -27,7 +27,10 @@ final class Pauses {
 
     abstract void goOn(Host host);
 
-    /** Does something with any node that runs, as soon as there is one, and again after a while. */
+    /**
+     * Applies {@code work} to a random running node, once there is one, and schedules the next
+     * round.
+     */
     final void eachTime(long againNanos, Consumer<Host> work) {
       List<SimNode> running =
           stage.nodes().stream().filter(node -> node.core().isPresent()).toList();
@@ -77,7 +80,7 @@ final class Pauses {
     }
   }
 
-  /** F4. */
+  /** F4: freezes a node for 1 to 60 s. */
   static final class Long extends Standing {
 
     Long(Stage stage, PlannedFault plan) {
@@ -100,7 +103,7 @@ final class Pauses {
     }
   }
 
-  /** F5. */
+  /** F5: pauses a node in bursts, for 0.2 to 5 s each time. */
   static final class Short extends Standing {
 
     Short(Stage stage, PlannedFault plan) {
@@ -131,7 +134,7 @@ final class Pauses {
     }
   }
 
-  /** F19. */
+  /** F19: stalls only a node's timers. */
   static final class Timers extends Standing {
 
     Timers(Stage stage, PlannedFault plan) {

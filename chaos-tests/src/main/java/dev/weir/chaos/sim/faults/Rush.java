@@ -9,12 +9,12 @@ import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Optional;
 
-/** Readers who come in the wrong way, all to one place, or too many. */
+/** Faults that add misdirected, concentrated or excessive load. */
 final class Rush {
 
   private Rush() {}
 
-  /** F26. */
+  /** F26: a client's first contact point does not exist. */
   static final class LostClient extends Trouble {
 
     private final Crowd crowd;
@@ -50,7 +50,7 @@ final class Rush {
     }
   }
 
-  /** F27. */
+  /** F27: many readers on one channel. */
   static final class Storm extends Trouble {
 
     private static final int MOST = 2_000;
@@ -76,7 +76,7 @@ final class Rush {
       gust((int) (between(100, MOST) / 1_000_000));
     }
 
-    /** Comes at once, or nearly so; and then there are always some more. */
+    /** Sends the reads in quick batches, then schedules a smaller burst. */
     private void gust(int left) {
       int now = Math.min(left, 1 + random.nextInt(100));
       for (int i = 0; i < now; i++) {
@@ -99,7 +99,7 @@ final class Rush {
     }
   }
 
-  /** F28. */
+  /** F28: caps a region's database and sends three times that rate, later 70 % of it. */
   static final class Overload extends Trouble {
 
     private static final double CAPACITY_PER_SECOND = 60;

@@ -6,12 +6,12 @@ import dev.weir.chaos.sim.database.Replica;
 import dev.weir.chaos.sim.stage.Stage;
 import java.util.List;
 
-/** Databases that are slow, refuse, forget to answer, or are gone. */
+/** Faults of the simulated database. */
 final class Sickness {
 
   private Sickness() {}
 
-  /** F21. */
+  /** F21: one or all replicas of a region are 5 to 100 times slower. */
   static final class Slow extends Trouble {
 
     private List<Replica> slow = List.of();
@@ -59,7 +59,7 @@ final class Sickness {
     }
   }
 
-  /** F22. */
+  /** F22: a region's coordinators reject statements or time out. */
   static final class Errors extends Trouble {
 
     private List<Ailments.Trouble> kinds = List.of();
@@ -106,7 +106,7 @@ final class Sickness {
     }
   }
 
-  /** F23. */
+  /** F23: a region's replicas die or hang, possibly flapping. */
   static final class Lost extends Trouble {
 
     private final boolean flaps = random.nextBoolean();
@@ -168,7 +168,7 @@ final class Sickness {
     }
   }
 
-  /** F24. */
+  /** F24: replicas apply writes late and so return stale rows. */
   static final class Late extends Trouble {
 
     private List<Replica> replicas = List.of();
@@ -202,7 +202,7 @@ final class Sickness {
     }
   }
 
-  /** F25. */
+  /** F25: statements run, but their answers are dropped. */
   static final class Unheard extends Trouble {
 
     private long before;

@@ -14,17 +14,16 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * A fault at work: begins once, does what it does, and is healed once. It has fired if it did
- * something that somebody could notice.
+ * A simulated fault, started once and healed once. It has <i>fired</i> if it had an observable
+ * effect.
  */
 public abstract class Trouble {
 
-  /** What it goes wrong with. */
   final Stage stage;
 
   final Agenda agenda;
 
-  /** Its own: what others draw does not change it. */
+  /** A private stream, so that other faults do not change this fault's draws. */
   final SplittableRandom random;
 
   final long lastsNanos;
@@ -39,7 +38,6 @@ public abstract class Trouble {
     this.lastsNanos = plan.lasts().toNanos();
   }
 
-  /** Makes a planned fault. */
   public static Trouble of(PlannedFault plan, Stage stage, Crowd crowd) {
     return switch (plan.fault()) {
       case NODE_KILLED -> new Kills.One(stage, plan);
@@ -85,13 +83,12 @@ public abstract class Trouble {
     };
   }
 
-  /** Begins. */
   public final void begin() {
     active = true;
     start();
   }
 
-  /** Ends, if it has begun and not ended yet; whatever it broke is whole again, or will be soon. */
+  /** Ends the fault if it is active. Recovery may take longer. */
   public final void heal() {
     if (active) {
       active = false;
@@ -99,7 +96,6 @@ public abstract class Trouble {
     }
   }
 
-  /** Whether it has begun and not ended. */
   final boolean isActive() {
     return active;
   }
@@ -108,13 +104,10 @@ public abstract class Trouble {
 
   abstract void stop();
 
-  /** How often it did something that somebody could notice. */
+  /** The number of observable effects. */
   public abstract long fired();
 
-  /**
-   * The regions whose callers may notice it: of all others each is to be served as if there were
-   * nothing. Every region, unless a fault harms the regions alone that it draws.
-   */
+  /** The regions whose callers may be affected: all regions, unless the fault is confined. */
   public final Set<Integer> touched() {
     if (isConfined()) {
       return Set.copyOf(touched);
@@ -126,7 +119,7 @@ public abstract class Trouble {
     return all;
   }
 
-  /** Whether it harms only what belongs to the regions that it was {@linkplain #touch told}. */
+  /** Whether the fault affects only the regions passed to {@link #touch}. */
   boolean isConfined() {
     return false;
   }
@@ -135,20 +128,17 @@ public abstract class Trouble {
     touched.add(region);
   }
 
-  /** The channel that nearly everybody asks for, if it is about one. */
+  /** The channel that the fault floods with reads, if any. */
   public Optional<ChannelId> hotChannel() {
     return Optional.empty();
   }
 
-  /**
-   * Whether it goes beyond what an operator may expect to be survived without help: then nobody is
-   * promised to be well soon after it.
-   */
+  /** Whether the fault is too severe for the promise of automatic recovery. */
   public boolean isBeyondPromise() {
     return false;
   }
 
-  /** Has something done after a while if it has not ended by then. */
+  /** Schedules a task that runs only if the fault is still active. */
   final void later(long delayNanos, Runnable task) {
     agenda.after(
         delayNanos,
@@ -173,7 +163,7 @@ public abstract class Trouble {
     return region;
   }
 
-  /** A region with at least so many nodes; any if there is none. */
+  /** Picks a region with at least this many nodes, or any region if there is none. */
   final int regionOf(int nodes) {
     int first = anyRegion();
     for (int i = 0; i < stage.plan().regions(); i++) {

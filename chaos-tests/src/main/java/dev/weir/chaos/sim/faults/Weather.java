@@ -7,14 +7,14 @@ import dev.weir.chaos.sim.world.Link;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Links that let everything through, in the end. */
+/** Faults that drop, delay or duplicate packets. */
 final class Weather {
 
   private static final double[] LOSSES = {0.01, 0.05, 0.3};
 
   private Weather() {}
 
-  /** Every link, or every link of one host, both ways. */
+  /** Picks either all links or all links to and from one node. */
   private static List<Link> links(Stage stage, Trouble trouble) {
     List<Host> hosts = stage.network().hosts();
     boolean all = trouble.random.nextBoolean();
@@ -30,7 +30,7 @@ final class Weather {
     return links;
   }
 
-  /** F13. */
+  /** F13: drops 1, 5 or 30 % of the packets. */
   static final class Loss extends Trouble {
 
     private List<Link> links = List.of();
@@ -63,7 +63,7 @@ final class Weather {
     }
   }
 
-  /** F14. */
+  /** F14: delays, reorders and duplicates packets. */
   static final class Disorder extends Trouble {
 
     private List<Link> links = List.of();

@@ -1,7 +1,7 @@
 /**
- * What may go wrong in a simulated run, under the numbers that the drills know it by.
+ * The simulator's implementations of the numbered faults.
  *
- * <p>Start at {@link dev.weir.chaos.sim.faults.Trouble}. For one thread.
+ * <p>Start at {@link dev.weir.chaos.sim.faults.Trouble}. Single-threaded.
  */
 @NullMarked
 package dev.weir.chaos.sim.faults;

@@ -3,11 +3,11 @@ package dev.weir.chaos.sim.members;
 import java.time.Duration;
 
 /**
- * How long a cluster's protocols take, at most; each time is drawn anew.
+ * Time scales of the membership protocol. Each actual delay is random.
  *
- * @param crash until a process that was killed is missed
- * @param silence until one that is out of reach or stands still is
- * @param merge until those that meet again are one
- * @param spread of a view, from the first member to the last
+ * @param crash to detect a killed process
+ * @param silence to detect an unreachable or frozen process
+ * @param merge to merge views after a partition
+ * @param spread to deliver a view to all members
  */
 public record GroupTimes(Duration crash, Duration silence, Duration merge, Duration spread) {}

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** One member's copy of the map. */
+/** One member's copy of the shared map. */
 final class MapContent {
 
   private final Map<NodeId, NodeCard> cards = new TreeMap<>();
@@ -31,7 +31,7 @@ final class MapContent {
     plannedMicros = atMicros;
   }
 
-  /** Becomes as another copy is, losing what that lacks. */
+  /** Replaces all entries with those of {@code other}. */
   void become(MapContent other) {
     Map<NodeId, NodeCard> theirs = new TreeMap<>(other.cards);
     cards.clear();

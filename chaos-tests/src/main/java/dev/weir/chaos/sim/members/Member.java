@@ -15,13 +15,13 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** One start of one node, as a member of its region's cluster. */
+/** One incarnation of a node as a member of its region's cluster. */
 final class Member implements SharedMap {
 
-  /** Less than a minority has to wait until it may act for all. */
+  /** Shorter than a minority must wait before it may plan a table. */
   private static final long JUST_NOW_NANOS = Duration.ofSeconds(25).toNanos();
 
-  /** More than passes between a decision and what comes of it. */
+  /** Longer than the delay between a decision and its put. */
   private static final long MOMENT_NANOS = Duration.ofMillis(10).toNanos();
 
   private final RegionGroup group;
@@ -53,38 +53,38 @@ final class Member implements SharedMap {
     return content;
   }
 
-  /** The view that it was told last. */
+  /** The last installed view. */
   List<UUID> view() {
     return view;
   }
 
-  /** Whether this is the view that it is to have, or has. */
+  /** Whether this is the latest view sent to the member. */
   boolean expects(List<UUID> members) {
     return expected.equals(members);
   }
 
-  /** What is on its way to another one. */
+  /** Map updates in transit to another member. */
   Queue<Consumer<MapContent>> wayTo(Member other) {
     return ways.computeIfAbsent(other.incarnation, _ -> new ArrayDeque<>());
   }
 
-  /** Whether another one is, or will be, in its view. */
+  /** Whether the other member is in the current or the pending view. */
   boolean isToSee(UUID other) {
     return view.contains(other) || expected.contains(other);
   }
 
-  /** Whether this is its view, and will be. */
+  /** Whether this view is installed and no other is pending. */
   boolean isSettledOn(List<UUID> members) {
     return view.equals(members) && expected.equals(members);
   }
 
-  /** Whether another one was in its view until a moment ago. */
+  /** Whether the other member left the view within the last 25 s. */
   boolean hasJustLost(UUID other) {
     Long since = lostNanos.get(other);
     return since != null && host.ticker().nanos() - since < JUST_NOW_NANOS;
   }
 
-  /** How many it saw a moment ago: what it puts now it may have decided on a view before. */
+  /** Includes members lost in the last 10 ms, because a put may stem from the previous view. */
   int inSight() {
     long nowNanos = host.ticker().nanos();
     long lost = lostNanos.values().stream().filter(at -> nowNanos - at < MOMENT_NANOS).count();
@@ -99,7 +99,6 @@ final class Member implements SharedMap {
     return gone;
   }
 
-  /** Takes a view over, and says so. */
   void see(List<UUID> members, boolean merged) {
     if (!gone) {
       view.forEach(each -> lostNanos.put(each, host.ticker().nanos()));

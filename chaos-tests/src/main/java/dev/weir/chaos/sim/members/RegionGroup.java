@@ -17,10 +17,11 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The members of one region. Who can hear each other come to one view after a while, each of them
- * at its own moment; parts that were apart merge, and then the copies of one part win: what only
- * others had put is gone. A put is there at once where it was made, and later elsewhere: as long as
- * members are in one view it is sent again until it arrives, and beyond that it is lost.
+ * A model of one region's group membership and replicated map.
+ *
+ * <p>Members that reach each other converge on one view, each after its own delay. When partitions
+ * merge, one side's map wins and the other side's puts are lost. A put applies locally at once, and
+ * reaches other members later if they still share a view.
  */
 public final class RegionGroup {
 
@@ -28,14 +29,14 @@ public final class RegionGroup {
   private static final long PUT_NANOS = Duration.ofMillis(20).toNanos();
 
   /**
-   * Members who have one view, of just themselves, hear each other, and are not held up.
+   * Undisturbed members that reach each other and share a view of exactly themselves.
    *
-   * @param view by incarnation, eldest first
-   * @param hosts in no order
+   * @param view incarnations, oldest first
+   * @param hosts unordered
    */
   public record Part(List<UUID> view, List<Host> hosts) {}
 
-  /** A link that is closed for as long is noticed. */
+  /** One member's failure detector for another member. */
   private static final class Suspicion {
     private long sinceNanos = -1;
     private long patienceNanos;
@@ -57,7 +58,6 @@ public final class RegionGroup {
   private long lostPuts;
   private long holdUntilNanos;
 
-  /** A group without members. */
   public RegionGroup(
       Agenda agenda, Network network, RandomGenerator random, Trace trace, GroupTimes times) {
     this.agenda = agenda;
@@ -69,8 +69,8 @@ public final class RegionGroup {
   }
 
   /**
-   * Lets a node's process join: it has a copy of the map and a view with those whom it reaches; now
-   * and then it finds nobody, and meets them later.
+   * Adds a member, which copies map and view from the oldest reachable member. One join in ten
+   * starts alone and merges later.
    */
   public SharedMap join(Host host) {
     Member member = new Member(this, host, new UUID(random.nextLong(), random.nextLong()));
@@ -96,43 +96,39 @@ public final class RegionGroup {
         && !network.link(other, one).isBlocked();
   }
 
-  /** Loses this share of what is put, for each member that is to hear of it, 0 to 1. */
+  /** Sets the fraction of map updates dropped per recipient. */
   public void losePuts(double share) {
     lossOfPuts = share;
   }
 
-  /** When a member was last told of a view. */
   public long lastViewNanos() {
     return lastViewNanos;
   }
 
-  /** Views that members were told. */
   public long views() {
     return views;
   }
 
-  /** Views that joined others. */
   public long merges() {
     return merges;
   }
 
-  /** Puts that did not reach somebody. */
   public long lostPuts() {
     return lostPuts;
   }
 
-  /** The eldest member's host, which plans as long as the others see it. */
+  /** The host of the oldest member, which plans the range table. */
   public Optional<Host> coordinator() {
     return members.stream().findFirst().map(Member::host);
   }
 
-  /** Whether all that are there have one view of just them. */
+  /** Whether every member's view consists of all members. */
   public boolean isWhole() {
     List<UUID> all = members.stream().map(Member::incarnation).toList();
     return members.stream().allMatch(member -> member.view().equals(all));
   }
 
-  /** All parts that are sound now; members of whom that cannot be said are in none. */
+  /** The currently stable views. A member may be in none. */
   public List<Part> parts() {
     List<Part> sound = new ArrayList<>();
     for (Member eldest : members) {
@@ -157,17 +153,17 @@ public final class RegionGroup {
             .noneMatch(link -> link.isBlocked() || link.isStuck());
   }
 
-  /** Tables that a minority planned against those who went on without it, for people. */
+  /** Descriptions of tables that a minority planned without the majority. */
   public List<String> usurpations() {
     return usurpations.told();
   }
 
-  /** A member puts a table of its own into the map, or would if that held nothing newer. */
+  /** Called when a member tries to put a table that it planned. */
   void planned(Member planner, RangeTable table) {
     usurpations.judge(planner, table, planner.content().table(), members);
   }
 
-  /** Has a member believe for a while that only these are there, whatever is true. */
+  /** Installs a false view on one member until the next merge. */
   public void mislead(Host host, List<Host> seen, boolean merged) {
     for (Member member : members) {
       if (member.host() == host) {
@@ -185,11 +181,11 @@ public final class RegionGroup {
   void left(Member member) {
     members.remove(member);
     resize();
-    // Those who watch its process notice sooner than those who wait for its word.
+    // A crash is detected faster than a heartbeat timeout.
     holdUntilNanos = agenda.nanos() + random.nextLong(1 + times.crash().toNanos());
   }
 
-  /** Has each other member take over something that was put, if it is in reach. */
+  /** Replicates a map update to the other members of the sender's view. */
   void tell(Member from, Consumer<MapContent> change) {
     for (Member to : members) {
       if (to == from || !from.view().contains(to.incarnation())) {
@@ -208,7 +204,7 @@ public final class RegionGroup {
     }
   }
 
-  /** What was sent first arrives first. */
+  /** Updates between two members apply in order. */
   private void arrived(Member from, Member to, Queue<Consumer<MapContent>> way) {
     Consumer<MapContent> change = way.remove();
     if (to.isGone() || !to.isToSee(from.incarnation())) {
@@ -229,7 +225,7 @@ public final class RegionGroup {
     }
   }
 
-  /** Looks who hears whom, as heartbeats do. */
+  /** Runs one round of heartbeats. */
   private void look() {
     long now = agenda.nanos();
     boolean news = false;
@@ -265,7 +261,7 @@ public final class RegionGroup {
     return suspicion.sinceNanos >= 0 && now - suspicion.sinceNanos >= suspicion.patienceNanos;
   }
 
-  /** Tells each part of those who hear each other of itself, unless it knows. */
+  /** Installs or merges a view for each connected group that lacks it. */
   private void settle() {
     boolean merging = false;
     boolean mayMerge = mergeFromNanos >= 0 && agenda.nanos() >= mergeFromNanos;
@@ -293,7 +289,7 @@ public final class RegionGroup {
     }
   }
 
-  /** The members in parts, each of which all of its members suspect nobody of; eldest first. */
+  /** Splits the members into groups without mutual suspicion, oldest first. */
   private List<List<Member>> fitting() {
     long now = agenda.nanos();
     List<List<Member>> parts = new ArrayList<>();
@@ -322,7 +318,7 @@ public final class RegionGroup {
     return parts;
   }
 
-  /** Whether some of them have views in which others of them are not. */
+  /** Whether any member's view lacks another member of the group. */
   private static boolean isApart(List<Member> part) {
     for (Member one : part) {
       for (Member other : part) {
@@ -347,7 +343,7 @@ public final class RegionGroup {
         member.content().become(winner.content());
       }
     }
-    // A merged view is a new one for all, also for those who had everybody in sight before.
+    // All members receive a merged view, even those whose view was already complete.
     for (Member member : part) {
       tell(member, view, true, random.nextLong(1 + times.spread().toNanos()));
     }

@@ -12,33 +12,33 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Minorities that planned: as long as more of those who were in a node's sight just now go on
- * without it than it sees, it is to keep the table that it has.
+ * Detects range tables planned by a minority (I10). A node that has just lost more live members
+ * than it still sees must keep its table.
  */
 final class Usurpations {
 
   private static final int MOST_TOLD = 5;
 
-  /** The newest table that each node has planned, in whichever of its starts. */
+  /** The newest epoch that each node has planned, across restarts. */
   private final Map<NodeId, Epoch> planned = new TreeMap<>();
 
   private final List<String> told = new ArrayList<>();
 
-  /** For people, the first few. */
+  /** Descriptions of the first few violations. */
   List<String> told() {
     return List.copyOf(told);
   }
 
-  /** A node that drains may be gone for good, so it counts for no majority. */
+  /** A draining node may leave permanently, so it does not count towards a majority. */
   private static boolean isDraining(Member planner, NodeId node) {
     NodeCard card = planner.content().cards().get(node);
     return card != null && card.phase() == Phase.DRAINING;
   }
 
   /**
-   * Judges a table of the planner's own once: what a node puts again is old.
+   * Checks a newly planned table; repeated puts are ignored.
    *
-   * @param before what the planner's copy of the map held
+   * @param before the previous table in the planner's map
    */
   void judge(Member planner, RangeTable table, Optional<RangeTable> before, List<Member> members) {
     Epoch epoch = table.epoch();

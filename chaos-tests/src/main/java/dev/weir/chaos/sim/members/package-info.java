@@ -1,8 +1,7 @@
 /**
- * The cluster of a region's nodes, made up: who sees whom, when, and a map that they share, whose
- * copies are stale and differ.
+ * A model of cluster membership: delayed views and a shared map whose copies can be stale.
  *
- * <p>Start at {@link dev.weir.chaos.sim.members.RegionGroup}. For one thread; nothing here blocks.
+ * <p>Start at {@link dev.weir.chaos.sim.members.RegionGroup}. Single-threaded and non-blocking.
  */
 @NullMarked
 package dev.weir.chaos.sim.members;

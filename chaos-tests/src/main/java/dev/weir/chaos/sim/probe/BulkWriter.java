@@ -21,9 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Appends messages of the last six weeks, many at once, deletes some of them or all before one, and
- * reads pages of every kind in between: one thing after the other, in one session, which is the
- * only one that writes to the channel. So it knows what each page must show.
+ * Mixes bulk appends dated over six weeks, bulk deletions and all kinds of page reads. It is
+ * sequential and the channel's only writer, so it knows what each page must show.
  */
 final class BulkWriter extends Probe {
 
@@ -131,7 +130,7 @@ final class BulkWriter extends Probe {
         _ -> goOn());
   }
 
-  /** After it the channel takes no more messages of the past: the next one takes its place. */
+  /** Moves on to a new channel, because the tombstone hides later appends of old messages. */
   private void deleteAll() {
     Ledger mine = ledger;
     Instant now = client.host().wall().instant();
@@ -153,7 +152,7 @@ final class BulkWriter extends Probe {
         });
   }
 
-  /** What tools ask; nothing is promised of it but an end. */
+  /** Lists channels. Only completion is checked. */
   private void list() {
     whenDone(
         session.pass(

@@ -20,15 +20,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Appends leave 20 ms or 700 ms after their messages were named, so many are stored behind greater
- * ids. A follower of {@code newer} gets each acknowledged message (I1), and once (I11).
+ * Sends appends 20 ms or 700 ms after generating their ids, so many are stored out of order. A
+ * follower of {@code newer} must get each acknowledged message (I1) exactly once (I11).
  */
 final class LateAppends extends Probe {
 
   private static final long AUTHOR = 6;
   private static final int PAGE = 100;
 
-  /** The client finds the latest of late messages after 30 s. */
+  /** The client needs up to 30 s to find a late message. */
   private static final long FOUND_NANOS = TimeUnit.SECONDS.toNanos(35);
 
   private final WeirClient writer = client().client();
@@ -55,7 +55,7 @@ final class LateAppends extends Probe {
     later(100, 1_000, this::write);
   }
 
-  /** Kept in every region, because the follower may be served by any. */
+  /** Writes to every region, because any region may serve the follower. */
   private void append(MessageId id) {
     whenDone(
         writer.pass(

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What the only writer of a channel was told of it. A message whose append or deletion has no known
- * outcome is in neither list: it may be there or not.
+ * A channel's contents as known to its only writer. A message whose append or deletion has an
+ * unknown outcome is in neither set.
  */
 final class Ledger {
 
@@ -33,12 +33,12 @@ final class Ledger {
     return channel;
   }
 
-  /** Messages that must be there, oldest first. */
+  /** Messages that must exist, oldest first. */
   List<MessageId> kept() {
     return List.copyOf(kept);
   }
 
-  /** All below it may be deleted, also what is appended later. */
+  /** Ids below this may be deleted, even if they are appended later. */
   MessageId bound() {
     return bound;
   }
@@ -51,7 +51,7 @@ final class Ledger {
     kept.removeAll(ids);
   }
 
-  /** Says which messages there were below a bound. */
+  /** Records the start of a range deletion and returns the messages that it covers. */
   List<MessageId> deletingBefore(MessageId other) {
     bound = other.compareTo(bound) > 0 ? other : bound;
     List<MessageId> below = List.copyOf(kept.headSet(other));
@@ -63,7 +63,7 @@ final class Ledger {
     deleted.addAll(ids);
   }
 
-  /** A page was read while nothing else was under way. */
+  /** Records a page that was read with no write in progress. */
   void read(Slice slice, Coverage coverage, List<Message> messages) {
     pages.add(
         new Inventory(
@@ -77,7 +77,6 @@ final class Ledger {
     return ids.stream().map(MessageId::value).filter(coverage::holds).collect(Collectors.toSet());
   }
 
-  /** What each page showed. */
   List<Inventory> pages() {
     return pages;
   }

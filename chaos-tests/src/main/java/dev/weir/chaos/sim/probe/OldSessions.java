@@ -18,9 +18,8 @@ import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Readers of a web site that keeps their sessions in cookies: each visit goes on from the string of
- * the last one. They first came months ago, and nodes have started anew each day since. They look
- * at the same quiet channel at the same moment, so their reads may share a query.
+ * Readers that restore months-old sessions from cookies, with tokens of many node restarts. They
+ * read one idle channel simultaneously, so their reads must coalesce (I22).
  */
 final class OldSessions extends Probe {
 
@@ -47,8 +46,8 @@ final class OldSessions extends Probe {
   }
 
   /**
-   * What a client of the first release left in a cookie yesterday: the tokens of the latest 16
-   * starts of nodes, and the flag that there were more. As of docs/protocol.md.
+   * Builds a day-old session string in the first release's format: 16 tokens and the overflow flag.
+   * See docs/protocol.md.
    */
   private String ofMonths(long nowMicros) {
     ByteBuffer bytes = ByteBuffer.allocate(2 + Long.BYTES + TOKENS * TOKEN_BYTES);

@@ -26,17 +26,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A channel with messages of six weeks. For some seconds a few people page forward from the first
- * ones, each asking for the next page at once, while others ask again and again what is new.
+ * Readers page forward through six weeks of messages without pause, while followers poll the same
+ * channel. The followers must still be served (I23).
  */
 final class Pagers extends Probe {
 
   private static final int PAGERS = 8;
   private static final int FOLLOWERS = 6;
 
-  /**
-   * More than a node reads at once: who pages from the first ones shares no page with the others.
-   */
+  /** More than a node reads in one query, so paging readers and followers share no page. */
   private static final int OLD_MESSAGES = 1_600;
 
   private static final int SMALL_PAGE = 3;
@@ -46,7 +44,6 @@ final class Pagers extends Probe {
   private static final long WHOLE_MILLIS = TimeUnit.DAYS.toMillis(42);
   private static final long BUSY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** So long a follower waits. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final SimClient client;
@@ -102,7 +99,7 @@ final class Pagers extends Probe {
     }
     for (int i = 0; i < PAGERS; i++) {
       Session session = client.client().session();
-      // Each elsewhere, so that they share nothing, and all of them far from the present.
+      // Distinct old cursors keep the reads from coalescing.
       MessageId first = old.get(i).id();
       later(1, 20, () -> page(session, first));
     }

@@ -23,10 +23,10 @@ abstract class Probe {
 
   final Stage stage;
 
-  /** Its own: what others draw does not change it. */
+  /** A private stream, so that other probes do not change this probe's draws. */
   final SplittableRandom random;
 
-  /** Where its clients are at home. */
+  /** The home region of the probe's clients. */
   final int region;
 
   private long underWay;
@@ -39,21 +39,21 @@ abstract class Probe {
   }
 
   /**
-   * Begins.
+   * Starts the load.
    *
-   * @param quiet when all faults are long over, and the run still goes on
+   * @param quiet the period from the recovery deadline to the end of the load
    */
   abstract void start(Period quiet);
 
-  /** Tells what was seen; after the last request has ended. */
+  /** Call after the last request has ended. */
   abstract void tell(Observations observations);
 
-  /** Asks nothing more. */
+  /** Cancels the scheduled tasks. */
   final void finish() {
     over = true;
   }
 
-  /** Whether nothing is under way, nor will be. */
+  /** Whether the probe is finished and has no open request. */
   final boolean isOver() {
     return over && underWay == 0;
   }
@@ -66,18 +66,18 @@ abstract class Probe {
     return new ChannelId(FIRST_CHANNEL + random.nextInt(CHANNELS));
   }
 
-  /** A client on a machine of its own, whose clock is exact. */
+  /** Starts a client on a new machine with an exact clock. */
   final SimClient client() {
     return stage.process(region, stage.machine(region));
   }
 
-  /** Has a task run after a while, unless the probe is to end before. */
+  /** Runs a task after a random delay, unless the probe has finished. */
   final void later(long leastMillis, long mostMillis, Runnable task) {
     long millis = Chance.skewed(random, leastMillis, mostMillis);
     at(nanos() + TimeUnit.MILLISECONDS.toNanos(millis), task);
   }
 
-  /** Has a task run at a time of the run, unless the probe is to end before. */
+  /** Runs a task at the given time, unless the probe has finished. */
   final void at(long nanos, Runnable task) {
     stage
         .agenda()
@@ -90,7 +90,7 @@ abstract class Probe {
             });
   }
 
-  /** Goes on with the outcome of a request. */
+  /** Counts the request as open until its outcome arrives. */
   final <T> void whenDone(
       CompletionStage<T> outcome, Consumer<T> answered, Consumer<WeirException> failed) {
     underWay++;
@@ -105,7 +105,7 @@ abstract class Probe {
         });
   }
 
-  /** The wall clock of a machine that clock faults leave out. */
+  /** True time, because clock faults skip the probes' machines. */
   static long millis(Host machine) {
     return machine.wall().millis();
   }

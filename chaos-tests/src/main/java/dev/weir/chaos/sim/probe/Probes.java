@@ -15,10 +15,8 @@ public final class Probes {
   private final List<Probe> all = new ArrayList<>();
 
   /**
-   * Those that belong to the run's traits and faults.
-   *
-   * @param faults of the run: where all clocks may be wrong, neither dates nor ages of tombstones
-   *     say anything
+   * Creates the probes for the run's traits and faults. Probes that need exact clocks are skipped
+   * if clocks jump.
    */
   public Probes(Stage stage, Set<Fault> faults) {
     Set<Trait> traits = stage.plan().traits();
@@ -56,25 +54,24 @@ public final class Probes {
   }
 
   /**
-   * Begins.
+   * Starts all probes.
    *
-   * @param quiet when all faults are long over, and the run still goes on
+   * @param quiet the period from the recovery deadline to the end of the load
    */
   public void start(Period quiet) {
     all.forEach(probe -> probe.start(quiet));
   }
 
-  /** Asks nothing more. */
+  /** Cancels the probes' scheduled tasks. */
   public void finish() {
     all.forEach(Probe::finish);
   }
 
-  /** Whether nothing is under way, nor will be. */
+  /** Whether all probes are finished and have no open request. */
   public boolean isOver() {
     return all.stream().allMatch(Probe::isOver);
   }
 
-  /** Tells what was seen. */
   public void tell(Observations observations) {
     all.forEach(probe -> probe.tell(observations));
   }

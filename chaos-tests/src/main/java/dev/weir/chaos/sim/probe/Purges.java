@@ -7,8 +7,8 @@ import dev.weir.chaos.sim.world.Host;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has replicas drop their old tombstones now and then. What takes days in a real database takes a
- * minute here, which is longer than any write is under way.
+ * Purges old tombstones periodically. The grace period is one minute instead of days, which still
+ * outlasts every write.
  */
 final class Purges extends Probe {
 

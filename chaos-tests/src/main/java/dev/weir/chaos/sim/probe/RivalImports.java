@@ -18,15 +18,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/**
- * Again and again two imports claim one channel at nearly the same moment. A region gives it to one
- * of them at most (I11).
- */
+/** Races pairs of imports for one channel. A region must grant it to at most one (I11). */
 final class RivalImports extends Probe {
 
   private final List<WeirClient> clients = List.of(client().client(), client().client());
 
-  /** The most imports that one region gave one channel to. */
+  /** The most grants of one channel by one region. */
   private int mostHolders;
 
   /** Two imports of one channel. Both run until each has its answer. */

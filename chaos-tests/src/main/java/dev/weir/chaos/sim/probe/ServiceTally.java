@@ -3,7 +3,7 @@ package dev.weir.chaos.sim.probe;
 import dev.weir.chaos.observed.Service;
 import dev.weir.messages.WeirException;
 
-/** Counts how callers fare. */
+/** Counts a probe's requests and failures. */
 final class ServiceTally {
 
   private final String where;

@@ -12,10 +12,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 
-/**
- * Scripts that some machines run again and again: each is a process of its own, connects, reads a
- * page or appends a message, and ends without a word.
- */
+/** Starts client processes that send one read or append and exit without closing. */
 final class ShortLived extends Probe {
 
   private static final int MACHINES = 6;
@@ -81,7 +78,7 @@ final class ShortLived extends Probe {
     end(machine);
   }
 
-  /** Not while the client is at work: it has just told the outcome. */
+  /** Defers the kill, because this runs inside the client's callback. */
   private void end(Host machine) {
     stage.agenda().after(0, () -> machine.kill(false));
     later(LEAST_PAUSE_MILLIS, MOST_PAUSE_MILLIS, () -> run(machine));

@@ -11,8 +11,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.topology.ChannelId;
 
 /**
- * Appends one message right after the other, some dozens at a time. Its machine's clock is exact
- * and it reads nothing, so there is no reason to date its messages ahead of the time.
+ * Appends messages back to back. Its clock is exact and it reads nothing, so its ids must not run
+ * ahead of true time (I21).
  */
 final class SteadyWriter extends Probe {
 

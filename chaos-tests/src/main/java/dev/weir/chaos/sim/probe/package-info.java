@@ -1,9 +1,9 @@
 /**
- * Small loads beside the one whose history is recorded. Each belongs to a {@linkplain
- * dev.weir.chaos.sim.stage.Trait trait} of the run, has channels and clients of its own, and tells
- * what no history can: how far ahead messages are dated, whether reads share queries.
+ * Small extra loads, each enabled by a {@linkplain dev.weir.chaos.sim.stage.Trait trait}. They use
+ * their own channels and clients to measure what the history omits, such as id drift and
+ * coalescing.
  *
- * <p>Start at {@link dev.weir.chaos.sim.probe.Probes}. For one thread; nothing here blocks.
+ * <p>Start at {@link dev.weir.chaos.sim.probe.Probes}. Single-threaded and non-blocking.
  */
 @NullMarked
 package dev.weir.chaos.sim.probe;

@@ -3,14 +3,14 @@ package dev.weir.chaos.sim.stage;
 import java.time.Duration;
 
 /**
- * What clients are like.
+ * Settings of the simulated clients.
  *
- * @param perRegion how many are at home in each
- * @param timeout of their requests
- * @param suspectAfter as of {@link dev.weir.client.ClientConfig.Connecting}
- * @param tries as of {@link dev.weir.client.ClientConfig.Limits}
- * @param inFlight the same
- * @param knowOthers whether they know the other regions
+ * @param perRegion clients per home region
+ * @param timeout per request
+ * @param suspectAfter see {@link dev.weir.client.ClientConfig.Connecting}
+ * @param tries see {@link dev.weir.client.ClientConfig.Limits}
+ * @param inFlight see {@link dev.weir.client.ClientConfig.Limits}
+ * @param knowOthers whether they have contact points of remote regions
  */
 public record ClientPlan(
     int perRegion,

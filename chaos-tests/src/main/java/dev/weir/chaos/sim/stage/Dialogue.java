@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What is asked on one connection and what is answered there, by the bytes that pass: each request
- * has one answer, by its deadline (I13), but for the wish to be told of tables, which has as many
- * as there are; and what another region asks is to go no further (I17).
+ * Audits the bytes of one connection. Each request, except a table subscription, must get one
+ * answer by its deadline (I13). Requests from a remote region must be flagged to stay in this
+ * region (I17).
  */
 final class Dialogue {
 
@@ -27,16 +27,16 @@ final class Dialogue {
   private static final int FOLLOW_TABLE = 4;
   private static final int DITTO = 135;
 
-  /** Holds the longest ditto. */
+  /** Fits the longest reply that repeats an answer for several request ids. */
   private static final int REPLY_HEAD = 8 * Reply.Ditto.MAX_IDS + 256;
 
-  /** The first type of what is asked of channels. */
+  /** The lowest frame type of a channel request. */
   private static final int HISTORY = 16;
 
-  /** Served in the region where it arrives. */
+  /** The flag that keeps a request in the receiving region. */
   private static final int REGIONAL = 1 << 4;
 
-  /** A node looks so often whether a client that took nothing reads again. */
+  /** How often a node checks whether a stalled client reads again. */
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Host host;
@@ -45,12 +45,12 @@ final class Dialogue {
   private final FrameHeads asked = new FrameHeads(REQUEST_HEAD, this::asked);
   private final FrameHeads answered = new FrameHeads(REPLY_HEAD, this::answered);
 
-  /** When the time of those without an answer is over. */
+  /** Deadlines of the unanswered requests, by id. */
   private final Map<Long, Long> open = new HashMap<>();
 
   /**
-   * The time of those that the node has not read yet, since as many as it takes are open: it cannot
-   * know how long they wait, and gives them their time from when it reads them.
+   * Timeouts of requests beyond the in-flight limit. Each starts when the node reads the request,
+   * because the node cannot know how long it waited.
    */
   private final Map<Long, Long> unread = new LinkedHashMap<>();
 
@@ -61,17 +61,17 @@ final class Dialogue {
   private long crossings;
   private long unbound;
 
-  /** When bytes last had to wait for room. */
+  /** When output last waited for the socket. */
   private long waitedNanos;
 
   private boolean over;
 
   /**
-   * Nothing was said yet.
+   * Creates an audit.
    *
-   * @param host of the node that is asked
-   * @param most requests that it takes at once
-   * @param abroad whether another region's node asks
+   * @param host the serving node's host
+   * @param most the connection's in-flight limit
+   * @param abroad whether the client is a node of a remote region
    */
   Dialogue(Host host, int most, boolean abroad) {
     this.host = host;
@@ -80,17 +80,15 @@ final class Dialogue {
     this.waitedNanos = host.ticker().nanos();
   }
 
-  /** Bytes have come to the node. */
   void came(ByteBuffer bytes) {
     asked.take(bytes);
   }
 
-  /** Bytes have left it. */
   void left(ByteBuffer bytes) {
     answered.take(bytes);
   }
 
-  /** The far end takes nothing for now: what is to leave has to wait. */
+  /** Records that output is waiting for the client to read. */
   void waited() {
     waitedNanos = host.ticker().nanos();
   }
@@ -142,14 +140,14 @@ final class Dialogue {
     }
   }
 
-  /** How long after its deadline an answer leaves, as far as the node is to blame. */
+  /** The delay past the deadline, without time lost to pauses or a stalled client. */
   private long lateNanos(long end) {
     long now = host.ticker().nanos();
     long readsAgain = now - waitedNanos - LOOK_NANOS;
     return Math.min(Math.min(now - end, readsAgain), host.undisturbedNanos());
   }
 
-  /** The connection is gone: what is open has no answer any more. */
+  /** Forgets the open requests, because a closed connection cannot answer them. */
   void ended() {
     over = true;
     open.clear();
@@ -160,27 +158,27 @@ final class Dialogue {
     return requests;
   }
 
-  /** Answers that nobody waited for any more. */
+  /** The number of answers without an open request. */
   long repeated() {
     return repeated;
   }
 
-  /** How long after its deadline a request was answered, at the latest; 0 if all were in time. */
+  /** The longest delay past a deadline; 0 if none. */
   long latestNanos() {
     return latestNanos;
   }
 
-  /** What another region's node asked of channels. */
+  /** The number of channel requests from a remote region. */
   long crossings() {
     return crossings;
   }
 
-  /** Of that, what the node may ask yet another region for. */
+  /** How many of those lacked the regional flag. */
   long unbound() {
     return unbound;
   }
 
-  /** Requests that should have been answered at some moment or before. */
+  /** Counts the open requests whose deadline is before {@code nanos}. */
   long unansweredAt(long nanos) {
     return open.values().stream().filter(end -> end - nanos < 0).count();
   }

@@ -56,7 +56,7 @@ final class FedConnection implements FarEnd {
         dialogue.waited();
       }
     } catch (IOException e) {
-      // The pipeline hears of it as soon as it has its turn.
+      // The next pump reports the failure to the pipeline.
       bytes.position(bytes.limit());
       stream.wake();
     }

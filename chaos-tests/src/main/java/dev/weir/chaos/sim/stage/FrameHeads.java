@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Finds the heads of frames in bytes that come in pieces, so that somebody can listen without
- * decoding: of each direction, docs/protocol.md says what is where.
+ * Extracts frame headers from a fragmented byte stream, without decoding the frames. See
+ * docs/protocol.md for the layouts.
  */
 final class FrameHeads {
 
@@ -16,16 +16,16 @@ final class FrameHeads {
   private long missing;
 
   /**
-   * Tells the head of each frame of which the last byte has come.
+   * Passes each header to {@code whenWhole} once its frame is complete.
    *
-   * @param bytes of a head; of a shorter frame it is all
+   * @param bytes the header's length; a shorter frame is passed whole
    */
   FrameHeads(int bytes, Consumer<ByteBuffer> whenWhole) {
     this.head = ByteBuffer.allocate(bytes);
     this.whenWhole = whenWhole;
   }
 
-  /** Takes all that remains in the buffer. */
+  /** Consumes the whole buffer. */
   void take(ByteBuffer bytes) {
     while (bytes.hasRemaining()) {
       if (head.position() < LENGTH) {

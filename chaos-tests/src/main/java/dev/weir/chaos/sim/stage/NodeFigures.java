@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a node tells operators of its reads and of what it has tried again: not what it takes from
- * its budget, which is what is judged. Of all that a node measures nothing else is kept.
+ * Collects a node's read and retry metrics and discards the rest. Retries come from metrics because
+ * the retry budget itself is under test.
  */
 final class NodeFigures {
 
@@ -22,7 +22,7 @@ final class NodeFigures {
   private static final String FLIGHT_READS = "weir.flight.reads";
   private static final String READS = "weir.reads";
 
-  /** Reads that led a flight, and those that were alone. */
+  /** The roles of reads that run their own query. */
   private static final Set<String> OWN_QUERY = Set.of("led", "alone");
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
@@ -31,7 +31,6 @@ final class NodeFigures {
   private final List<Meter> asked = new ArrayList<>();
   private final List<Meter> database = new ArrayList<>();
 
-  /** All zero. */
   NodeFigures() {
     registry
         .config()
@@ -54,17 +53,15 @@ final class NodeFigures {
     }
   }
 
-  /** Where the node is to measure. */
   MeterRegistry registry() {
     return registry;
   }
 
-  /** How often the node has tried something again. */
+  /** Retries and hedges. */
   long repetitions() {
     return sum(repetitions);
   }
 
-  /** Its reads so far. */
   ReadCounts reads() {
     return new ReadCounts(sum(asked), sum(flights) + repetitions(), sum(database));
   }

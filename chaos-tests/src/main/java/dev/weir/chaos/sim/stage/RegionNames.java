@@ -5,7 +5,7 @@ import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.util.List;
 
-/** What the regions and their nodes are called, and where they are. */
+/** Names and addresses of simulated regions and nodes. */
 final class RegionNames {
 
   private static final List<String> NAMES = List.of("eu", "us", "ap");
@@ -25,7 +25,7 @@ final class RegionNames {
     return new NodeAddress("10.%d.%d.1".formatted(region, number + 1), PORT);
   }
 
-  /** Of a node that was never there. */
+  /** An address without a host. */
   static NodeAddress nowhere(int region) {
     return new NodeAddress("10.%d.99.1".formatted(region), PORT);
   }

@@ -8,7 +8,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.topology.NodeAddress;
 import java.util.List;
 
-/** A client on its host. */
+/** A production client on a simulated host. */
 public final class SimClient {
 
   private final int region;
@@ -16,10 +16,10 @@ public final class SimClient {
   private final WeirClient client;
 
   /**
-   * A client that begins to connect.
+   * Starts a client.
    *
-   * @param name its own among all processes of the run
-   * @param contacts of its home, the first of which it tries first
+   * @param name unique in the run; seeds the client's random stream
+   * @param contacts contact points of the home region, in the order to try
    */
   SimClient(Stage stage, int region, String name, Host host, List<NodeAddress> contacts) {
     this.region = region;
@@ -59,7 +59,7 @@ public final class SimClient {
         plan.suspectAfter());
   }
 
-  /** Where it is at home. */
+  /** The home region. */
   public int region() {
     return region;
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The ground of whatever runs on one host: its clocks, its sockets. */
+/** Provides a simulated host's clocks, sockets and event loop to production code. */
 final class SimGround implements Ground {
 
   private final Host host;
@@ -45,7 +45,7 @@ final class SimGround implements Ground {
     return Runnable::run;
   }
 
-  /** Hosts are called by their addresses here. */
+  /** Host names are IPv4 literals. */
   @Override
   public Names names() {
     return new Names() {
@@ -86,7 +86,7 @@ final class SimGround implements Ground {
     return new Hand(turns);
   }
 
-  /** Gives turns to one client. */
+  /** Drives one client's event loop. */
   private final class Hand implements Driver {
 
     private final Turns turns;

@@ -25,10 +25,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** A node on its host: started, killed and started again. */
+/** A production node on a simulated host. It can be killed and restarted. */
 public final class SimNode {
 
-  /** A timer may be so late. */
+  /** Tolerance for late timers. */
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -46,7 +46,7 @@ public final class SimNode {
   private int starts;
   private long startedNanos;
 
-  /** One that does not run. */
+  /** Creates a stopped node. */
   SimNode(Stage stage, int region, Host host, NodeConfig config, NodeAddress address) {
     this.stage = stage;
     this.region = region;
@@ -72,13 +72,13 @@ public final class SimNode {
     return address;
   }
 
-  /** What runs now; empty while it starts, and after it was killed. */
+  /** The running node; empty while it is starting or dead. */
   public Optional<NodeCore> core() {
     return core;
   }
 
   /**
-   * What became of all that it was asked. A connection that is gone says nothing of what it left
+   * Sums the audits of all connections. Requests left open on closed connections do not count as
    * unanswered.
    */
   public Replies replies() {
@@ -96,7 +96,6 @@ public final class SimNode {
     return new Replies(host.name(), requests, repeated, unanswered, latestNanos);
   }
 
-  /** What other regions asked it. */
   public Crossings crossings() {
     return new Crossings(
         host.name(),
@@ -104,27 +103,26 @@ public final class SimNode {
         dialogues.stream().mapToLong(Dialogue::unbound).sum());
   }
 
-  /** How often it has tried something again since its last start. */
+  /** Retries and hedges since the last start. */
   public long repetitions() {
     return figures.repetitions();
   }
 
-  /** Its reads since it was started first, by its own counters. */
+  /** Read counters, summed over all starts. */
   public ReadCounts reads() {
     return core.isPresent() ? earlierReads.and(figures.reads()) : earlierReads;
   }
 
-  /** When it was started the last time, on the run's time. */
+  /** The virtual time of the last start. */
   public long startedNanos() {
     return startedNanos;
   }
 
-  /** How often it was started. */
   public int starts() {
     return starts;
   }
 
-  /** Starts it as soon as its database can be reached; nothing else is kept from before. */
+  /** Starts the node with empty state as soon as a local replica is up. */
   public void start() {
     host.start();
     starts++;
@@ -186,7 +184,7 @@ public final class SimNode {
     dialogues.forEach(Dialogue::ended);
   }
 
-  /** Takes the connections of one start. */
+  /** Accepts and serves the connections of one incarnation. */
   private final class Serving {
 
     private final HandFedServer server;
@@ -217,9 +215,9 @@ public final class SimNode {
   }
 
   /**
-   * Kills its process.
+   * Kills the process.
    *
-   * @param silently the machine goes with it
+   * @param silently also powers the machine off, so connections are not reset
    */
   public void kill(boolean silently) {
     host.kill(silently);

@@ -9,7 +9,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 
-/** A client's end of a connection, as the client's ground has it. */
+/** Adapts a simulated TCP endpoint to the client's socket interface. */
 final class SimSocket implements Ground.Socket {
 
   private static final int BUFFER_BYTES = 8 * 1024;

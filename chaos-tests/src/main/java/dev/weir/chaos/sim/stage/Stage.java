@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Everything that there is in a run: regions, their nodes and databases, and the clients. */
+/** The simulated deployment: network, database, nodes and clients of all regions. */
 public final class Stage {
 
   private final StagePlan plan;
@@ -36,9 +36,9 @@ public final class Stage {
   private int processes;
 
   /**
-   * A stage on which nothing runs but the database.
+   * Creates the deployment with only the database running.
    *
-   * @param failures told what a task threw
+   * @param failures receives exceptions thrown by tasks
    */
   public Stage(StagePlan plan, Consumer<Throwable> failures) {
     this.plan = plan;
@@ -84,7 +84,6 @@ public final class Stage {
     return NodeConfig.read(Optional.empty(), Map.of(), flags);
   }
 
-  /** Where the nodes of a region are. */
   List<NodeAddress> addresses(int region) {
     List<NodeAddress> addresses = new ArrayList<>();
     for (int number = 0; number < plan.nodes().get(region); number++) {
@@ -93,14 +92,14 @@ public final class Stage {
     return addresses;
   }
 
-  /** Has a client begin to connect to its home, to another of its nodes first for each client. */
+  /** Starts a client. The first contact point rotates from client to client. */
   public SimClient client(int region) {
     List<NodeAddress> contacts = new ArrayList<>(addresses(region));
     Collections.rotate(contacts, clients.size());
     return client(region, contacts);
   }
 
-  /** Has a client begin that knows a node that was never there, before all others. */
+  /** Starts a client whose first contact point does not exist. */
   public SimClient lostClient(int region) {
     List<NodeAddress> contacts = new ArrayList<>(addresses(region));
     contacts.addFirst(RegionNames.nowhere(region));
@@ -115,15 +114,15 @@ public final class Stage {
     return client;
   }
 
-  /** Another machine of a region. */
+  /** Adds a machine to the region. */
   public Host machine(int region) {
     return network.measuringHost("machine-" + machines++, region);
   }
 
   /**
-   * Has a client begin to connect that is none of {@link #clients}: no fault picks it.
+   * Starts a client outside {@link #clients}, so that client faults skip it.
    *
-   * @param machine of the region; what ran there before has been killed
+   * @param machine a machine of the region without another live client
    */
   public SimClient process(int region, Host machine) {
     List<NodeAddress> contacts = new ArrayList<>(addresses(region));
@@ -156,7 +155,6 @@ public final class Stage {
     return database;
   }
 
-  /** The cluster of a region's nodes. */
   public RegionGroup group(int region) {
     return groups.get(region);
   }
@@ -165,17 +163,16 @@ public final class Stage {
     return Collections.unmodifiableList(nodes);
   }
 
-  /** A number that each start of each node has of its own. */
+  /** Identifies the node's current start, uniquely across nodes. */
   public long incarnation(SimNode node) {
     return 1_000L * nodes.indexOf(node) + node.starts();
   }
 
-  /** Those of one region. */
   public List<SimNode> nodes(int region) {
     return nodes.stream().filter(node -> node.region() == region).toList();
   }
 
-  /** Has somebody told each time a node has worked on what came to it. */
+  /** Sets a listener that runs after each iteration of a node's server loop. */
   public void whenServed(Consumer<SimNode> told) {
     served = told;
   }
@@ -192,7 +189,7 @@ public final class Stage {
     return failures;
   }
 
-  /** Whether all nodes of a region run, and serve by one table that names all of them. */
+  /** Whether all nodes of the region run and share one table that lists them all. */
   public boolean agrees(int region) {
     Optional<RangeTable> first = Optional.empty();
     for (SimNode node : nodes) {
@@ -209,7 +206,7 @@ public final class Stage {
     return first.filter(table -> table.members().size() == plan.nodes().get(region)).isPresent();
   }
 
-  /** The same of each region. */
+  /** Whether every region agrees. */
   public boolean agrees() {
     for (int region = 0; region < plan.regions(); region++) {
       if (!agrees(region)) {

@@ -9,12 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Everything that there is in a run.
+ * The layout and settings of a simulated deployment.
  *
- * @param seed of whatever chance it needs
- * @param nodes of each region
- * @param settings of every node, by their keys; the rest is as by default
- * @param traits what most runs do not have
+ * @param nodes the number of nodes per region
+ * @param settings configuration values for all nodes, by key
  */
 public record StagePlan(
     long seed,
@@ -32,7 +30,6 @@ public record StagePlan(
     traits = Set.copyOf(traits);
   }
 
-  /** How many regions there are. */
   public int regions() {
     return nodes.size();
   }

@@ -5,7 +5,7 @@ import dev.weir.chaos.sim.world.Host;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives turns on a host: soon after it is woken, and when one is due. */
+/** Runs iterations of an event loop on a host: after a wake-up, and when a timer is due. */
 final class Turner {
 
   private static final long SOON_NANOS = 2_000;
@@ -19,9 +19,9 @@ final class Turner {
   private boolean stopped;
 
   /**
-   * Nobody gets a turn yet.
+   * Creates an idle scheduler.
    *
-   * @param leftNanos how long until a turn is due; {@link Long#MAX_VALUE} if none is
+   * @param leftNanos the time until the next timer; {@link Long#MAX_VALUE} if there is none
    */
   Turner(Host host, Runnable turn, LongSupplier leftNanos) {
     this.host = host;
@@ -29,7 +29,7 @@ final class Turner {
     this.leftNanos = leftNanos;
   }
 
-  /** Has a turn taken soon. */
+  /** Schedules an iteration. */
   void wake() {
     if (!woken && !stopped) {
       woken = true;
@@ -37,7 +37,7 @@ final class Turner {
     }
   }
 
-  /** Takes a turn now. */
+  /** Runs an iteration immediately. */
   void now() {
     woken = false;
     if (!stopped) {
@@ -53,7 +53,7 @@ final class Turner {
     }
     long at = host.ticker().nanos() + left;
     if (planned != null && planned.isPending() && plannedNanos - at <= 0) {
-      // What is planned comes early enough, and plans anew.
+      // The pending event fires early enough and then reschedules.
       return;
     }
     if (planned != null) {

@@ -1,8 +1,8 @@
 /**
- * Puts the production classes into a made-up world: nodes and clients on hosts, with that world's
- * time, chance, network, database and cluster.
+ * Runs production nodes and clients on simulated time, randomness, network, database and
+ * membership.
  *
- * <p>Start at {@link dev.weir.chaos.sim.stage.Stage}. For one thread; nothing here blocks.
+ * <p>Start at {@link dev.weir.chaos.sim.stage.Stage}. Single-threaded and non-blocking.
  */
 @NullMarked
 package dev.weir.chaos.sim.stage;

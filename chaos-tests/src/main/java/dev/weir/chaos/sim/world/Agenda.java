@@ -7,9 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time of a run, and everything that is to happen: one thing after the other, in the order of
- * time, and what is due at once in the order in which it was asked for. Time stands while something
- * happens.
+ * The virtual clock and event queue of a run. Events run in time order, and ties in scheduling
+ * order. Running an event takes no virtual time.
  */
 public final class Agenda {
 
@@ -23,9 +22,9 @@ public final class Agenda {
   private long ran;
 
   /**
-   * An empty one, at time zero.
+   * Creates an empty queue at time zero.
    *
-   * @param failures told what a task threw; the others go on
+   * @param failures receives exceptions thrown by tasks; the run continues
    */
   public Agenda(Consumer<Throwable> failures) {
     this.failures = failures;
@@ -36,7 +35,7 @@ public final class Agenda {
     return now;
   }
 
-  /** The same, for those who measure; not skewed as hosts' are. */
+  /** A ticker with origin zero, unlike the tickers of most hosts. */
   public Ticker ticker() {
     return this::nanos;
   }
@@ -46,7 +45,7 @@ public final class Agenda {
     return ran;
   }
 
-  /** Has a task of nobody in particular run after a while. */
+  /** Schedules a task that belongs to no host. */
   public Appointment after(long delayNanos, Runnable task) {
     return add(delayNanos, null, false, task);
   }
@@ -61,7 +60,7 @@ public final class Agenda {
     return appointment;
   }
 
-  /** Lets everything happen that is due up to a time, which it then is. */
+  /** Runs all events up to {@code nanos} and advances the clock to it. */
   public void runUntil(long nanos) {
     while (size > 0 && heap[0].nanos <= nanos) {
       step();
@@ -70,9 +69,9 @@ public final class Agenda {
   }
 
   /**
-   * Lets things happen until something is so, or a time is reached.
+   * Runs events until the condition holds or the time is reached.
    *
-   * @return whether it is so
+   * @return whether the condition holds
    */
   public boolean runUntil(BooleanSupplier reached, long nanos) {
     while (!reached.getAsBoolean()) {
@@ -98,7 +97,6 @@ public final class Agenda {
     }
   }
 
-  /** Runs what is due; what it throws is told, and nothing else stops. */
   void perform(Appointment due) {
     ran++;
     try {

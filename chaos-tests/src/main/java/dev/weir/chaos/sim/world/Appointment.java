@@ -2,7 +2,7 @@ package dev.weir.chaos.sim.world;
 
 import org.jspecify.annotations.Nullable;
 
-/** A task that waits for its time. */
+/** A cancellable task in the event queue. */
 public final class Appointment {
 
   final long nanos;
@@ -22,12 +22,10 @@ public final class Appointment {
     this.task = task;
   }
 
-  /** Has it not run, if it has not yet. */
   public void cancel() {
     task = null;
   }
 
-  /** Whether it is still to run. */
   public boolean isPending() {
     return task != null;
   }

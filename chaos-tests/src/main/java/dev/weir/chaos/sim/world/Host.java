@@ -10,10 +10,10 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A machine with one process: what happens there waits while the process stands still, and is gone
- * when it is killed. Its clocks are its own.
+ * A simulated machine with one process and its own clocks. Its events wait while the process is
+ * frozen and are dropped when it is killed.
  *
- * <p>The machine's kernel lives on: it takes connections and bytes for a process that stands still.
+ * <p>The kernel still accepts connections and bytes for a frozen process.
  */
 public final class Host {
 
@@ -38,9 +38,9 @@ public final class Host {
   private long delayed;
 
   /**
-   * A machine whose process runs.
+   * Creates a running host.
    *
-   * @param origin of its ticker
+   * @param origin the ticker's value at time zero
    */
   Host(int index, String name, Agenda agenda, long origin) {
     this.index = index;
@@ -57,67 +57,63 @@ public final class Host {
     return name;
   }
 
-  /** Nanoseconds from an origin of its own; goes on while the process stands still. */
+  /** The monotonic clock. It advances while the process is frozen. */
   public Ticker ticker() {
     return ticker;
   }
 
-  /** The host's idea of the date. */
   public InstantSource wall() {
     return wall;
   }
 
-  /** Has its wall clock differ by so much from the true time. */
+  /** Sets the wall clock's offset from true time. */
   public void skew(long offsetNanos) {
     wallOffsetNanos = offsetNanos;
   }
 
-  /** Has a task run there after a while; not once the process is killed. */
+  /** Schedules a task in the current process. */
   public Appointment after(long delayNanos, Runnable task) {
     return agenda.add(delayNanos, this, false, task);
   }
 
-  /** The same for what a timer does, which may stall. */
+  /** Like {@link #after}, but the task also waits while timers are stalled. */
   public Appointment timer(long delayNanos, Runnable task) {
     return agenda.add(delayNanos, this, true, task);
   }
 
-  /** Which start of the process it is. */
   int life() {
     return life;
   }
 
-  /** Whether the process was not killed. */
+  /** Whether the process is alive, even if frozen. */
   public boolean isUp() {
     return up;
   }
 
-  /** Whether the process stands still. */
   public boolean isFrozen() {
     return frozen > 0;
   }
 
-  /** Whether it does something now. */
   public boolean isRunning() {
     return up && frozen == 0;
   }
 
-  /** Whether it does everything that it wants to do, when it wants to. */
+  /** Whether the process and its timers are running. */
   public boolean isUndisturbed() {
     return isRunning() && stalled == 0;
   }
 
-  /** For how long it has done everything when it wanted to; 0 if it does not. */
+  /** The time since the last freeze or stall ended; 0 while disturbed. */
   public long undisturbedNanos() {
     return isUndisturbed() ? agenda.nanos() - undisturbedSince : 0;
   }
 
-  /** How many tasks had to wait because the process or its timers stood still. */
+  /** The number of tasks delayed by a freeze or stall. */
   public long delayed() {
     return delayed;
   }
 
-  /** Has the process stand still until it is thawed as often. */
+  /** Freezes the process. Calls nest with {@link #thaw}. */
   public void freeze() {
     frozen++;
   }
@@ -130,12 +126,11 @@ public final class Host {
     }
   }
 
-  /** Has the process's timers stand still until they go on as often. */
+  /** Stalls the timers. Calls nest with {@link #resumeTimers}. */
   public void stallTimers() {
     stalled++;
   }
 
-  /** Has the timers go on. */
   public void resumeTimers() {
     stalled = Math.max(0, stalled - 1);
     if (stalled == 0) {
@@ -144,15 +139,15 @@ public final class Host {
     }
   }
 
-  /** Has something done when the process is killed. */
+  /** Registers a task for the next kill. */
   public void atDeath(Runnable task) {
     atDeath.add(task);
   }
 
   /**
-   * Kills the process: nothing that it had planned will happen.
+   * Kills the process and drops its events.
    *
-   * @param silently the machine goes with it: nobody is told that its connections are gone
+   * @param silently also powers the machine off, so connections are not reset
    */
   public void kill(boolean silently) {
     if (!up) {
@@ -170,18 +165,17 @@ public final class Host {
     last.forEach(Runnable::run);
   }
 
-  /** Starts the process once more, with nothing. */
   public void start() {
     up = true;
     off = false;
   }
 
-  /** Whether the machine itself is off: no kernel answers for the process. */
+  /** Whether the machine is powered off, so that its kernel does not respond. */
   boolean isOff() {
     return off;
   }
 
-  /** An appointment's time has come. */
+  /** Runs, defers or drops a due event, depending on the state of the process. */
   void meet(Appointment due) {
     if (due.life != life || !up) {
       return;

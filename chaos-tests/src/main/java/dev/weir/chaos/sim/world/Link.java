@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** One way from a host to another: how long it takes, what gets lost, and whether it is open. */
+/** One direction between two hosts, with its latency and injected faults. */
 public final class Link {
 
-  /** What TCP waits before it sends again what was lost. */
+  /** TCP's initial retransmission timeout. */
   private static final long RETRANSMIT_NANOS = 200_000_000;
 
   private static final int MOST_LOSSES = 5;
 
-  /** Who sends a packet again for so long does not get through. */
+  /** A packet delayed for longer marks the link as stuck. */
   private static final long STUCK_NANOS = 3_000_000_000L;
 
   private final Agenda agenda;
@@ -44,7 +44,7 @@ public final class Link {
     this.stragglers = stragglers;
   }
 
-  /** How long the next packet takes that TCP sees to: one that is lost is sent again. */
+  /** Draws the latency of a TCP packet, including retransmissions. */
   long streamNanos() {
     long nanos = messageNanos();
     for (int i = 0; loss > 0 && i < MOST_LOSSES && random.nextDouble() < loss; i++) {
@@ -57,7 +57,7 @@ public final class Link {
     return nanos;
   }
 
-  /** How long the next packet takes if it arrives. */
+  /** Draws the latency of a single transmission. */
   long messageNanos() {
     long nanos = latencyNanos + (jitterNanos == 0 ? 0 : random.nextLong(jitterNanos));
     nanos += Chance.straggleNanos(random, stragglers);
@@ -68,46 +68,45 @@ public final class Link {
     return nanos;
   }
 
-  /** Whether the next packet is lost for good, unless somebody sends it again. */
+  /** Draws whether the next packet is lost. */
   boolean loses() {
     boolean loses = loss > 0 && random.nextDouble() < loss;
     lost += loses ? 1 : 0;
     return loses;
   }
 
-  /** Whether the next packet arrives twice. */
+  /** Draws whether the next packet is duplicated. */
   boolean doubles() {
     boolean doubles = duplicates > 0 && random.nextDouble() < duplicates;
     doubled += doubles ? 1 : 0;
     return doubles;
   }
 
-  /** Whether nothing comes through. */
   public boolean isBlocked() {
     return blocks > 0;
   }
 
-  /** Whether TCP has been losing one packet again and again, and what came after it waits. */
+  /** Whether repeated loss of one packet is holding up a TCP stream. */
   public boolean isStuck() {
     return agenda.nanos() < stuckUntilNanos;
   }
 
-  /** Something did not come through. */
+  /** Counts a blocked packet. */
   void held() {
     held++;
   }
 
-  /** Has something done as soon as the link is open. */
+  /** Runs a task after the link reopens. */
   void whenOpen(Runnable task) {
     whenOpen.add(task);
   }
 
-  /** Lets nothing through until it is opened as often. */
+  /** Blocks the link. Calls nest with {@link #open}. */
   public void block() {
     blocks++;
   }
 
-  /** Lets packets through again: those that TCP has kept are sent again. */
+  /** Undoes one block. After the last one, held packets are retransmitted. */
   public void open() {
     blocks = Math.max(0, blocks - 1);
     if (blocks == 0 && !whenOpen.isEmpty()) {
@@ -119,33 +118,33 @@ public final class Link {
     }
   }
 
-  /** Loses this share of packets, 0 to 1. */
+  /** Sets the fraction of lost packets. */
   public void lose(double share) {
     loss = share;
   }
 
   /**
-   * Has some packets come late, and some twice.
+   * Delays a quarter of the packets and duplicates some.
    *
-   * @param mostNanos how late at most; 0 for none
-   * @param share of the packets that come twice, where nobody sees to it that they do not
+   * @param mostNanos the maximum delay; 0 for none
+   * @param share the fraction of at-least-once messages that are duplicated
    */
   public void disorder(long mostNanos, double share) {
     disorderNanos = mostNanos;
     duplicates = share;
   }
 
-  /** Packets that met a closed link. */
+  /** The number of blocked packets. */
   public long heldSoFar() {
     return held;
   }
 
-  /** Packets that were lost, and sent again or not. */
+  /** The number of lost packets, including retransmitted ones. */
   public long lostSoFar() {
     return lost;
   }
 
-  /** Packets that came late or twice. */
+  /** The number of delayed or duplicated packets. */
   public long disorderedSoFar() {
     return late + doubled;
   }

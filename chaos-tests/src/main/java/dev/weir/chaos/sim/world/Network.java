@@ -10,23 +10,22 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * All hosts and the links between them: connections, whose bytes arrive in order, and messages,
- * which may get lost, overtake each other, and arrive twice.
+ * The simulated hosts and their links. Connections deliver bytes in order; messages may be lost,
+ * reordered or duplicated.
  */
 public final class Network {
 
-  /** What a kernel waits before it knocks again. */
   private static final long KNOCK_NANOS = 1_000_000_000;
 
   private static final int MOST_KNOCKS = 6;
 
   /**
-   * How far places are from each other.
+   * One-way latencies.
    *
-   * @param nearNanos within a place
-   * @param farNanos between two places, at the least
-   * @param jitter of what a link takes, as a share of it
-   * @param stragglers of the packets, that take some milliseconds longer; 0 to 1
+   * @param nearNanos the minimum within a region
+   * @param farNanos the minimum between regions
+   * @param jitter as a fraction of a link's latency
+   * @param stragglers the fraction of packets that are delayed
    */
   public record Distances(long nearNanos, long farNanos, double jitter, double stragglers) {}
 
@@ -44,7 +43,6 @@ public final class Network {
   private long connections;
   private long resets;
 
-  /** A network without hosts. */
   public Network(Agenda agenda, RandomGenerator random, Trace trace, Distances distances) {
     this.agenda = agenda;
     this.random = random;
@@ -52,15 +50,13 @@ public final class Network {
     this.distances = distances;
   }
 
-  /** Another host, at one of the places; its ticker has an origin of its own. */
+  /** Adds a host whose ticker has a random origin. */
   public Host host(String name, int place) {
-    // Any origin will do, and one below zero as well.
+    // The origin may be negative, like that of System.nanoTime.
     return add(new Host(hosts.size(), name, agenda, random.nextLong() >> 4), place);
   }
 
-  /**
-   * Another host, whose ticker is the run's: what is measured there and beside it can be compared.
-   */
+  /** Adds a host whose ticker equals virtual time, so that its timestamps are comparable. */
   public Host measuringHost(String name, int place) {
     return add(new Host(hosts.size(), name, agenda, 0), place);
   }
@@ -90,17 +86,15 @@ public final class Network {
     return new Link(agenda, random, latencyNanos, jitterNanos, distances.stragglers);
   }
 
-  /** All of them. */
   public List<Host> hosts() {
     return Collections.unmodifiableList(hosts);
   }
 
-  /** The way from one host to another. */
   public Link link(Host from, Host to) {
     return links.get(from.index()).get(to.index());
   }
 
-  /** Whether a heartbeat of one gets through to another; one that does not is a packet, too. */
+  /** Whether a heartbeat gets through. A blocked heartbeat counts as a blocked packet. */
   public boolean isHeard(Host from, Host to) {
     Link link = link(from, to);
     if (link.isBlocked()) {
@@ -110,34 +104,33 @@ public final class Network {
     return true;
   }
 
-  /** Connections that were asked for so far. */
   public long connections() {
     return connections;
   }
 
-  /** Connections that were reset so far. */
   public long resets() {
     return resets;
   }
 
-  /** Says which machine an address leads to, whether or not somebody listens there. */
+  /** Assigns an address to a host, regardless of listeners. */
   public void place(NodeAddress address, Host host) {
     machines.put(address, host);
   }
 
-  /** Takes connections at an address from here on, until the host's process is killed. */
+  /** Accepts connections until the host's process is killed. */
   public void listen(NodeAddress address, Host host, Consumer<Stream> acceptor) {
     doors.put(address, new Door(host, acceptor));
     host.atDeath(() -> doors.remove(address));
   }
 
-  /** An end that leads nowhere yet. */
+  /** Creates an unconnected endpoint. */
   public Stream unconnected(Host host) {
     return new Stream(this, host);
   }
 
   /**
-   * Begins to connect an end, which tells its owner what comes of it: nothing if nobody is there.
+   * Starts connecting. The endpoint wakes its owner with the result; an unassigned address never
+   * responds.
    */
   public void connect(Stream near, NodeAddress address) {
     connections++;
@@ -190,7 +183,7 @@ public final class Network {
     agenda.after(back.messageNanos(), near::connected);
   }
 
-  /** Tells an end that there is nobody at the other one, if that gets through. */
+  /** Sends a TCP reset. */
   void reset(Stream from, Stream to) {
     Link link = link(from.host(), to.host());
     resets++;
@@ -203,11 +196,10 @@ public final class Network {
   }
 
   /**
-   * Sends a message over a connection that is made as needed: it arrives once, and not before
-   * others that were sent later. What meets a closed link is lost with its connection, or arrives
-   * when the link is open again.
+   * Delivers a message at most once, in any order. On a blocked link it is either lost or held
+   * until the link reopens.
    *
-   * @param arrived runs on the other host, unless that is killed meanwhile
+   * @param arrived runs on the receiver, unless that is killed first
    */
   public void send(Host from, Host to, Runnable arrived) {
     Link link = link(from, to);
@@ -218,7 +210,7 @@ public final class Network {
     }
   }
 
-  /** The same, but what meets a closed link arrives as soon as the link is open. */
+  /** Like {@link #send}, but a blocked link always holds the message. */
   public void sendSurely(Host from, Host to, Runnable arrived) {
     Link link = link(from, to);
     to.after(
@@ -233,7 +225,7 @@ public final class Network {
         });
   }
 
-  /** The same, but where links are in disorder it is sent again, and may arrive twice. */
+  /** Like {@link #send}, but the link may duplicate the message. */
   public void sendAtLeastOnce(Host from, Host to, Runnable arrived) {
     send(from, to, arrived);
     if (link(from, to).doubles()) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** One direction of a connection: bytes in packets, which arrive in order or not at all. */
 final class Pipe {
 
-  /** What may be under way and unread before a writer has to wait. */
+  /** The maximum of unread bytes before the writer must wait. */
   private static final int ROOM = 256 * 1024;
 
   private static final int LEAST_TO_CHOP = 8;
@@ -41,7 +41,7 @@ final class Pipe {
     this.reader = reader;
   }
 
-  /** Takes as many bytes as there is room for. */
+  /** Accepts as many bytes as fit into the window. */
   int write(ByteBuffer bytes) {
     int taken = Math.min(bytes.remaining(), ROOM - unread);
     if (taken < bytes.remaining()) {
@@ -63,7 +63,7 @@ final class Pipe {
     return taken;
   }
 
-  /** Nothing follows. */
+  /** Sends the end of the stream. */
   void end() {
     send(new byte[0], true);
   }
@@ -113,7 +113,7 @@ final class Pipe {
     await();
   }
 
-  /** As many bytes as have arrived and fit; -1 at the end; 0 if there are none now. */
+  /** Returns the number of bytes read, or -1 at the end of the stream. */
   int read(ByteBuffer target) {
     int count = 0;
     while (target.hasRemaining() && !arrived.isEmpty()) {
@@ -135,7 +135,6 @@ final class Pipe {
     return count == 0 && ended && target.hasRemaining() ? -1 : count;
   }
 
-  /** Whether a read would say something. */
   boolean isReadable() {
     return !arrived.isEmpty() || ended;
   }
@@ -144,7 +143,7 @@ final class Pipe {
     return unread < ROOM;
   }
 
-  /** All of what has arrived, at once; null if there is none. */
+  /** Removes the next received packet; null if there is none. */
   byte @Nullable [] take() {
     if (arrived.isEmpty()) {
       return null;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A task of an executor that runs later, once or again and again. Nobody may wait for it. */
+/** A delayed or periodic task of a simulated executor. {@code get} throws instead of blocking. */
 final class PlannedTask<V> implements ScheduledFuture<V> {
 
   private final Callable<V> task;
@@ -25,10 +25,10 @@ final class PlannedTask<V> implements ScheduledFuture<V> {
   private boolean cancelled;
 
   /**
-   * A task.
+   * Creates a task.
    *
-   * @param periodNanos 0 for one that runs once
-   * @param fixedRate whether the period counts from when it was due, not from when it ended
+   * @param periodNanos 0 to run once
+   * @param fixedRate whether the period counts from the due time instead of the actual run
    */
   PlannedTask(Callable<V> task, Agenda agenda, long periodNanos, boolean fixedRate) {
     this.task = task;
@@ -46,9 +46,9 @@ final class PlannedTask<V> implements ScheduledFuture<V> {
   }
 
   /**
-   * Runs it.
+   * Runs the task.
    *
-   * @return when to run it again, from now; negative if never
+   * @return the delay until the next run; negative if there is none
    */
   long run(Consumer<Throwable> failures) {
     if (done) {

@@ -5,10 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One end of a connection, as a process has it: never blocks, and wakes its owner when there is
- * something to do.
- */
+/** One non-blocking end of a simulated TCP connection. It wakes its owner on every state change. */
 public final class Stream {
 
   private final Network network;
@@ -23,19 +20,21 @@ public final class Stream {
   private boolean woken;
   private Optional<String> broken = Optional.empty();
 
-  /** An end without another one. */
   Stream(Network network, Host host) {
     this.network = network;
     this.host = host;
     host.atDeath(this::die);
   }
 
-  /** Has it told, within the process, that it may read, write, or is connected or broken. */
+  /**
+   * Sets the callback that runs when the endpoint connects, breaks, or becomes readable or
+   * writable.
+   */
   public void owner(Runnable wake) {
     owner = wake;
   }
 
-  /** Both ends know of each other from here on; this one may write at once. */
+  /** Links both endpoints with pipes. */
   void join(Stream far, Link there, Link back) {
     other = far;
     far.other = this;
@@ -52,7 +51,7 @@ public final class Stream {
     wake();
   }
 
-  /** It will not be, or is no more. */
+  /** Marks the connection as refused or reset. */
   void broke(String why) {
     if (broken.isEmpty() && !closed) {
       broken = Optional.of(why);
@@ -60,12 +59,11 @@ public final class Stream {
     }
   }
 
-  /** Whether it has been accepted, and is not broken. */
   public boolean isConnected() {
     return connected && broken.isEmpty();
   }
 
-  /** Whether there is something to read, or nothing will ever be. */
+  /** Whether a read would return bytes, the end of the stream, or an error. */
   public boolean isReadable() {
     return broken.isPresent() || (in != null && in.isReadable());
   }
@@ -78,34 +76,29 @@ public final class Stream {
     return closed;
   }
 
-  /** Why it broke. */
   public Optional<String> failure() {
     return broken;
   }
 
-  /**
-   * Takes what there is room for.
-   *
-   * @return how many bytes, perhaps 0
-   */
+  /** Returns the number of bytes accepted, possibly 0. */
   public int write(ByteBuffer bytes) throws IOException {
     check();
     return out == null ? 0 : out.write(bytes);
   }
 
-  /** How many bytes were read; 0 if there are none now, -1 at the end. */
+  /** Returns the number of bytes read, or -1 at the end of the stream. */
   public int read(ByteBuffer bytes) throws IOException {
     check();
     return in == null ? 0 : in.read(bytes);
   }
 
-  /** The next bytes that have arrived; null if there are none now. */
+  /** Removes the next received packet; null if there is none. */
   public byte @Nullable [] take() throws IOException {
     check();
     return in == null ? null : in.take();
   }
 
-  /** Whether the other end has said that nothing follows, and all else was read. */
+  /** Whether the other end has closed and all its bytes were read. */
   public boolean isEnded() {
     return in != null && in.isEnded();
   }
@@ -119,7 +112,7 @@ public final class Stream {
     }
   }
 
-  /** Sends what was written, and an end; reads no more. */
+  /** Closes the endpoint. Bytes already written are still delivered. */
   public void close() {
     if (!closed) {
       closed = true;
@@ -129,7 +122,7 @@ public final class Stream {
     }
   }
 
-  /** The process is gone; its kernel says so to whoever is there, unless the machine is, too. */
+  /** When the process dies, its kernel resets the connection. */
   private void die() {
     if (!closed && !dead) {
       dead = true;
@@ -139,12 +132,11 @@ public final class Stream {
     }
   }
 
-  /** Whether nobody would read what arrives here. */
   boolean isGone() {
     return dead || closed;
   }
 
-  /** Tells the far end that there is nobody here, if that gets through. */
+  /** Sends a reset, unless the machine is off. */
   void reset(Stream far) {
     if (!host.isOff()) {
       network.reset(this, far);
@@ -155,12 +147,12 @@ public final class Stream {
     return host;
   }
 
-  /** Whether the other end is there. */
+  /** Whether the other end is on the given host. */
   public boolean leadsTo(Host there) {
     return other != null && other.host == there;
   }
 
-  /** Has the owner run within its process, once for all that happens until then. */
+  /** Schedules the owner's callback. Wake-ups coalesce until it runs. */
   public void wake() {
     if (!woken && !closed) {
       woken = true;

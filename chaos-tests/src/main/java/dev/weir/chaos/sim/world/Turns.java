@@ -10,13 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/**
- * A thread of a host, as an executor: its tasks run one after the other, each some moments after it
- * was given.
- */
+/** Simulates one thread of a host. Tasks run in order, each after a small random delay. */
 public final class Turns extends AbstractExecutorService implements ScheduledExecutorService {
 
-  /** How long a thread may take to get its turn. */
+  /** The maximum scheduling delay. */
   private static final int LONGEST_NANOS = 20_000;
 
   private final Host host;
@@ -27,9 +24,9 @@ public final class Turns extends AbstractExecutorService implements ScheduledExe
   private boolean shutdown;
 
   /**
-   * A thread that has nothing to do.
+   * Creates an executor.
    *
-   * @param failures told what a task threw that nobody else would hear of
+   * @param failures receives exceptions thrown by scheduled tasks
    */
   public Turns(Host host, Agenda agenda, RandomGenerator random, Consumer<Throwable> failures) {
     this.host = host;
@@ -43,7 +40,7 @@ public final class Turns extends AbstractExecutorService implements ScheduledExe
     if (shutdown) {
       throw new RejectedExecutionException(host + " has shut this thread down");
     }
-    // Not before what was given earlier.
+    // Keeps the order of submission.
     lastNanos = Math.max(lastNanos, agenda.nanos() + random.nextInt(LONGEST_NANOS));
     host.after(
         lastNanos - agenda.nanos(),
@@ -136,7 +133,7 @@ public final class Turns extends AbstractExecutorService implements ScheduledExe
     return shutdown;
   }
 
-  /** Nothing is waited for: what was under way has ended. */
+  /** Returns at once, because no other task can be running. */
   @Override
   public boolean awaitTermination(long timeout, TimeUnit unit) {
     return shutdown;

@@ -1,7 +1,7 @@
 /**
- * The machine of a simulation: time, hosts with clocks of their own, and the network between them.
+ * The simulation kernel: virtual time, hosts and the network.
  *
- * <p>Start at {@link dev.weir.chaos.sim.world.Agenda}. For one thread; nothing here blocks.
+ * <p>Start at {@link dev.weir.chaos.sim.world.Agenda}. Single-threaded and non-blocking.
  */
 @NullMarked
 package dev.weir.chaos.sim.world;

@@ -8,7 +8,7 @@ import dev.weir.client.protocol.Handshake;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The benchmark's callers are answered as clients are. */
+/** The benchmark's connections negotiate the same features as real clients. */
 class FrameDialectTest {
 
   @Test

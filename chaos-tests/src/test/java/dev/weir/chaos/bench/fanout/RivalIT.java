@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each server gives the bytes that it is asked for, or there is no figure. */
+/** Each benchmarked server returns the requested bytes. */
 @Tag("long")
 class RivalIT {
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** On a clock that a request moves: nothing here depends on the machine. */
+/** Uses a clock that requests advance, so the results are independent of the machine. */
 class LoadTest {
 
   private static final long MILLI = 1_000_000;

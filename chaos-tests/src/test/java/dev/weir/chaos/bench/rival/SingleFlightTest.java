@@ -32,7 +32,7 @@ class SingleFlightTest {
     assertThat(answers.get(2)).isNotDone();
   }
 
-  /** As callers of a closed load do: on the thread that answers them, before it has ended. */
+  /** Like a closed-loop load, callers read again from within the completion callback. */
   @Test
   void whoIsAnsweredAndAsksAgain_readsAnew() {
     List<CompletableFuture<String>> again = new ArrayList<>();

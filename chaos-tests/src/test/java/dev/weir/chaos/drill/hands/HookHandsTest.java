@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The harm is a file that is there. */
+/** The existence of a file stands for the fault. */
 @Isolated("occupies the common pool")
 class HookHandsTest {
 

@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a drill might have recorded: reads of ten channels each 50 ms in two regions, from 5 s
- * before a fault at 0 until 10 s after it was healed at 10 s.
+ * Builds synthetic recordings: two regions read ten channels every 50 ms. The load runs from -5 s
+ * to 20 s, the fault from 0 to 10 s.
  */
 final class Tapes {
 
@@ -65,15 +65,15 @@ final class Tapes {
   }
 
   /**
-   * Everybody is answered in 10 ms, those of eu by us from the fault until the heal.
+   * Requests take 10 ms. Region us answers for eu from the fault until the heal.
    *
-   * @param awayMillis requests of eu that begin so long after the fault are slow until then
+   * @param awayMillis requests of eu stall until this long after the fault
    */
   static Tapes recoveringAfter(long awayMillis) {
     return recoveringAfter(awayMillis, 50);
   }
 
-  /** The same with another time between two requests. */
+  /** The same with a different request interval. */
   static Tapes recoveringAfter(long awayMillis, long everyMillis) {
     Tapes tapes = new Tapes();
     for (long at = -5_000; at < 20_000; at += everyMillis) {
@@ -111,7 +111,7 @@ final class Tapes {
     return this;
   }
 
-  /** A write whose outcome nobody was told. */
+  /** Adds a write with an unknown outcome. */
   Tapes unknownWrite(long message, boolean isThere) {
     operations.add(
         operation(

@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** The made-up database does what Cassandra does. */
+/** The simulated database behaves like Cassandra. */
 class SimStoreTest {
 
   private static final ChannelId CHANNEL = new ChannelId(5);

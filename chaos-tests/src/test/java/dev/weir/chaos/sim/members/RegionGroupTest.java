@@ -192,7 +192,7 @@ class RegionGroupTest {
     assertThat(group.usurpations()).isEmpty();
   }
 
-  /** The last one from the others. */
+  /** Isolates the last member. */
   private void split() {
     for (int other = 0; other < 2; other++) {
       cut(other, 2, true);
@@ -200,7 +200,6 @@ class RegionGroupTest {
     }
   }
 
-  /** A table that one node planned for some. */
   private RangeTable table(long number, int planner, int... owners) {
     List<Candidate> candidates =
         Arrays.stream(owners)

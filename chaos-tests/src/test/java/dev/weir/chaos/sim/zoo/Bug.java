@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A defect that was planted.
+ * A bug that is planted by mutating bytecode.
  *
- * @param story what the house does wrong then
- * @param expected the invariants one of which is to be broken
+ * @param story the resulting misbehaviour
+ * @param expected invariants of which at least one must be violated
  */
 public record Bug(String name, String story, List<String> expected, List<Mutation> mutations) {
 
@@ -17,17 +17,17 @@ public record Bug(String name, String story, List<String> expected, List<Mutatio
     mutations = List.copyOf(mutations);
   }
 
-  /** A bug that is not planted yet. */
+  /** Creates a bug without mutations. */
   static Bug of(String name, String story, String... expected) {
     return new Bug(name, story, List.of(expected), List.of());
   }
 
-  /** Planted in one place more. */
+  /** Adds a mutation at one site. */
   Bug in(String type, String method, Change change) {
     return with(Mutation.of(type, method, change));
   }
 
-  /** Planted in so many places more. */
+  /** Adds a mutation that must match {@code sites} sites. */
   Bug in(String type, String method, Change change, int sites) {
     return with(Mutation.of(type, method, change).times(sites));
   }

@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * Runs a seed inside of a mutant's house, and gives what came of it to the world outside in the
- * JDK's own types: first why the run proves nothing, or nothing; then in pairs each broken
- * invariant and what is told of it.
+ * Runs a seed inside a mutant's class loader and returns only JDK types. The first string says why
+ * the run is invalid, or is empty. Pairs of violated invariant and description follow.
  */
 public final class CagedRun implements BiFunction<Long, Duration, List<String>> {
 
-  /** In place of an invariant: the simulation itself failed. */
+  /** Reported in place of an invariant if the simulation throws. */
   static final String CRASH = "crash";
 
   @Override

@@ -9,7 +9,7 @@ import dev.weir.chaos.mutation.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs of clients, and of the clocks and names that clients and nodes share. */
+/** Bugs in the client, the hybrid clock and id generation. */
 final class ClientBugs {
 
   private static final String CLIENT = "dev.weir.client.";

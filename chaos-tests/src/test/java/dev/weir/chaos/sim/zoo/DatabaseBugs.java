@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Bugs of the database, as it is simulated, and of what is written to it: they show that the
- * checkers see what a store could do wrong.
+ * Bugs in the simulated database and in stored cells. They show that the checks detect a faulty
+ * store.
  */
 final class DatabaseBugs {
 

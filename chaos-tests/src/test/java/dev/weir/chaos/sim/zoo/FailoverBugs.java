@@ -8,7 +8,7 @@ import dev.weir.chaos.mutation.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs of the way from node to node and from region to region. */
+/** Bugs in routing between nodes and failover between regions. */
 final class FailoverBugs {
 
   private static final String NODE = "dev.weir.node.";

@@ -10,7 +10,7 @@ import dev.weir.messages.Tokens;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs of what readers are promised: to see what they have written and seen, or to be told. */
+/** Bugs in session guarantees and degraded answers. */
 final class FenceBugs {
 
   private static final String COALESCE = "dev.weir.node.coalesce.";

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Which seed first noticed each bug: a table that a search writes, and that is checked from then
- * on, because a search takes long and a seed a second.
+ * The first seed that detects each bug. The table is stored because a search is slow and a replay
+ * takes a second.
  */
 record FirstSeeds(Map<String, Row> rows) {
 
@@ -29,10 +29,10 @@ record FirstSeeds(Map<String, Row> rows) {
       """;
 
   /**
-   * A bug's.
+   * The entry of one bug.
    *
-   * @param seed empty if none noticed it
-   * @param tried as many seeds, in vain or to the first that noticed it
+   * @param seed empty if no seed detected it
+   * @param tried the number of seeds searched
    */
   record Row(String bug, Optional<Long> seed, Duration length, List<String> broken, long tried) {
 
@@ -60,7 +60,6 @@ record FirstSeeds(Map<String, Row> rows) {
     return new FirstSeeds(byBug);
   }
 
-  /** The table as it was written last. */
   static FirstSeeds read() throws IOException {
     try (InputStream file = FirstSeeds.class.getResourceAsStream(FILE)) {
       return file == null
@@ -77,7 +76,7 @@ record FirstSeeds(Map<String, Row> rows) {
             .toList());
   }
 
-  /** Writes it among the sources of the tests. */
+  /** Writes the table to the test resources in the source tree. */
   void write(Path home) throws IOException {
     Path folder =
         home.resolve("chaos-tests/src/test/resources")

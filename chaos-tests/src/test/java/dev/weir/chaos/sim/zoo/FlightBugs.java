@@ -9,7 +9,7 @@ import dev.weir.chaos.mutation.Value;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Bugs of those who share queries. */
+/** Bugs in read coalescing. */
 final class FlightBugs {
 
   private static final String COALESCE = "dev.weir.node.coalesce.";

@@ -15,12 +15,12 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import java.util.concurrent.CompletionStage;
 
-/** What {@link ReleasedBugs} do in place of what the house does. */
+/** Replacement methods for {@link ReleasedBugs}. */
 public final class FormerWays {
 
   private FormerWays() {}
 
-  /** {@code Admission.pass}: the node's clock follows what was written, and nothing is refused. */
+  /** Replaces admission: advances the node's clock to each write and rejects nothing. */
   public static CompletionStage<?> passAndFollow(Object admission, Request<?> request, Call call) {
     Room next = (Room) Inside.field(admission, "next");
     if (request instanceof History || request instanceof Get) {
@@ -46,7 +46,7 @@ public final class FormerWays {
     }
   }
 
-  /** {@code Channel.justAfter}: the present, whatever is to be deleted. */
+  /** Dates a range deletion at the current time, regardless of its bound. */
   public static long now(Object channel, MessageId bound) {
     return ((WeirClient) Inside.field(channel, "client")).nextMicros();
   }

@@ -6,19 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** A house with a bug, or one that is sound, in which seeds are run. For one thread. */
+/** Runs seeds against Weir with or without a planted bug. Not thread-safe. */
 final class House {
 
   /**
-   * What a seed came to.
+   * The result of one seed.
    *
-   * @param invalid why it proves nothing; empty if it does
-   * @param broken the invariants that were broken, each once
-   * @param told of the first of them
+   * @param invalid why the run proves nothing; empty if it is valid
+   * @param broken the distinct violated invariants
+   * @param told the description of the first violation
    */
   record Seen(long seed, Duration length, String invalid, List<String> broken, String told) {
 
-    /** Whether one of these is among the broken ones. */
     boolean breaksOneOf(List<String> invariants) {
       return broken.stream().anyMatch(invariants::contains);
     }
@@ -30,15 +29,15 @@ final class House {
     this.runs = runs;
   }
 
-  /** Without any bug. */
+  /** Runs the unmodified code. */
   static House sound() {
     return new House(new CagedRun());
   }
 
   /**
-   * With a bug.
+   * Runs the code with the bug planted.
    *
-   * @throws IllegalStateException if the bug does not fit into the house as it is now
+   * @throws IllegalStateException if a mutation does not match the code
    */
   @SuppressWarnings("unchecked") // The same class, loaded by another loader.
   static House with(Bug bug) {

@@ -4,12 +4,12 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 
-/** Reaches what only its own package sees, as saboteurs must. */
+/** Gives replacement methods access to private members. */
 final class Inside {
 
   private Inside() {}
 
-  /** Calls the one method of this name and so many parameters. */
+  /** Calls the method with this name and number of parameters. */
   static Object call(Object target, String name, Object... arguments) {
     for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
       for (Method method : type.getDeclaredMethods()) {
@@ -37,7 +37,6 @@ final class Inside {
     }
   }
 
-  /** What a field holds. */
   static Object field(Object target, String name) {
     try {
       Field field = target.getClass().getDeclaredField(name);

@@ -7,7 +7,7 @@ import static dev.weir.chaos.mutation.Change.returns;
 import dev.weir.chaos.mutation.Value;
 import java.util.List;
 
-/** Bugs of what has a maximum. */
+/** Bugs in the enforcement of limits. */
 final class LimitBugs {
 
   private static final String COALESCE = "dev.weir.node.coalesce.";

@@ -7,7 +7,7 @@ import static dev.weir.chaos.mutation.Change.returns;
 import dev.weir.chaos.mutation.Value;
 import java.util.List;
 
-/** Bugs of those who decide who owns what. */
+/** Bugs in range ownership. */
 final class OwnershipBugs {
 
   private static final String PACKAGE = "dev.weir.node.ownership.";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every bug of the zoo still finds the place that it was made for. */
+/** The mutations of every planted bug match the current code. */
 class PlantingTest {
 
   static List<Bug> bugs() {

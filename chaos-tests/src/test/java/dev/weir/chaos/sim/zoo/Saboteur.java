@@ -26,9 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What mutants call instead of what the house would call. Each mutant's house has a saboteur of its
- * own, and a run has one thread, so what is remembered here is of one house. Types that only their
- * own package sees come as objects.
+ * Replacement methods that mutants call. Static state is safe because each mutant has its own class
+ * loader and one thread. Package-private types are passed as {@code Object}.
  */
 public final class Saboteur {
 
@@ -39,29 +38,29 @@ public final class Saboteur {
 
   private Saboteur() {}
 
-  /** Another run begins. */
+  /** Resets the state for a new run. */
   static void forget() {
     SENT.clear();
     somebodyLeft = false;
     failing = "";
   }
 
-  /** {@code Call.after}: without the tokens. */
+  /** Drops the session tokens from a call. */
   public static Call withoutTokens(Call call, Object tokens) {
     return call;
   }
 
-  /** {@code Call.stay}, {@code Call.forward}: as if it were the first hop. */
+  /** Leaves a forwarded call unmarked, like a first hop. */
   public static Call asItWas(Call call) {
     return call;
   }
 
-  /** {@code Call.kept}: one region is enough for everything. */
+  /** Lowers every durability to REGION. */
   public static Call keptInOne(Call call, Durability wanted) {
     return call.kept(Durability.REGION);
   }
 
-  /** {@code HybridClock.nextMicros}: what the machine's clock says. */
+  /** Returns wall time in place of hybrid time. */
   public static long wallMicros(Object clock) {
     return (long) Inside.call(clock, "wallMicros");
   }
@@ -71,36 +70,36 @@ public final class Saboteur {
     return one;
   }
 
-  /** {@code ReadLevel.compareTo}: whatever is more than SESSION counts as that. */
+  /** Compares read levels as if STRONG were SESSION. */
   public static int strongIsSession(ReadLevel one, Object other) {
     int most = ReadLevel.SESSION.ordinal();
     return Math.min(one.ordinal(), most) - Math.min(((ReadLevel) other).ordinal(), most);
   }
 
-  /** {@code Flight.takeOver}: notes whether somebody left. */
+  /** Expires waiters and records whether any expired. */
   public static void leave(Object flight, long nowNanos, List<?> over) {
     int before = over.size();
     Inside.call(flight, "takeOver", nowNanos, over);
     somebodyLeft = over.size() > before;
   }
 
-  /** {@code Flight.isOfNoUse}: where one leaves the flight ends for all. */
+  /** Abandons a flight as soon as any waiter has expired. */
   public static boolean hasLost(Object flight) {
     return somebodyLeft || (boolean) Inside.call(flight, "isOfNoUse");
   }
 
-  /** {@code Flight.elder}: the younger one. */
+  /** Returns the younger flight in place of the older one. */
   public static Object younger(Object flight) {
     return Inside.call(flight, "younger");
   }
 
-  /** {@code Airspace.fail}: notes whose flight failed. */
+  /** Records the request of a failing flight. */
   public static Object failing(Object airspace, Object channel, Object flight) {
     failing = Inside.field(flight, "request");
     return Inside.call(airspace, "fail", channel, flight);
   }
 
-  /** {@code Waiter.completeExceptionally}: nothing was found. */
+  /** Answers a waiter with an empty result in place of the failure. */
   public static boolean foundNothing(Object waiter, Throwable failure) {
     @SuppressWarnings("unchecked")
     CompletableFuture<Object> stage = (CompletableFuture<Object>) waiter;
@@ -110,14 +109,14 @@ public final class Saboteur {
             : Served.of(Page.EMPTY, Receipt.NONE));
   }
 
-  /** {@code Origin.pass}: the token is drawn when the read begins. */
+  /** Takes the session token at the start of a read. */
   public static CompletionStage<?> tokenAtStart(Object origin, Request<?> request, Call call) {
     Receipt receipt = (Receipt) Inside.call(origin, "receipt", request, call);
     Messages store = (Messages) Inside.field(origin, "store");
     return request.ask(store, call).thenApply(answer -> Served.of(answer, receipt));
   }
 
-  /** {@code Room.pass}: an append that is sent again gets another name. */
+  /** Gives a retried append a new id. */
   public static CompletionStage<?> renamed(Room room, Request<?> request, Call call) {
     boolean again = SENT.put(request, true) != null;
     return request instanceof Append append && again
@@ -131,7 +130,7 @@ public final class Saboteur {
         : room.pass(request, call);
   }
 
-  /** {@code Room.pass}: the answer to a SESSION read says that it may lack something. */
+  /** Marks answers to SESSION reads as degraded. */
   public static CompletionStage<?> saidToBeDegraded(Room room, Request<?> request, Call call) {
     boolean read = request instanceof History || request instanceof Get;
     return read && call.level() == ReadLevel.SESSION
@@ -146,7 +145,7 @@ public final class Saboteur {
         served.answer(), new Receipt(receipt.token(), Optional.of(said), receipt.explanation()));
   }
 
-  /** {@code Window.sent}: the oldest request in flight, whichever was answered. */
+  /** Matches every answer to the oldest request in flight. */
   public static Optional<?> oldest(Object window, long id) {
     Map<?, ?> inFlight = (Map<?, ?>) Inside.field(window, "inFlight");
     return inFlight.containsKey(id)

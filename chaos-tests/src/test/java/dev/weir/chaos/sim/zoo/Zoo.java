@@ -3,7 +3,7 @@ package dev.weir.chaos.sim.zoo;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** All bugs that are planted, one at a time, to see whether the simulator notices. */
+/** All planted bugs. Each is planted alone to test that the simulator detects it. */
 public final class Zoo {
 
   private Zoo() {}
@@ -22,7 +22,6 @@ public final class Zoo {
         .toList();
   }
 
-  /** The bug of a name. */
   public static Bug named(String name) {
     return all().stream()
         .filter(bug -> bug.name().equals(name))

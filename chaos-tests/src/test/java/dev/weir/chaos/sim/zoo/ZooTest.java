@@ -20,12 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checkers see: each bug of the zoo breaks an invariant that it should break, at the seed that
- * noticed it first, and without the bug that seed breaks nothing.
+ * Each planted bug violates an expected invariant at its recorded seed, and that seed passes
+ * without the bug.
  *
- * <p>With {@code -Dweir.zoo.search=1000} so many seeds are tried for each bug, and the table is
- * written anew; with {@code -Dweir.zoo.bugs=NAME,NAME} for these bugs alone, or for those that no
- * seed has noticed yet: {@code hidden}.
+ * <p>{@code -Dweir.zoo.search=1000} searches that many seeds per bug and rewrites the table. {@code
+ * -Dweir.zoo.bugs=NAME,NAME} selects bugs; {@code hidden} selects the undetected ones.
  */
 @Tag("long")
 class ZooTest {
@@ -36,16 +35,18 @@ class ZooTest {
   private static final String HIDDEN = "hidden";
   private static final int THREADS = Integer.getInteger("weir.zoo.threads", 2);
 
-  /** Bugs that less than one seed in a hundred notices: they may go unnoticed for many seeds. */
+  /** Bugs that fewer than 1 % of the seeds detect. */
   private static final Set<String> RARE =
       Set.of(
           "forwarded-again",
           "forwarded-waits-elsewhere",
-          "future-accepted", // Clients follow no wrong clock any more, so none dates that far.
+          "future-accepted", // Clients ignore wrong clocks, so few timestamps get that far ahead.
           "overtaken-answer-forgets",
           "token-drawn-at-start");
 
-  /** So many seeds are tried at least, and so many times those that it took at first. */
+  /**
+   * A new search tries at least {@code CHANCES} seeds, and {@code AGAIN} times the recorded number.
+   */
   private static final int CHANCES = 10;
 
   private static final int AGAIN = 5;
@@ -54,7 +55,7 @@ class ZooTest {
 
   @Test
   void bugs_areNoticed() throws Exception {
-    // Each house takes logging for its own, and leaves it as it found it: so all find it quiet.
+    // Each mutant restores the log level that it found, so set it before any starts.
     ((Logger) LoggerFactory.getLogger("dev.weir")).setLevel(Level.ERROR);
     FirstSeeds table = FirstSeeds.read();
     if (SEARCHED > 0) {
@@ -78,7 +79,10 @@ class ZooTest {
     }
   }
 
-  /** Any change of what ships may give a seed another story: then one of the next is to notice. */
+  /**
+   * A production change can alter a seed's run. One of the following seeds must then detect the
+   * bug.
+   */
   private static boolean isNoticed(Row row) {
     Bug bug = Zoo.named(row.bug());
     House house = House.with(bug);

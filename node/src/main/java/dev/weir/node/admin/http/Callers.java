@@ -11,22 +11,21 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open connections, and which of them wait for their caller. On the thread of the sockets
- * alone.
+ * Limits the number of connections and the time that each may wait for its client. Event loop only.
  */
 final class Callers {
 
   private final Limits limits;
   private final Set<Channel> open = new HashSet<>();
 
-  /** Those whose caller has to send or to read something, the longest wait first. */
+  /** The timeouts of connections that wait for their client, oldest first. */
   private final SequencedMap<Channel, ScheduledFuture<?>> awaited = new LinkedHashMap<>();
 
   Callers(Limits limits) {
     this.limits = limits;
   }
 
-  /** A connection opened. If there are too many, the one that waits for longest is closed. */
+  /** Adds a connection. At the limit it closes the longest-waiting one, or else the new one. */
   void came(Channel channel) {
     if (open.size() >= limits.connections()) {
       Map.Entry<Channel, ScheduledFuture<?>> longest = awaited.firstEntry();
@@ -37,7 +36,7 @@ final class Callers {
     }
   }
 
-  /** It is the caller's turn: the connection is closed if that takes too long. */
+  /** Closes the connection unless the client sends or reads in time. */
   void await(Channel channel) {
     heard(channel);
     if (open.contains(channel)) {
@@ -51,7 +50,6 @@ final class Callers {
     }
   }
 
-  /** It is this node's turn. */
   void heard(Channel channel) {
     ScheduledFuture<?> end = awaited.remove(channel);
     if (end != null) {
@@ -59,7 +57,6 @@ final class Callers {
     }
   }
 
-  /** A connection is closed. */
   void left(Channel channel) {
     heard(channel);
     open.remove(channel);

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One request. Its body is read and dropped.
+ * An HTTP request. Its body is discarded.
  *
- * @param headers by name in any case; of several with one name, the first
- * @param caller the other end of the connection, with no name looked up
- * @param certificate that the caller proved to have
+ * @param headers case-insensitive; the first value of a repeated header
+ * @param caller the client's address, without reverse lookup
+ * @param certificate the verified client certificate
  */
 public record HttpCall(
     String method,
@@ -27,7 +27,7 @@ public record HttpCall(
     return headers;
   }
 
-  /** A header's value. */
+  /** Returns a header's value. */
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(name));
   }

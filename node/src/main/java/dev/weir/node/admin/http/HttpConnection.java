@@ -28,13 +28,13 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection. Its requests are answered one after the other. */
+/** Answers the requests of one HTTP connection, one at a time. */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
 
   private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
   private static final int BAD_REQUEST = 400;
 
-  /** Requests that a caller may send before the first one is answered. */
+  /** The most pipelined requests per connection. */
   private static final int MAX_WAITING = 16;
 
   private final Callers callers;
@@ -42,7 +42,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private final InstantSource wall;
   private final Function<HttpCall, HttpAnswer> handler;
 
-  /** Requests that wait for the answer to the one before them. */
+  /** Pipelined requests that wait for their turn. */
   private final Deque<HttpCall> waiting = new ArrayDeque<>();
 
   private boolean isAnswering;
@@ -73,7 +73,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     try {
       URI uri = new URI(request.uri());
       if (uri.getPath() == null) {
-        // As of CONNECT, which asks for a proxy.
+        // CONNECT, for example, has no path.
         refuse(context);
         return;
       }
@@ -103,7 +103,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         try {
           context.executor().execute(() -> send(context, answer, false));
         } catch (RejectedExecutionException _) {
-          // The port was closed meanwhile, and with it the connection.
+          // The listener has been closed, and the connection with it.
         }
       });
     } catch (RejectedExecutionException e) {
@@ -111,7 +111,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  /** What follows a request that cannot be read is no request. */
+  /** Also closes the connection, because the bytes after a malformed request cannot be parsed. */
   private void refuse(ChannelHandlerContext context) {
     send(context, HttpAnswer.text(BAD_REQUEST, "this is no HTTP request\n"), true);
   }
@@ -131,7 +131,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     if (last) {
       HttpUtil.setKeepAlive(response, false);
     }
-    // The caller has to read it.
+    // Limits the time that the client takes to read the response.
     callers.await(context.channel());
     var _ =
         context

@@ -25,14 +25,14 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * Listens for HTTP/1.1, with or without TLS. Each connection has {@link Limits#patience} for a
- * handshake, for a request and for reading an answer, so no caller holds a file for ever.
+ * An HTTP/1.1 server with optional TLS. {@link Limits#patience} applies to handshakes, requests and
+ * responses, so no client holds a file descriptor forever.
  *
  * <p>{@link #open} and {@link #close} block.
  */
 public final class HttpPort implements AutoCloseable {
 
-  /** Requests have no body that anything reads. */
+  /** Small, because no route reads a body. */
   private static final int MAX_BODY_BYTES = 64 << 10;
 
   private final Loops loops = Loops.start("weir-operators", 1);
@@ -43,20 +43,20 @@ public final class HttpPort implements AutoCloseable {
   private final Function<HttpCall, HttpAnswer> handler;
   private final Channel listener;
 
-  /** Every connection; once it is closed, further ones are closed at once. */
+  /** All connections. Once closed, the group closes every connection added later. */
   private final ChannelGroup connections =
       new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
   /**
-   * What callers may take.
+   * Limits on clients.
    *
-   * @param connections at once; a further one takes the place of the one that is silent for longest
-   * @param patience how long a caller may take for a handshake and a request, to send the next
-   *     request, and to read an answer
+   * @param connections the most open connections; a new one evicts the longest-idle one
+   * @param patience the time for the handshake and first request, for each further request, and for
+   *     reading a response
    */
   public record Limits(int connections, Duration patience) {
 
-    /** Operators are few; the other files are for clients. */
+    /** Operators need few connections; the other file descriptors are left to clients. */
     public static final Limits DEFAULT = new Limits(128, Duration.ofSeconds(30));
   }
 
@@ -75,11 +75,11 @@ public final class HttpPort implements AutoCloseable {
   }
 
   /**
-   * Listens.
+   * Starts listening.
    *
-   * @param wall for the header {@code Date}
-   * @param handler answers a request; may block, and must not throw
-   * @throws IOException if the address cannot be listened at
+   * @param wall supplies the {@code Date} header
+   * @param handler answers a request; may block, must not throw
+   * @throws IOException if the address cannot be bound
    */
   public static HttpPort open(
       NodeAddress listen,
@@ -117,7 +117,7 @@ public final class HttpPort implements AutoCloseable {
   }
 
   private void furnish(ChannelPipeline pipeline) {
-    // Signatures take milliseconds, in which the thread of the sockets would answer nothing.
+    // Handshake signatures take milliseconds, so they run off the event loop.
     tls.ifPresent(some -> pipeline.addLast(new SslHandler(some.welcoming(), false, threads)));
     pipeline
         .addLast(new HttpServerCodec())
@@ -126,7 +126,7 @@ public final class HttpPort implements AutoCloseable {
         .addLast(new HttpConnection(callers, threads, wall, handler));
   }
 
-  /** The port that it listens at. */
+  /** Returns the bound port. */
   public int port() {
     return ((InetSocketAddress) listener.localAddress()).getPort();
   }
@@ -135,7 +135,7 @@ public final class HttpPort implements AutoCloseable {
   @Override
   public void close() {
     listener.close().awaitUninterruptibly();
-    // The end of the threads alone leaves some open.
+    // Stopping the event loop alone leaves some connections open.
     connections.close().awaitUninterruptibly();
     threads.shutdownNow();
     loops.close();

@@ -1,9 +1,8 @@
 /**
- * An HTTP/1.1 server for a few callers: small requests, answers as a whole, every wait and number
- * limited. It knows nothing of what is asked.
+ * A small HTTP/1.1 server with limits on every size, count and wait. It knows no routes.
  *
- * <p>Start at {@link dev.weir.node.admin.http.HttpPort}. One thread serves all sockets; each
- * request is answered on a virtual thread of its own.
+ * <p>Start at {@link dev.weir.node.admin.http.HttpPort}. One event loop serves all sockets; each
+ * request runs on its own virtual thread.
  */
 @NullMarked
 package dev.weir.node.admin.http;

@@ -8,11 +8,11 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What this member knows of its cluster, asked of Cassandra itself: gossip says who is alive and in
- * which generation, {@code system.peers_v2} what a driver will be told.
+ * This member's view of its cluster. Gossip gives the live members and their generations; {@code
+ * system.peers_v2} gives what drivers see.
  *
- * <p>Serving CQL is not being a cluster: a member answers queries seconds before it has the others'
- * rows, and a keyspace made in between is made by half a cluster.
+ * <p>A member serves CQL seconds before it knows its peers. A keyspace created in between would
+ * reach only part of the cluster.
  */
 final class ClusterView {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
@@ -25,7 +25,7 @@ final class ClusterView {
   private final Method query;
   private final Object self;
 
-  /** Looks Cassandra's classes up; only once the daemon is up, since looking initialises them. */
+  /** Call only after the daemon is up, because loading Cassandra's classes initialises them. */
   ClusterView() throws ReflectiveOperationException {
     Class<?> endpoint = Class.forName("org.apache.cassandra.locator.InetAddressAndPort");
     Class<?> gossip = Class.forName("org.apache.cassandra.gms.Gossiper");

@@ -15,16 +15,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The database process: Cassandra's daemon, tied to the life of the process that started it.
+ * The main class of a database process: runs Cassandra's daemon for as long as the parent lives.
  *
- * <p>The parent holds the other end of standard input. When that pipe ends, the parent is gone,
- * however it died, and this process leaves in good order, or at the latest after {@link
- * #ORPHAN_LIMIT} in any order: no database is ever orphaned. The same pipe carries the only
- * question a parent asks:
+ * <p>The parent holds standard input open, so the end of the input means that the parent has died.
+ * This process then stops gracefully, or halts after {@link #ORPHAN_LIMIT}. The standard streams
+ * also carry this protocol:
  *
  * <pre>
- *   child  → parent   started A@7            CQL is served; A@7 is this member's address and generation
- *   parent → child    await A@7 B@4          answer when you see all of these alive, and know them fully
+ *   child  → parent   started A@7      CQL is served; A@7 is the address and generation
+ *   parent → child    await A@7 B@4    reply when these members are alive and fully known
  *   child  → parent   seen A@7 B@4
  * </pre>
  */
@@ -38,7 +37,7 @@ public final class DatabaseMain {
   private final PrintStream reports;
   private final CompletableFuture<ClusterView> started = new CompletableFuture<>();
 
-  /** Kept as long as the process, and with it the lock on the directory. */
+  /** Stays open until the process exits, to hold the directory lock. */
   private final FileChannel directory;
 
   private DatabaseMain(PrintStream reports, FileChannel directory) {
@@ -54,7 +53,7 @@ public final class DatabaseMain {
     var directory = FileChannel.open(Path.of(args[0]), CREATE, WRITE);
     var main = new DatabaseMain(System.out, directory);
     main.lockDirectory(args[1]);
-    // Standard output belongs to the reports: whatever else is printed goes to the error log.
+    // Standard output is reserved for the protocol.
     System.setOut(System.err);
     daemon("parent-link", main::obeyParent);
     Class.forName("org.apache.cassandra.service.CassandraDaemon")

@@ -1,12 +1,12 @@
 /**
- * What runs inside a database's own process, around Cassandra.
+ * The code that wraps Cassandra inside a database process.
  *
- * <p>Start at {@link dev.weir.node.database.child.DatabaseMain}. The classes here are copied into
- * the launcher jar and see Cassandra's class path, not Weir's: they use the JDK alone and reach
- * Cassandra by reflection, because Cassandra is not on the class path that compiles them.
+ * <p>Start at {@link dev.weir.node.database.child.DatabaseMain}. These classes are copied into the
+ * launcher jar and run on Cassandra's class path, so they use only the JDK. They call Cassandra by
+ * reflection, because it is not a compile dependency.
  *
- * <p>Thread rule: one thread obeys the parent, one per request waits for a view of the cluster; all
- * are daemons and never keep the process alive.
+ * <p>Thread rule: one daemon thread reads the parent's requests, and one per request waits for the
+ * cluster.
  */
 @NullMarked
 package dev.weir.node.database.child;

@@ -18,15 +18,15 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class ChatDocument {
 
-  /** Messages that wait for the end of their chat, because its name may follow them. */
+  /** Up to this many messages are buffered, because the chat's name may follow them. */
   private static final int MAX_WAITING = 1_000;
 
   private static final Set<String> CHAT_KEYS = Set.of("channel", "id", "name", "room_name");
   private static final Set<String> NESTING_KEYS = Set.of("chats", "left_chats", "list");
 
-  /** The messages of one product. */
+  /** Maps one product's message objects to drafts. */
   interface Dialect {
-    /** Empty for a record that is no message. */
+    /** Returns empty if the record is not a message. */
     Optional<Draft> draft(JsonNode chat, ObjectNode message, Remarks remarks);
   }
 

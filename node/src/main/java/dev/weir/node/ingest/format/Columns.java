@@ -29,7 +29,7 @@ final class Columns {
   private static final Set<String> NULLS =
       Set.of("null", "NULL", "\\N", "None", "NaN", "NA", "N/A");
 
-  /** A field, with its other usual names in the order of preference. */
+  /** A field and its aliases, in order of preference. */
   private enum Field {
     ID("message_id"),
     CHANNEL("channel_id"),
@@ -51,7 +51,10 @@ final class Columns {
       this.aliases = aliases;
     }
 
-    /** Beside message_id, id is a row's counter. Beside channel_id, channel is a label. */
+    /**
+     * message_id and channel_id take precedence: next to them, id is a row counter and channel a
+     * label.
+     */
     List<String> names() {
       List<String> names = List.of((this + " " + aliases).strip().split(" ", -1));
       return this == ID || this == CHANNEL ? names.reversed() : names;
@@ -198,7 +201,7 @@ final class Columns {
   private Map<Field, String> match(Collection<String> keys) {
     List<String> unmapped = new ArrayList<>(keys);
     options.columns().values().forEach(column -> find(column, keys).ifPresent(unmapped::remove));
-    // Beside Weir's own names, a key such as user_id means something else.
+    // Records with Weir's own field names get no aliases: user_id means something else there.
     boolean isOwn = keys.containsAll(List.of("channel", "at", "author", "content"));
     Map<Field, String> layout = new EnumMap<>(Field.class);
     for (Field field : Field.values()) {

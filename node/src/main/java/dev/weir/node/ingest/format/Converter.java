@@ -26,7 +26,7 @@ final class Converter {
   /** Smaller numbers may be counters: as snowflakes they date from around New Year 2015. */
   private static final long LEAST_SNOWFLAKE = 1L << 51;
 
-  /** A snowflake's time may differ so much from {@code at}, which may lack its zone. */
+  /** The allowed difference between a snowflake's time and {@code at}, which may lack its zone. */
   private static final long MAX_SKEW_MILLIS = Duration.ofDays(1).toMillis();
 
   private static final long NOTED_SKEW_MILLIS = Duration.ofMinutes(1).toMillis();
@@ -84,7 +84,7 @@ final class Converter {
     Json.elements(file, (location, element) -> read(location, element, reader));
   }
 
-  /** Passes a message on, or reports it. */
+  /** Converts a draft and passes it to the sink, or rejects it. */
   void add(Location location, Draft draft) {
     read(location, draft, this::convert);
   }
@@ -101,7 +101,7 @@ final class Converter {
     }
   }
 
-  /** Whether a rejected line is basic with a sound author and content. */
+  /** Whether a rejected line is basic and has a valid author and content. */
   private static boolean staysBasic(Draft draft) {
     String text = draft.author + " " + draft.content;
     return draft.isBasic
@@ -110,7 +110,7 @@ final class Converter {
         && StandardCharsets.UTF_8.newEncoder().canEncode(text);
   }
 
-  /** Ids count within the source's channel, also where {@code --channel} merges several. */
+  /** Source ids are scoped to their original channel, even if {@code --channel} merges channels. */
   private String scoped(String sourceId, Draft draft) {
     return sourceId.isEmpty() || options.channel().isEmpty()
         ? sourceId
@@ -228,7 +228,10 @@ final class Converter {
         && Math.abs(id.getAsLong()) >= LEAST_SNOWFLAKE;
   }
 
-  /** An id as a number. One that a spreadsheet has rounded would merge messages or authors. */
+  /**
+   * Parses an id. Rejects one that a spreadsheet has rounded, because it would merge messages or
+   * authors.
+   */
   private static OptionalLong number(String field, String spelt, Draft draft) throws BadRecord {
     String text = spelt.strip();
     OptionalLong number = NumberOrName.number(text);
@@ -257,7 +260,7 @@ final class Converter {
     }
   }
 
-  /** The text, if it was decoded without loss and UTF-8 can hold it. */
+  /** Rejects text with undecodable bytes or unpaired surrogates. */
   String whole(String field, String text) throws BadRecord {
     for (int i = 0; i < text.length(); ) {
       int point = text.codePointAt(i);

@@ -30,7 +30,7 @@ final class CsvTable {
   private static final Pattern CQLSH_ESCAPE = Pattern.compile("\\\\([\\\\nrt]|x[0-9a-f]{2})");
 
   /**
-   * The row that has the most fields of Weir, or else the most cells.
+   * The header row: the one with the most known fields, or else the most cells.
    *
    * @param linesAbove titles and empty lines
    * @param isPadded whether a space follows each delimiter
@@ -174,7 +174,7 @@ final class CsvTable {
     return cells;
   }
 
-  /** A column without a name of its own has its number. */
+  /** A column with an empty or duplicate name is named by its number. */
   private static List<String> names(List<String> header, int count) {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -181,7 +181,7 @@ final class Detection {
         }
       }
     } catch (JacksonException _) {
-      // The head ends anywhere.
+      // The head may end in the middle of a value.
     }
     return paths;
   }

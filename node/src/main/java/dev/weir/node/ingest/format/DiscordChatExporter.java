@@ -5,7 +5,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The JSON of DiscordChatExporter: one channel a file. */
+/** The JSON of DiscordChatExporter, with one channel per file. */
 final class DiscordChatExporter implements ChatDocument.Dialect {
 
   @Override
@@ -21,7 +21,7 @@ final class DiscordChatExporter implements ChatDocument.Dialect {
     draft.author = Json.takeText(message.path("author"), "name");
     String type = Json.takeText(message, "type");
     draft.type = type.equals("Default") || type.equals("Reply") ? "" : type;
-    // A forwarded message refers to another channel, and answers nothing.
+    // A reference to another channel is a forward, not a reply.
     String referred = Json.text(message.path("reference").path("channelId"));
     if (referred.isEmpty() || referred.equals(draft.channel)) {
       draft.replyTo = Json.takeText(message.path("reference"), "messageId");

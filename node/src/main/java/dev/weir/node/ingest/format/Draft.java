@@ -4,13 +4,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A message in the source's own spelling, as a reader fills it in. Empty text means absent. */
+/** The unparsed fields of a message, filled in by a format's reader. Empty text means absent. */
 final class Draft {
 
   /** A number, or a name that has a stable number. */
   String channel = "";
 
-  /** What people call the channel, if that is not {@link #channel}. */
+  /** The display name, if it differs from {@link #channel}. */
   String channelName = "";
 
   String id = "";
@@ -21,7 +21,7 @@ final class Draft {
   String content = "";
   String replyTo = "";
 
-  /** For a message that is no ordinary one, such as an action. */
+  /** The kind of a special message, such as an action. */
   String type = "";
 
   String payloadBase64 = "";

@@ -22,9 +22,9 @@ public enum Format {
   WEECHAT;
 
   /**
-   * The format of a name.
+   * Looks up a format by name.
    *
-   * @throws WeirException INVALID_ARGUMENT, with all names
+   * @throws WeirException INVALID_ARGUMENT, listing the valid names
    */
   public static Format named(String name) {
     for (Format format : values()) {

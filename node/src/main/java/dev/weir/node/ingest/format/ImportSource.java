@@ -91,7 +91,7 @@ public final class ImportSource implements Source {
     return consumed;
   }
 
-  /** The formats met so far. */
+  /** The formats read so far. */
   public List<Format> formats() {
     return List.copyOf(formats);
   }
@@ -253,7 +253,7 @@ public final class ImportSource implements Source {
     throw new UnknownFormat("a folder without JSON, CSV or log files");
   }
 
-  /** Counts bytes. It never asks the stream what is available, which fails for a named pipe. */
+  /** Counts bytes. Never calls {@code available()} on the source, which fails for a named pipe. */
   private final class MeteredInput extends InputStream {
     private final InputStream source;
 

@@ -113,7 +113,7 @@ final class Json {
     }
   }
 
-  /** The parser's complaint, without its advice to programmers. */
+  /** The parser's error message, without its advice to programmers. */
   static String problem(JacksonException e) {
     return String.valueOf(e.getOriginalMessage())
         .replaceFirst("(?s)(: (was )?expect| \\(start marker|: enable |\\n).*", "")

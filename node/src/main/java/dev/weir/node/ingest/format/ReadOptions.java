@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a source does not say about itself.
+ * Options for parsing a source.
  *
  * @param format overrides detection
- * @param columns for a field of Weir, the source's column: its name, or its number from 1
- * @param channel takes all messages
- * @param zone of times without one; otherwise UTC
- * @param dateOrder of dates such as 01/02/2024
- * @param charset of files without a byte order mark
- * @param omitted keys that stay out of the payload's {@code extra}
+ * @param columns maps a Weir field to a column name, or a column number from 1
+ * @param channel the channel for all messages
+ * @param zone the zone of times without one; UTC by default
+ * @param dateOrder for dates such as 01/02/2024
+ * @param charset for files without a byte order mark
+ * @param omitted keys to leave out of the payload's {@code extra}
  */
 public record ReadOptions(
     Optional<Format> format,

@@ -22,7 +22,7 @@ final class Telegram implements ChatDocument.Dialect {
     draft.author = Json.takeText(message, role);
     draft.authorId = Json.takeText(message, role + "_id");
     draft.content = text(message);
-    // Ids count within a chat, so a reply into another chat must not be looked up in this one.
+    // Ids are scoped to a chat, so a reply to another chat cannot be resolved here.
     if (!message.has("reply_to_peer_id")) {
       draft.replyTo = Json.takeText(message, "reply_to_message_id");
     }
@@ -43,7 +43,7 @@ final class Telegram implements ChatDocument.Dialect {
     return unix.isEmpty() ? local : unix;
   }
 
-  /** Formatted text is a list of pieces, which stays in the payload once. */
+  /** Flattens formatted text. The payload keeps one copy of its entities. */
   private static String text(ObjectNode message) {
     JsonNode text = Json.take(message, "text");
     if (!text.isArray()) {

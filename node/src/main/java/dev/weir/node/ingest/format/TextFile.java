@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/** A file as text: unpacked if it is gzip, decoded, and with its beginning open to detection. */
+/** Reads a file as text: unpacks gzip, decodes, and exposes the beginning for format detection. */
 final class TextFile extends Reader {
 
   /** Stands for bytes that the charset cannot decode. No valid text holds half a surrogate pair. */
@@ -99,7 +99,7 @@ final class TextFile extends Reader {
     return location(0);
   }
 
-  /** A line of what {@link #readLine} has left over. */
+  /** The location of a line, counted from where {@link #readLine} stopped. */
   Location location(long laterLine) {
     return new Location(path, line + laterLine);
   }
@@ -126,7 +126,7 @@ final class TextFile extends Reader {
       position = ended ? end + 1 : end;
     }
     line++;
-    // Files that were joined have a mark at the start of each part.
+    // Concatenated files have a byte order mark at the start of each part.
     return Optional.of(
         text.substring(!text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? 1 : 0));
   }
@@ -162,7 +162,7 @@ final class TextFile extends Reader {
     return position < limit || fill();
   }
 
-  /** A failure waits until the text before it is consumed. */
+  /** Defers a failure until the text before it is consumed. */
   private boolean fill() throws IOException {
     position = 0;
     limit = 0;

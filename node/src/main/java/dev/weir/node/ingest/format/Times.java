@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /** Reads times as exports, databases and spreadsheets spell them. */
 final class Times {
 
-  /** 1973 in seconds. Each finer unit begins at a thousand times as much. */
+  /** The year 1973 in seconds. The threshold of each finer unit is 1,000 times higher. */
   private static final BigDecimal LEAST_SECONDS = BigDecimal.valueOf(100_000_000);
 
   private static final Instant END = MessageId.MAX.time();

@@ -2,9 +2,7 @@ package dev.weir.node.ingest.format;
 
 import java.io.IOException;
 
-/**
- * A whole file is not what import reads. The message says what it looks like and what is wanted.
- */
+/** A file has no supported format. The message says what it looks like and what is expected. */
 final class UnknownFormat extends IOException {
 
   UnknownFormat(String looksLike, String advice) {

@@ -1,9 +1,10 @@
 /**
- * Reads the files in which people hold chat history.
+ * Parses chat history files.
  *
- * <p>Start at {@link dev.weir.node.ingest.format.ImportSource}. {@code Detection} recognises the
- * format. The format's reader streams the file and fills one {@code Draft} a message. {@code
- * Converter} applies the rules that all formats share. Everything runs on the caller's thread.
+ * <p>Start at {@link dev.weir.node.ingest.format.ImportSource}. {@code FormatDetector} recognises
+ * the format. The format's reader streams the file and fills one {@code MessageDraft} per message.
+ * {@code DraftConverter} applies the rules that all formats share. Everything runs on the caller's
+ * thread.
  */
 @NullMarked
 package dev.weir.node.ingest.format;

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Where the database's contact points are. A name is looked up again whenever the database is lost,
- * because it may return at other addresses. Safe for any thread.
+ * Resolves the database's contact points. Names are resolved again after a lost connection, because
+ * the database may return at other addresses. Thread-safe.
  */
 public final class Contacts {
 
@@ -26,13 +26,12 @@ public final class Contacts {
   private final AtomicBoolean underWay = new AtomicBoolean();
   private volatile Set<InetSocketAddress> latest = Set.of();
 
-  /** Contact points that were not looked up yet. */
   public Contacts(List<NodeAddress> points, Hosts hosts) {
     this.points = points;
     this.hosts = hosts;
   }
 
-  /** All addresses of all contact points, looked up now. Blocks. */
+  /** Resolves all contact points. Blocks. */
   public Set<InetSocketAddress> find() {
     Set<InetSocketAddress> found = new LinkedHashSet<>();
     for (NodeAddress point : points) {
@@ -41,7 +40,7 @@ public final class Contacts {
           found.add(withoutName(address, point.port()));
         }
       } catch (UnknownHostException _) {
-        // The other contact points may do.
+        // Other contact points may still resolve.
       }
     }
     if (!found.isEmpty()) {
@@ -59,12 +58,12 @@ public final class Contacts {
     }
   }
 
-  /** What was found last; at least one address once a session was open. */
+  /** The last non-empty result; never empty once a session has opened. */
   Set<InetSocketAddress> latest() {
     return latest;
   }
 
-  /** Looks up again, on a thread of its own. */
+  /** Resolves again on a background thread. */
   void refresh() {
     if (underWay.compareAndSet(false, true)) {
       Thread.ofVirtual()

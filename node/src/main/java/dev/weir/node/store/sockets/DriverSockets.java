@@ -17,14 +17,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sockets and threads for all sessions of a store: each session has one of the node's loops for its
- * connections, and shares with the others a clock and a thread for what is no request.
+ * Runs a store's driver sessions on the node's event loops. The sessions share one timer and one
+ * admin thread.
  */
 public final class DriverSockets implements AutoCloseable {
 
   private static final String THREADS = "weir-database";
 
-  /** The driver's timeouts are as exact as this. */
+  /** The resolution of the driver's timeouts. */
   private static final Duration TICK = Duration.ofMillis(50);
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
@@ -32,35 +32,35 @@ public final class DriverSockets implements AutoCloseable {
   private final Loops loops;
   private final Contacts contacts;
 
-  /** Of use to the driver's own thread alone. */
+  /** Used only on the admin thread. */
   private final Random random = new Random();
 
   private final HashedWheelTimer timer =
       new HashedWheelTimer(
           new DefaultThreadFactory(THREADS + "-timer", true), TICK.toNanos(), TimeUnit.NANOSECONDS);
 
-  /** Metadata of a large database takes long to work out: never on a thread that serves sockets. */
+  /** Keeps slow metadata refreshes off the event loops. */
   private final EventLoopGroup aside =
       new DefaultEventLoopGroup(1, new DefaultThreadFactory(THREADS, true));
 
-  /** Sockets on loops that stay somebody else's. */
+  /** The caller keeps ownership of {@code loops}. */
   public DriverSockets(Loops loops, Contacts contacts) {
     this.loops = loops;
     this.contacts = contacts;
     timer.start();
   }
 
-  /** Whether the other end of a new connection did not begin TLS in time, as while it starts. */
+  /** Whether the TLS handshake timed out, as it does while the database starts. */
   public static boolean isHandshakeTimeout(Throwable failure) {
     return failure instanceof SslHandshakeTimeoutException;
   }
 
-  /** A builder like {@link CqlSession#builder()}, of a session that lives on this loop. */
+  /** Like {@link CqlSession#builder()}, for a session on one event loop. */
   public CqlSessionBuilder builder(int loop) {
     return builder(loops.loop(loop));
   }
 
-  /** The same, of a session whose connections are spread over all loops. */
+  /** A builder for a session that spreads its connections over all loops. */
   public CqlSessionBuilder builder() {
     return builder(loops.group());
   }
@@ -76,7 +76,7 @@ public final class DriverSockets implements AutoCloseable {
     };
   }
 
-  /** Ends what the sessions shared, once all of them are closed. */
+  /** Stops the shared threads. Close all sessions first. */
   @Override
   public void close() {
     aside

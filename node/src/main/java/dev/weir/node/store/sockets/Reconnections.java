@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * When lost connections are tried again: at random moments, because all nodes of a region lose
- * theirs at once, and ever more rarely.
+ * Reconnects with exponential backoff and jitter, because all nodes of a region lose their
+ * connections together.
  *
- * <p>One connection of each session, the driver's control connection, is tried at least twice a
- * second. Once it is back, {@link #databaseIsBack} lets all others begin anew. On the driver's own
- * thread alone, but for {@code databaseIsBack}.
+ * <p>The control connection is retried at least twice a second. Once it is back, {@link
+ * #databaseIsBack} resets all other backoffs. Only that method may be called outside the driver's
+ * admin thread.
  */
 final class Reconnections implements ReconnectionPolicy {
 
@@ -23,16 +23,16 @@ final class Reconnections implements ReconnectionPolicy {
   private volatile int returns;
 
   /**
-   * Draws moments.
+   * Creates the policy.
    *
-   * @param lost told before each try of a control connection
+   * @param lost runs before each attempt of the control connection
    */
   Reconnections(RandomGenerator random, Runnable lost) {
     this.random = random;
     this.lost = lost;
   }
 
-  /** The database answers again: whoever waits long need not. */
+  /** Resets all backoffs. */
   void databaseIsBack() {
     returns++;
   }
@@ -42,7 +42,6 @@ final class Reconnections implements ReconnectionPolicy {
     return rarer();
   }
 
-  /** The schedule of any node. */
   ReconnectionSchedule rarer() {
     return new Rarer();
   }
@@ -55,7 +54,7 @@ final class Reconnections implements ReconnectionPolicy {
     };
   }
 
-  /** Half of a time, or more. */
+  /** A random delay between half of {@code longest} and all of it. */
   private Duration upTo(Duration longest) {
     long half = longest.toNanos() / 2;
     return Duration.ofNanos(half + random.nextLong(half + 1));
@@ -63,10 +62,10 @@ final class Reconnections implements ReconnectionPolicy {
 
   @Override
   public void close() {
-    // Holds nothing.
+    // Nothing to release.
   }
 
-  /** Waits twice as long each time. */
+  /** Doubles the delay after each attempt. */
   private final class Rarer implements ReconnectionSchedule {
 
     private int known = returns;

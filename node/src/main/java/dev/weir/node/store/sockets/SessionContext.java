@@ -23,13 +23,12 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A session of the driver that finds its database again. The driver knows database nodes by address
- * and forgets the names of its contact points. So a database that lost all of its addresses, as in
- * Kubernetes after an outage, would never be found.
+ * Makes the driver fall back to freshly resolved contact points. By itself it remembers only
+ * addresses, and loses a database whose addresses all change, as in Kubernetes.
  */
 final class SessionContext extends DefaultDriverContext {
 
-  /** An address where nobody answers costs the connect timeout, and they are tried in turn. */
+  /** Addresses are tried in turn, and each dead one costs a connect timeout. */
   private static final int TRIED_AT_ONCE = 3;
 
   private final NettyOptions sockets;
@@ -87,7 +86,7 @@ final class SessionContext extends DefaultDriverContext {
         .orElseGet(() -> withoutMetrics(new DefaultNode(endPoint, this)));
   }
 
-  /** Its metrics would stand in the place of those of the node that is found there. */
+  /** A placeholder's metrics would shadow those of the real node at that address. */
   private static Node withoutMetrics(DefaultNode node) {
     if (node.getMetricUpdater() instanceof MicrometerMetricUpdater<?> metrics) {
       metrics.clearMetrics();
@@ -95,7 +94,7 @@ final class SessionContext extends DefaultDriverContext {
     return node;
   }
 
-  /** Asked for all nodes whenever the control connection is back. */
+  /** The driver refreshes its nodes whenever the control connection is back. */
   @Override
   protected MetadataManager buildMetadataManager() {
     return new MetadataManager(this) {

@@ -13,16 +13,17 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 
 /**
- * What one session of the driver stands on. All of it is somebody else's, and stays open.
+ * The Netty resources of one driver session. They are borrowed, and stay open when the session
+ * closes.
  *
- * @param loops serve its connections
- * @param aside for all that is no request
+ * @param loops serve the connections
+ * @param aside runs the driver's admin tasks
  */
 record SessionSockets(
     EventLoopGroup loops, Transport transport, EventExecutorGroup aside, Timer timer)
     implements NettyOptions {
 
-  /** Where the database has moved away from, nobody refuses a connection. */
+  /** Short, because connecting to an abandoned address hangs instead of failing. */
   private static final int CONNECT_MILLIS = 1_000;
 
   @Override
@@ -54,7 +55,7 @@ record SessionSockets(
 
   @Override
   public void afterChannelInitialized(Channel channel) {
-    // The driver's own handlers are all there is.
+    // No extra handlers.
   }
 
   @Override

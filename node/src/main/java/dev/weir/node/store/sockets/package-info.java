@@ -1,7 +1,4 @@
-/**
- * How the driver reaches the database: the driver stands on Netty, as the node's server does, and
- * this is the one place that tells it which sockets to use.
- */
+/** Runs the database driver on the node's Netty event loops, and controls how it reconnects. */
 @NullMarked
 package dev.weir.node.store.sockets;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Callers that are slow, many, or talk nonsense. */
+/** Tests slow clients, too many clients and malformed requests. */
 class HttpPortTest {
 
   private static final Duration LONG = Duration.ofMinutes(1);
@@ -118,7 +118,7 @@ class HttpPortTest {
             call -> {
               Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> failures.add(e));
               asked.complete(Thread.currentThread());
-              closed.join(); // Also if it is interrupted.
+              closed.join(); // Answers even when interrupted.
               return HttpAnswer.text(200, "late\n");
             });
     try (Socket socket = connect(port, "GET /a HTTP/1.1\r\nHost: x\r\n\r\n")) {
