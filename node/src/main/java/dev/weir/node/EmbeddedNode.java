@@ -2,11 +2,11 @@ package dev.weir.node;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.database.DatabaseRestarter;
-import dev.weir.node.database.DatabaseSpec;
-import dev.weir.node.database.DatabaseTuning;
-import dev.weir.node.database.EmbeddedCassandra;
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.DatabaseRestarter;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.Member;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;

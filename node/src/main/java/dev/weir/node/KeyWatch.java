@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
-import dev.weir.node.access.Protection;
+import dev.weir.node.auth.Protection;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
-import dev.weir.node.orders.OrderBook;
+import dev.weir.node.overrides.OrderBook;
 import dev.weir.node.store.Store;
 import io.micrometer.core.instrument.MeterRegistry;
 

@@ -1,9 +1,9 @@
 package dev.weir.node;
 
 import dev.weir.client.tls.Tls;
-import dev.weir.node.access.AccessConfig;
-import dev.weir.node.access.Guard;
-import dev.weir.node.access.Protection;
+import dev.weir.node.auth.AccessConfig;
+import dev.weir.node.auth.Guard;
+import dev.weir.node.auth.Protection;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;

@@ -2,8 +2,8 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
-import dev.weir.node.access.AccessConfig;
-import dev.weir.node.access.Guard;
+import dev.weir.node.auth.AccessConfig;
+import dev.weir.node.auth.Guard;
 import dev.weir.node.config.Key;
 import dev.weir.node.config.Keys;
 import dev.weir.node.config.Settings;

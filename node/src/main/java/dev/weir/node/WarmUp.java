@@ -7,7 +7,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.Room;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
-import dev.weir.node.sockets.Loops;
+import dev.weir.node.eventloops.Loops;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;

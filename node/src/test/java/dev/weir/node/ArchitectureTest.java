@@ -31,12 +31,12 @@ class ArchitectureTest {
   /** Packages that any component may use. */
   private static final Set<String> SHARED =
       Set.of(
-          "dev.weir.node.access",
-          "dev.weir.node.sharing",
+          "dev.weir.node.auth",
+          "dev.weir.node.sharedanswers",
           "dev.weir.node.budget",
-          "dev.weir.node.orders",
+          "dev.weir.node.overrides",
           "dev.weir.node.text",
-          "dev.weir.node.sockets",
+          "dev.weir.node.eventloops",
           "dev.weir.node.cluster");
 
   private static JavaClasses house;
@@ -52,11 +52,11 @@ class ArchitectureTest {
   @ParameterizedTest
   @CsvSource({
     "io.netty..,"
-        + " 'dev.weir.node.sockets,dev.weir.node.server,dev.weir.node.store.sockets,dev.weir.node.admin.http'",
+        + " 'dev.weir.node.eventloops,dev.weir.node.server,dev.weir.node.store.netty,dev.weir.node.admin.http'",
     "com.datastax.oss.driver.., dev.weir.node.store",
     "com.netflix.concurrency.., dev.weir.node.admission",
     "io.smallrye.., dev.weir.node.config",
-    "ch.qos.logback.., dev.weir.node.logs",
+    "ch.qos.logback.., dev.weir.node.logging",
     "org.jgroups.., 'dev.weir.node.cluster,dev.weir.node.ownership,dev.weir.node.bridge'",
     "org.infinispan.., dev.weir.node.ownership",
     "io.github.resilience4j.., dev.weir.node.failover",
@@ -78,26 +78,26 @@ class ArchitectureTest {
 
   @ParameterizedTest
   @CsvSource({
-    "access",
+    "auth",
     "server",
     "admission",
     "coalesce",
-    "sharing",
+    "sharedanswers",
     "budget",
     "failover",
-    "durability",
+    "failover",
     "route",
     "ownership",
     "bridge",
-    "orders",
+    "overrides",
     "cluster",
     "store",
-    "database",
+    "embedded",
     "admin",
-    "ingest",
+    "importer",
     "export",
     "config",
-    "logs"
+    "logging"
   })
   void rooms_doNotKnowEachOther(String room) {
     String own = "dev.weir.node." + room + "..";

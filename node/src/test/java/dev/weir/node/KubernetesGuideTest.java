@@ -2,10 +2,10 @@ package dev.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.access.Authority;
-import dev.weir.node.access.Protection;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.FakeOperations;
+import dev.weir.node.auth.Authority;
+import dev.weir.node.auth.Protection;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.config.ConfigFile;
 import dev.weir.topology.NodeAddress;

@@ -3,7 +3,7 @@ package dev.weir.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.weir.node.access.Authority;
+import dev.weir.node.auth.Authority;
 import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;

@@ -23,7 +23,7 @@ import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.RangesView;
-import dev.weir.node.database.SharedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.topology.ChannelId;
 import java.net.InetAddress;
 import java.net.ServerSocket;

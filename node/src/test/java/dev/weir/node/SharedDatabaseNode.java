@@ -1,6 +1,6 @@
 package dev.weir.node;
 
-import dev.weir.node.database.SharedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
 import java.util.Map;
 import java.util.Optional;
 

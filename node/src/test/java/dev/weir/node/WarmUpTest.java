@@ -13,7 +13,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.sockets.Loops;
+import dev.weir.node.eventloops.Loops;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;

@@ -20,7 +20,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.node.cli.Shell;
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.Member;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.Recovery;
+import dev.weir.chaos.evidence.SingleFault;
+import dev.weir.chaos.evidence.Storm;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.observed.Recovery;
-import dev.weir.chaos.observed.SingleFault;
-import dev.weir.chaos.observed.Storm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Sweep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Dates;
+import dev.weir.chaos.evidence.Dates;
 
 /** While clocks are exact, no message is dated ahead of the time (I21). */
 final class DatesCheck {

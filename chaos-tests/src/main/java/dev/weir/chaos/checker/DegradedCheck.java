@@ -1,11 +1,11 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Span;
 import dev.weir.chaos.history.Told;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Period;
 import dev.weir.messages.Degraded;
 import java.time.Duration;
 import java.util.ArrayList;

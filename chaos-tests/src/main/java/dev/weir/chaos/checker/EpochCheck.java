@@ -1,8 +1,8 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Adoption;
-import dev.weir.chaos.observed.Lead;
-import dev.weir.chaos.observed.Observations;
+import dev.weir.chaos.evidence.Adoption;
+import dev.weir.chaos.evidence.Lead;
+import dev.weir.chaos.evidence.Observations;
 import dev.weir.topology.Epoch;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Inventory;
+import dev.weir.chaos.evidence.Inventory;
 
 /** A channel's only writer finds all that was kept (I1), and nothing that was deleted (I2). */
 final class InventoryCheck {

@@ -1,10 +1,10 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Replies;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.Terms;
-import dev.weir.chaos.observed.Replies;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Service;
+import dev.weir.chaos.evidence.Service;
 
 /** At most one request in ten fails while no fault is active (I23). */
 final class ServiceCheck {

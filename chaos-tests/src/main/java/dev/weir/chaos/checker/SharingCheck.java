@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Sharing;
+import dev.weir.chaos.evidence.Sharing;
 
 /**
  * Reads that may share a query do so (I22). How many fit into one is a matter of limits, so only a

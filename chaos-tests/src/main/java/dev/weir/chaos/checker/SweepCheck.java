@@ -1,9 +1,9 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Sweep;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

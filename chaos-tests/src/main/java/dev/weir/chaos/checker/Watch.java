@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.observed.Period;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;

@@ -2,10 +2,10 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.database.CacheFile;
-import dev.weir.node.database.DatabaseSpec;
-import dev.weir.node.database.EmbeddedCassandra;
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.CacheFile;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.Member;
 import dev.weir.node.text.FileErrors;
 import dev.weir.topology.NodeId;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.database.DatabaseTuning;
+import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.topology.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.Member;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.database.CacheFile;
-import dev.weir.node.database.WorkDirectories;
+import dev.weir.node.embedded.CacheFile;
+import dev.weir.node.embedded.WorkDirectories;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.database.Bystander;
+import dev.weir.node.embedded.Bystander;
 import dev.weir.node.text.Multiline;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.Member;
 import dev.weir.topology.Region;
 import java.util.List;
 import java.util.Map;

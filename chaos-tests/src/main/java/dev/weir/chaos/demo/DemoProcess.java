@@ -4,7 +4,7 @@ import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.database.Bystander;
+import dev.weir.node.embedded.Bystander;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

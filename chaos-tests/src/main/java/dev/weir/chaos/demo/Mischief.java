@@ -12,7 +12,7 @@ import dev.weir.chaos.nemesis.RegionHosts;
 import dev.weir.chaos.nemesis.SlowMotion;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.Member;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

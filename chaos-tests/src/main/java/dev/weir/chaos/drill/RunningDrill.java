@@ -3,7 +3,7 @@ package dev.weir.chaos.drill;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.Documents;
-import dev.weir.node.database.WorkDirectories;
+import dev.weir.node.embedded.WorkDirectories;
 import dev.weir.node.text.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.weir.chaos.drill;
 
 import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.drill.hands.Hands;
+import dev.weir.chaos.drill.injectors.Hands;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.Target;
 import java.util.List;

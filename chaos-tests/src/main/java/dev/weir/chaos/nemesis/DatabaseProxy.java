@@ -1,7 +1,7 @@
 package dev.weir.chaos.nemesis;
 
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.Member;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;

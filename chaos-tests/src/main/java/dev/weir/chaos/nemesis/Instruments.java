@@ -1,6 +1,6 @@
 package dev.weir.chaos.nemesis;
 
-import dev.weir.chaos.machine.WallClock;
+import dev.weir.chaos.hostfaults.WallClock;
 import dev.weir.topology.NodeId;
 import java.util.Optional;
 

@@ -7,7 +7,7 @@ import dev.weir.chaos.network.Mishap;
 import dev.weir.chaos.network.Network;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.database.Member;
+import dev.weir.node.embedded.Member;
 import dev.weir.topology.Region;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.network;
 
-import dev.weir.chaos.machine.Command;
+import dev.weir.chaos.hostfaults.Command;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.network;
 
-import dev.weir.chaos.machine.Command;
+import dev.weir.chaos.hostfaults.Command;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.io.IOException;

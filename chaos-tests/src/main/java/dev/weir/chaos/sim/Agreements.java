@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.observed.Agreement;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.sim.members.RegionGroup;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
+import dev.weir.chaos.evidence.Agreement;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.membership.RegionGroup;
 import dev.weir.node.NodeCore;
 import dev.weir.topology.RangeTable;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.SingleFault;
+import dev.weir.chaos.evidence.Storm;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.observed.SingleFault;
-import dev.weir.chaos.observed.Storm;
 import dev.weir.chaos.sim.faults.Trouble;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;

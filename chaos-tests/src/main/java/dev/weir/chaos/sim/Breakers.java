@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.observed.Breach;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
+import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.node.NodeCore;
 import dev.weir.node.failover.BreakerState;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.sim.world.Agenda;
-import dev.weir.chaos.sim.world.Chance;
+import dev.weir.chaos.sim.kernel.Agenda;
+import dev.weir.chaos.sim.kernel.Chance;
 import dev.weir.chaos.workload.Pacing;
 import java.time.Duration;
 import java.util.random.RandomGenerator;

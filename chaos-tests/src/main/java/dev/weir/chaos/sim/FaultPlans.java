@@ -2,8 +2,8 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.sim.stage.StagePlan;
-import dev.weir.chaos.sim.world.Chance;
+import dev.weir.chaos.sim.cluster.StagePlan;
+import dev.weir.chaos.sim.kernel.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

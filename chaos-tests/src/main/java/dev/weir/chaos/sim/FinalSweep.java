@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Sweep;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;

@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.evidence.Breach;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Told;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Breach;
 import dev.weir.chaos.sim.database.SimDatabase;
 import dev.weir.messages.Durability;
 import dev.weir.messages.MessageId;

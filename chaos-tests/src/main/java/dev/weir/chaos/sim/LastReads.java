@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.observed.Breach;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Sweep;
-import dev.weir.chaos.sim.stage.SimClient;
-import dev.weir.chaos.sim.stage.Stage;
+import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Sweep;
+import dev.weir.chaos.sim.cluster.SimClient;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.ReadLevel;
 import dev.weir.topology.ChannelId;

@@ -1,14 +1,14 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.observed.Adoption;
-import dev.weir.chaos.observed.Maximum;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.observed.Queries;
-import dev.weir.chaos.observed.ReadCounts;
-import dev.weir.chaos.observed.ReadLog;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
+import dev.weir.chaos.evidence.Adoption;
+import dev.weir.chaos.evidence.Maximum;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.Queries;
+import dev.weir.chaos.evidence.ReadCounts;
+import dev.weir.chaos.evidence.ReadLog;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeCore;
 import dev.weir.node.UnderWay;

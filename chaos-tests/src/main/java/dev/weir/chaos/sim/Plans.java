@@ -1,12 +1,12 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.sim.cluster.ClientPlan;
+import dev.weir.chaos.sim.cluster.StagePlan;
+import dev.weir.chaos.sim.cluster.Trait;
 import dev.weir.chaos.sim.database.DatabaseShape;
-import dev.weir.chaos.sim.members.GroupTimes;
-import dev.weir.chaos.sim.stage.ClientPlan;
-import dev.weir.chaos.sim.stage.StagePlan;
-import dev.weir.chaos.sim.stage.Trait;
-import dev.weir.chaos.sim.world.Chance;
-import dev.weir.chaos.sim.world.Network.Distances;
+import dev.weir.chaos.sim.kernel.Chance;
+import dev.weir.chaos.sim.kernel.Network.Distances;
+import dev.weir.chaos.sim.membership.GroupTimes;
 import dev.weir.chaos.workload.Habits;
 import dev.weir.chaos.workload.Quirks;
 import dev.weir.chaos.workload.Taste;

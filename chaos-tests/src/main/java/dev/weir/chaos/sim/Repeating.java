@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.observed.Amplification;
+import dev.weir.chaos.evidence.Amplification;
 
 /**
  * Finds the period in which a node overspent its retry budget most (I17). Totals would let a long

@@ -2,8 +2,8 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Share;
+import dev.weir.chaos.evidence.Breach;
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.observed.Breach;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

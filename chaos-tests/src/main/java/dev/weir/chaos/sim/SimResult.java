@@ -2,9 +2,9 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Share;
+import dev.weir.chaos.evidence.Breach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.observed.Breach;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;

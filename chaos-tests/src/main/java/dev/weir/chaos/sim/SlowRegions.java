@@ -1,13 +1,13 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.Refuge;
+import dev.weir.chaos.evidence.Service;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.observed.Refuge;
-import dev.weir.chaos.observed.Service;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.sim.cluster.Trait;
 import dev.weir.chaos.sim.database.DatabaseShape;
-import dev.weir.chaos.sim.stage.Trait;
-import dev.weir.chaos.sim.world.Chance;
-import dev.weir.chaos.sim.world.Network.Distances;
+import dev.weir.chaos.sim.kernel.Chance;
+import dev.weir.chaos.sim.kernel.Network.Distances;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

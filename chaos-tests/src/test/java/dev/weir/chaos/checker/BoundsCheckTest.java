@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Agreement;
-import dev.weir.chaos.observed.Amplification;
-import dev.weir.chaos.observed.Crossings;
-import dev.weir.chaos.observed.Maximum;
-import dev.weir.chaos.observed.Queries;
-import dev.weir.chaos.observed.ReadCounts;
-import dev.weir.chaos.observed.Refuge;
+import dev.weir.chaos.evidence.Agreement;
+import dev.weir.chaos.evidence.Amplification;
+import dev.weir.chaos.evidence.Crossings;
+import dev.weir.chaos.evidence.Maximum;
+import dev.weir.chaos.evidence.Queries;
+import dev.weir.chaos.evidence.ReadCounts;
+import dev.weir.chaos.evidence.Refuge;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

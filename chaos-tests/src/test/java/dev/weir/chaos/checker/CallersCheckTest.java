@@ -2,15 +2,15 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.Recovery;
+import dev.weir.chaos.evidence.SingleFault;
+import dev.weir.chaos.evidence.Storm;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.Terms;
 import dev.weir.chaos.history.Told;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.observed.Recovery;
-import dev.weir.chaos.observed.SingleFault;
-import dev.weir.chaos.observed.Storm;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package dev.weir.chaos.checker;
 import static dev.weir.chaos.checker.Histories.at;
 import static dev.weir.chaos.checker.Histories.span;
 
+import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Period;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;

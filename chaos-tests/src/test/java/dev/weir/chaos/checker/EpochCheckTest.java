@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Adoption;
-import dev.weir.chaos.observed.Lead;
+import dev.weir.chaos.evidence.Adoption;
+import dev.weir.chaos.evidence.Lead;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,7 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
@@ -8,8 +10,6 @@ import dev.weir.chaos.history.Sighting;
 import dev.weir.chaos.history.Span;
 import dev.weir.chaos.history.Terms;
 import dev.weir.chaos.history.Told;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Sweep;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;

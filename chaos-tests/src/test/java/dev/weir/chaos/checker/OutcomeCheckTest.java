@@ -2,12 +2,12 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.evidence.Replies;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.Terms;
 import dev.weir.chaos.history.Told;
-import dev.weir.chaos.observed.Replies;
 import org.junit.jupiter.api.Test;
 
 /** I13: each request has one outcome, at most 50 ms after its deadline. */

@@ -1,9 +1,9 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.observed.Dates;
-import dev.weir.chaos.observed.Inventory;
-import dev.weir.chaos.observed.Service;
-import dev.weir.chaos.observed.Sharing;
+import dev.weir.chaos.evidence.Dates;
+import dev.weir.chaos.evidence.Inventory;
+import dev.weir.chaos.evidence.Service;
+import dev.weir.chaos.evidence.Sharing;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,6 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
@@ -7,7 +8,6 @@ import dev.weir.chaos.history.Sighting;
 import dev.weir.chaos.history.Span;
 import dev.weir.chaos.history.Told;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Sweep;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.ReadLevel;
 import java.util.ArrayList;

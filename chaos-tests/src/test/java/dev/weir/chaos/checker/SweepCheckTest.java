@@ -2,11 +2,11 @@ package dev.weir.chaos.checker;
 
 import static dev.weir.chaos.checker.Histories.span;
 
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.Told;
 import dev.weir.chaos.history.Version;
-import dev.weir.chaos.observed.Sweep;
 import dev.weir.messages.Durability;
 import java.util.Map;
 import java.util.Set;

@@ -2,9 +2,9 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Sweep;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;

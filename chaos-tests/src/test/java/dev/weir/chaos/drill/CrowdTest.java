@@ -15,7 +15,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
-import dev.weir.node.access.Guard;
+import dev.weir.node.auth.Guard;
 import dev.weir.node.server.Door;
 import dev.weir.node.server.Identity;
 import dev.weir.node.server.ServerConfig;

@@ -3,7 +3,7 @@ package dev.weir.chaos.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.cluster.JavaCommand;
-import dev.weir.chaos.machine.Command;
+import dev.weir.chaos.hostfaults.Command;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -2,9 +2,9 @@ package dev.weir.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.observed.Period;
 import dev.weir.chaos.sim.faults.Trouble;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Share;
+import dev.weir.chaos.evidence.Breach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.observed.Breach;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.observed.Amplification;
+import dev.weir.chaos.evidence.Amplification;
 import org.junit.jupiter.api.Test;
 
 class RepeatingTest {

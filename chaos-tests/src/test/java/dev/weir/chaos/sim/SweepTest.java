@@ -3,8 +3,8 @@ package dev.weir.chaos.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.Invariant;
+import dev.weir.chaos.evidence.Breach;
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.observed.Breach;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

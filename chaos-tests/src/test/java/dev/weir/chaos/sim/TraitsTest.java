@@ -2,8 +2,8 @@ package dev.weir.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.sim.stage.StagePlan;
-import dev.weir.chaos.sim.stage.Trait;
+import dev.weir.chaos.sim.cluster.StagePlan;
+import dev.weir.chaos.sim.cluster.Trait;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.weir.node.bridge;
 
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.orders.OrderBook;
+import dev.weir.node.overrides.OrderBook;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

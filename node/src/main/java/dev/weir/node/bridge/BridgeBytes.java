@@ -1,7 +1,7 @@
 package dev.weir.node.bridge;
 
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.Orders;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeAddress;

@@ -1,6 +1,6 @@
 package dev.weir.node.bridge;
 
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Orders;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Region;
 import java.util.List;

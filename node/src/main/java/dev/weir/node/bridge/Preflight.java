@@ -1,6 +1,6 @@
 package dev.weir.node.bridge;
 
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Orders;
 import dev.weir.topology.Region;
 import java.time.Instant;
 import java.util.ArrayList;

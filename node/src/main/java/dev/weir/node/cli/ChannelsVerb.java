@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.importer.NumberOrName;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.HashMap;

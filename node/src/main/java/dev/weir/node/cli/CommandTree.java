@@ -1,7 +1,7 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.MessageId;
-import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.importer.NumberOrName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;

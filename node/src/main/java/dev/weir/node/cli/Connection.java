@@ -6,7 +6,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.AnswerWait;
+import dev.weir.node.importer.AnswerWait;
 import java.util.concurrent.CompletionStage;
 
 /** The connected client that commands use. */

@@ -5,7 +5,7 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.importer.NumberOrName;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import dev.weir.messages.Edit;
 import dev.weir.messages.Get;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
-import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.importer.NumberOrName;
 import dev.weir.topology.ChannelId;
 import java.util.LinkedHashMap;
 import java.util.Map;

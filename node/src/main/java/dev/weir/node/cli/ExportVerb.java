@@ -8,7 +8,7 @@ import dev.weir.node.export.ExportPosition;
 import dev.weir.node.export.ExportReader;
 import dev.weir.node.export.ExportSink;
 import dev.weir.node.export.Exporter;
-import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.importer.NumberOrName;
 import dev.weir.node.text.FileErrors;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.NumberOrName;
-import dev.weir.node.ingest.format.Format;
-import dev.weir.node.ingest.format.ReadOptions;
+import dev.weir.node.importer.NumberOrName;
+import dev.weir.node.importer.format.Format;
+import dev.weir.node.importer.format.ReadOptions;
 import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.ZoneId;

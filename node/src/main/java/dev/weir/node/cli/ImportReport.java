@@ -1,12 +1,12 @@
 package dev.weir.node.cli;
 
-import dev.weir.node.ingest.DryRun;
-import dev.weir.node.ingest.ImportListener;
-import dev.weir.node.ingest.ImportSummary;
-import dev.weir.node.ingest.Location;
-import dev.weir.node.ingest.Remarks;
-import dev.weir.node.ingest.format.Format;
-import dev.weir.node.ingest.format.ImportSource;
+import dev.weir.node.importer.DryRun;
+import dev.weir.node.importer.ImportListener;
+import dev.weir.node.importer.ImportSummary;
+import dev.weir.node.importer.Location;
+import dev.weir.node.importer.Remarks;
+import dev.weir.node.importer.format.Format;
+import dev.weir.node.importer.format.ImportSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.weir.node.cli;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.Checkpoints;
-import dev.weir.node.ingest.DryRun;
-import dev.weir.node.ingest.ImportOptions;
-import dev.weir.node.ingest.ImportSummary;
-import dev.weir.node.ingest.Importer;
-import dev.weir.node.ingest.format.ImportSource;
+import dev.weir.node.importer.Checkpoints;
+import dev.weir.node.importer.DryRun;
+import dev.weir.node.importer.ImportOptions;
+import dev.weir.node.importer.ImportSummary;
+import dev.weir.node.importer.Importer;
+import dev.weir.node.importer.format.ImportSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;

@@ -5,7 +5,7 @@ import dev.weir.node.EmbeddedNode;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.logs.Logs;
+import dev.weir.node.logging.Logs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

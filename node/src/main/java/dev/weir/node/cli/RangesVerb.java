@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.RangesView;
-import dev.weir.node.ingest.NumberOrName;
+import dev.weir.node.importer.NumberOrName;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.ChannelRange;
 import java.util.ArrayList;

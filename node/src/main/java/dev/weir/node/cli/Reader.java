@@ -8,7 +8,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.AnswerWait;
+import dev.weir.node.importer.AnswerWait;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

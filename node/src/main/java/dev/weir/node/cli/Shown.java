@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.Message;
 import dev.weir.messages.Payload;
-import dev.weir.node.ingest.Author;
+import dev.weir.node.importer.Author;
 import dev.weir.topology.ChannelId;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.logs.Logs;
+import dev.weir.node.logging.Logs;
 import dev.weir.node.text.ControlCharacters;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
-import dev.weir.node.sharing.Part;
+import dev.weir.node.sharedanswers.Part;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.weir.node.server;
 
 import dev.weir.client.protocol.Reply;
-import dev.weir.node.sharing.Shared;
+import dev.weir.node.sharedanswers.Shared;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

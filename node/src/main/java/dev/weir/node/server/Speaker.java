@@ -11,7 +11,7 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.sharing.Shared;
+import dev.weir.node.sharedanswers.Shared;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import io.netty.buffer.ByteBuf;

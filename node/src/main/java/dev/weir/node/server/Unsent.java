@@ -10,7 +10,7 @@ import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
-import dev.weir.node.sharing.Shared;
+import dev.weir.node.sharedanswers.Shared;
 import dev.weir.topology.ChannelId;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;

@@ -2,7 +2,7 @@ package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.Call;
-import dev.weir.node.orders.Order;
+import dev.weir.node.overrides.Order;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

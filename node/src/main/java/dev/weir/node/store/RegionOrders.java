@@ -3,9 +3,9 @@ package dev.weir.node.store;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Ticker;
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.OrderTable;
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.OrderTable;
+import dev.weir.node.overrides.Orders;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 

@@ -11,7 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.WeirException;
-import dev.weir.node.access.Protection;
+import dev.weir.node.auth.Protection;
 import dev.weir.node.text.Hostile;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

@@ -2,8 +2,8 @@ package dev.weir.node.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.Orders;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.orders.InMemoryOrders;
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.OrderBook;
+import dev.weir.node.overrides.InMemoryOrders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.OrderBook;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

@@ -1,7 +1,7 @@
 package dev.weir.node.bridge;
 
-import dev.weir.node.orders.InMemoryOrders;
-import dev.weir.node.orders.OrderBook;
+import dev.weir.node.overrides.InMemoryOrders;
+import dev.weir.node.overrides.OrderBook;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

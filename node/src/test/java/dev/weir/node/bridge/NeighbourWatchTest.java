@@ -2,7 +2,7 @@ package dev.weir.node.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Orders;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;

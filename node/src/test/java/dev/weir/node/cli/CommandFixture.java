@@ -9,7 +9,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Room;
 import dev.weir.messages.WeirException;
-import dev.weir.node.ingest.FakeNode;
+import dev.weir.node.importer.FakeNode;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import java.io.ByteArrayInputStream;

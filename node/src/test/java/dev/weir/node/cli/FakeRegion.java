@@ -1,11 +1,11 @@
 package dev.weir.node.cli;
 
-import dev.weir.node.access.Protection;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.FakeOperations;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.RangesView;
+import dev.weir.node.auth.Protection;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;

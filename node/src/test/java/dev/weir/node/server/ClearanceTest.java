@@ -18,7 +18,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.messages.Request;
 import dev.weir.messages.WeirException;
-import dev.weir.node.access.Role;
+import dev.weir.node.auth.Role;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.nio.file.Files;

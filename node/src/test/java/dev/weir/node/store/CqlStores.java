@@ -1,7 +1,7 @@
 package dev.weir.node.store;
 
-import dev.weir.node.database.SharedCassandra;
-import dev.weir.node.sockets.Loops;
+import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.eventloops.Loops;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

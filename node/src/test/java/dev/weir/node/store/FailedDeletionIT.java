@@ -7,7 +7,7 @@ import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.MessageId;
-import dev.weir.node.database.SharedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

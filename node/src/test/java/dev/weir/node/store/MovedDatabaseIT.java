@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import dev.weir.node.database.SharedCassandra;
-import dev.weir.node.sockets.Loops;
+import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.eventloops.Loops;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;

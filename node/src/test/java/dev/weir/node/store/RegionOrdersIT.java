@@ -2,9 +2,9 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.OrderTable;
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.OrderTable;
+import dev.weir.node.overrides.Orders;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;

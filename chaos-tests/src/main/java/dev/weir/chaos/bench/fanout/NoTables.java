@@ -1,9 +1,9 @@
 package dev.weir.chaos.bench.fanout;
 
 import dev.weir.messages.Call;
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.OrderTable;
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.OrderTable;
+import dev.weir.node.overrides.Orders;
 import dev.weir.node.store.LeaseOutcome;
 import dev.weir.node.store.LeaseRow;
 import dev.weir.node.store.LeaseTable;

@@ -2,7 +2,7 @@ package dev.weir.chaos.bench.fanout;
 
 import dev.weir.chaos.bench.load.Cpu;
 import dev.weir.chaos.cluster.JavaCommand;
-import dev.weir.node.database.Bystander;
+import dev.weir.node.embedded.Bystander;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

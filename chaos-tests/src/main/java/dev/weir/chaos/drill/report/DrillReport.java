@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill.report;
 
+import dev.weir.chaos.evidence.Evidence;
 import dev.weir.chaos.failover.Bar;
-import dev.weir.chaos.observed.Evidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

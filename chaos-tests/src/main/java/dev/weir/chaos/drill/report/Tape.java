@@ -2,8 +2,8 @@ package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.Losses;
 import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.evidence.Evidence;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.observed.Evidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

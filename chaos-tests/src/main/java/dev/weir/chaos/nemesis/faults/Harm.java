@@ -1,11 +1,11 @@
 package dev.weir.chaos.nemesis.faults;
 
 import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.Evidence;
+import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.observed.Breach;
-import dev.weir.chaos.observed.Evidence;
-import dev.weir.chaos.observed.Period;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;

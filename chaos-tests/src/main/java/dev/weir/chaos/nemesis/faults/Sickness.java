@@ -3,7 +3,7 @@ package dev.weir.chaos.nemesis.faults;
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.machine.FailingDisk;
+import dev.weir.chaos.hostfaults.FailingDisk;
 import dev.weir.chaos.nemesis.CqlError;
 import dev.weir.chaos.nemesis.Guardian;
 import dev.weir.chaos.nemesis.SlowMotion;

@@ -4,7 +4,7 @@ import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.machine.WallClock;
+import dev.weir.chaos.hostfaults.WallClock;
 import dev.weir.chaos.nemesis.Instruments;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;

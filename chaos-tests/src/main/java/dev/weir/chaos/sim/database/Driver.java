@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.database;
 
 import dev.weir.chaos.sim.database.DatabaseFailure.Kind;
-import dev.weir.chaos.sim.world.Appointment;
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.sim.kernel.Appointment;
+import dev.weir.chaos.sim.kernel.Host;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.world.Host;
-import dev.weir.chaos.sim.world.Network;
+import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.Network;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.node.orders.Order;
+import dev.weir.node.overrides.Order;
 import dev.weir.node.store.LeaseRow;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.world.Chance;
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.sim.kernel.Chance;
+import dev.weir.chaos.sim.kernel.Host;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.world.Agenda;
-import dev.weir.chaos.sim.world.Host;
-import dev.weir.chaos.sim.world.Network;
+import dev.weir.chaos.sim.kernel.Agenda;
+import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.Network;
 import dev.weir.node.store.Cells;
 import java.util.ArrayList;
 import java.util.List;

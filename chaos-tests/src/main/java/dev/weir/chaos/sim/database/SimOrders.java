@@ -1,12 +1,12 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Ticker;
-import dev.weir.node.orders.Order;
-import dev.weir.node.orders.OrderTable;
-import dev.weir.node.orders.Orders;
+import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.OrderTable;
+import dev.weir.node.overrides.Orders;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 

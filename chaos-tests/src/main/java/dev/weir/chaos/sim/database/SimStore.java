@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;

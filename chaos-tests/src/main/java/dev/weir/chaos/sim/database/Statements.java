@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.database;
 
 import dev.weir.chaos.sim.database.DatabaseFailure.Kind;
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;

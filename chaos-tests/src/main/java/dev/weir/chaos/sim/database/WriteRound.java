@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.database;
 
 import dev.weir.chaos.sim.database.DatabaseFailure.Kind;
-import dev.weir.chaos.sim.world.Appointment;
+import dev.weir.chaos.sim.kernel.Appointment;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.cluster.SimClient;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.chaos.sim.database.DatabaseShape;
-import dev.weir.chaos.sim.stage.SimClient;
-import dev.weir.chaos.sim.stage.Stage;
 import dev.weir.chaos.workload.Crowd;
 import dev.weir.node.NodeConfig;
 import java.time.Duration;

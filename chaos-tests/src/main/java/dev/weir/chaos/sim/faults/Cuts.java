@@ -1,12 +1,12 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.cluster.SimClient;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.chaos.sim.database.Replica;
-import dev.weir.chaos.sim.stage.SimClient;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Host;
-import dev.weir.chaos.sim.world.Link;
+import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.Link;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

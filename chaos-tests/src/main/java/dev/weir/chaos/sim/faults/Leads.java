@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.faults;
 
-import dev.weir.chaos.observed.Lead;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
+import dev.weir.chaos.evidence.Lead;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.messages.Explanation;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Host;
-import dev.weir.chaos.sim.world.Stream;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.Stream;
 import dev.weir.chaos.workload.LaterVersion;
 import dev.weir.messages.History;
 import dev.weir.messages.Slice;

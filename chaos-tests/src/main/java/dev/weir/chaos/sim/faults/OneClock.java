@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.kernel.Host;
 import java.util.concurrent.TimeUnit;
 
 /** F39: the clock of one node with peers is five minutes ahead or behind. */

@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.chaos.sim.database.Ailments;
 import dev.weir.chaos.sim.database.Replica;
-import dev.weir.chaos.sim.stage.Stage;
 import java.util.List;
 
 /** Faults of the simulated database. */

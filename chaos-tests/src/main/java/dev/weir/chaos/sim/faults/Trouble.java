@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.sim.stage.SimNode;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Agenda;
-import dev.weir.chaos.sim.world.Chance;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.kernel.Agenda;
+import dev.weir.chaos.sim.kernel.Chance;
 import dev.weir.chaos.workload.Crowd;
 import dev.weir.topology.ChannelId;
 import java.util.List;

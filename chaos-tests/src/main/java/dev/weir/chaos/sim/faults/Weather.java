@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Host;
-import dev.weir.chaos.sim.world.Link;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.Link;
 import java.util.ArrayList;
 import java.util.List;
 

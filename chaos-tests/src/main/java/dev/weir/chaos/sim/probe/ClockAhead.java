@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.sim.stage.SimClient;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.sim.cluster.SimClient;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.MessageId;

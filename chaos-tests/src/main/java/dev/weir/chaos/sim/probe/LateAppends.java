@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.observed.Inventory;
-import dev.weir.chaos.observed.Maximum;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.sim.stage.Stage;
+import dev.weir.chaos.evidence.Inventory;
+import dev.weir.chaos.evidence.Maximum;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.sim.cluster.Stage;
 import dev.weir.client.Channel;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Append;

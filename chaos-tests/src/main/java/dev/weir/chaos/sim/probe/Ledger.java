@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.probe;
 
+import dev.weir.chaos.evidence.Inventory;
 import dev.weir.chaos.history.Coverage;
-import dev.weir.chaos.observed.Inventory;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;

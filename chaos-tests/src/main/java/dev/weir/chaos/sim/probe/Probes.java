@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.probe;
 
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.stage.Trait;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.cluster.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

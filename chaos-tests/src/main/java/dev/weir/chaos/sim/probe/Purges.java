@@ -1,9 +1,9 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.observed.Observations;
-import dev.weir.chaos.observed.Period;
-import dev.weir.chaos.sim.stage.Stage;
-import dev.weir.chaos.sim.world.Host;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.kernel.Host;
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Small extra loads, each enabled by a {@linkplain dev.weir.chaos.sim.stage.Trait trait}. They use
- * their own channels and clients to measure what the history omits, such as id drift and
+ * Small extra loads, each enabled by a {@linkplain dev.weir.chaos.sim.cluster.Trait trait}. They
+ * use their own channels and clients to measure what the history omits, such as id drift and
  * coalescing.
  *
  * <p>Start at {@link dev.weir.chaos.sim.probe.Probes}. Single-threaded and non-blocking.

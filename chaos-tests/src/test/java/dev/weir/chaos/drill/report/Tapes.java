@@ -2,6 +2,7 @@ package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.SessionChecker;
 import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.chaos.evidence.Evidence;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
@@ -9,7 +10,6 @@ import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.history.Span;
 import dev.weir.chaos.history.Terms;
 import dev.weir.chaos.history.Told;
-import dev.weir.chaos.observed.Evidence;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;

@@ -2,10 +2,10 @@ package dev.weir.chaos.sim.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.sim.world.Agenda;
-import dev.weir.chaos.sim.world.Host;
-import dev.weir.chaos.sim.world.Network;
-import dev.weir.chaos.sim.world.Trace;
+import dev.weir.chaos.sim.kernel.Agenda;
+import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.Network;
+import dev.weir.chaos.sim.kernel.Trace;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.zoo;
 
+import dev.weir.chaos.evidence.Breach;
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.observed.Breach;
 import dev.weir.chaos.sim.SimPlan;
 import dev.weir.chaos.sim.SimResult;
 import dev.weir.chaos.sim.Simulation;

@@ -122,7 +122,7 @@ final class FenceBugs {
                 "I3",
                 "I20")
             .in(
-                NODE + "durability.EveryRegion",
+                NODE + "failover.EveryRegion",
                 "pass",
                 callGoesTo("Call.kept", Saboteur.class, "keptInOne")));
   }

@@ -1,0 +1,282 @@
+package dev.weir.chaos.runs;
+
+import dev.weir.chaos.checker.CheckerSettings;
+import dev.weir.chaos.checker.Checkers;
+import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.cluster.Patience;
+import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.Evidence;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.Recovery;
+import dev.weir.chaos.evidence.Storm;
+import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.history.Stretch;
+import dev.weir.chaos.nemesis.TwoRegions;
+import dev.weir.chaos.nemesis.faults.Harm;
+import dev.weir.chaos.nemesis.faults.Nemesis;
+import dev.weir.chaos.nemesis.faults.Scene;
+import dev.weir.chaos.workload.Crowd;
+import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.workload.Pacing;
+import dev.weir.chaos.workload.SessionLoad;
+import dev.weir.chaos.workload.SessionLoadConfig;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ForkJoinPool;
+
+/**
+ * One run of a fault schedule.
+ *
+ * <pre>
+ *   start load ─► baseline ─► faults ─► heal ─► recovery ─► stop load ─► read all ─► check
+ * </pre>
+ */
+final class ChaosRun implements AutoCloseable {
+
+  private static final int SESSIONS = 28;
+  private static final long OPERATIONS = 10_000_000;
+  private static final long CHANNELS_OF_A_RUN = 1_000_000;
+  private static final Duration CALM = Duration.ofSeconds(4);
+  private static final Duration CALM_LIMIT = Duration.ofSeconds(30);
+
+  /** Time allowed for recovery. */
+  private static final Duration RECOVERY = Duration.ofSeconds(30);
+
+  private static final Duration WELL = Duration.ofSeconds(4);
+  private static final Duration LOOK = Duration.ofMillis(500);
+
+  /** Share of the baseline throughput that counts as recovered. */
+  private static final double AS_MUCH = 0.9;
+
+  private static final double MOST_AWAY = 0.02;
+
+  /** Clock skew that the checkers tolerate in runs with clock faults. */
+  private static final Duration MOST_SKEW = Duration.ofMinutes(1);
+
+  private static final int LEAST_OPERATIONS = 1_500;
+  private static final int LEAST_SAMPLES = 300;
+
+  private final Testbed testbed;
+  private final Schedule schedule;
+  private final TwoRegions regions;
+  private final Ticker ticker;
+  private final WeirClient eu;
+  private final WeirClient us;
+  private final SessionLoad load;
+  private final Lookout lookout;
+  private final Standstills standstills;
+  private final long firstChannel;
+  private final Observations observations = new Observations();
+  private final List<String> invalid = new ArrayList<>();
+  private final List<Breach> breaches = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+  private long faultNanos;
+  private boolean stopped;
+
+  /**
+   * Prepares a run.
+   *
+   * @param number unique within the testbed
+   */
+  ChaosRun(Testbed testbed, Schedule schedule, int number) {
+    this.testbed = testbed;
+    this.schedule = schedule;
+    this.regions = testbed.regions();
+    this.ticker = testbed.ticker();
+    this.firstChannel = CHANNELS_OF_A_RUN * number;
+    this.eu = regions.client(regions.eu());
+    this.us = regions.client(regions.us());
+    this.load =
+        new SessionLoad(
+            List.of(new Home(regions.eu().number(), eu), new Home(regions.us().number(), us)),
+            new SessionLoadConfig(
+                SESSIONS,
+                OPERATIONS,
+                firstChannel,
+                schedule.workload().channels(),
+                schedule.seed(),
+                schedule.workload().habits()),
+            ticker,
+            new Spells(schedule.seed(), Pacing.on(ForkJoinPool.commonPool())));
+    this.lookout = new Lookout(regions.nodes(), ticker);
+    this.standstills = new Standstills(ticker);
+  }
+
+  Finding run() throws InterruptedException {
+    load.start();
+    Stretch calm = awaitCalm();
+    long calmUntil = ticker.nanos();
+    faultNanos = calmUntil;
+    Period before = new Period(calmUntil - CALM.toNanos(), calmUntil);
+    Crowd crowd = new Crowd(firstChannel, schedule.workload().channels(), ticker, (_, _) -> {});
+    Nemesis nemesis =
+        new Nemesis(
+            schedule.faults(), new Scene(regions, testbed.instruments(), eu, crowd, ticker));
+    nemesis.run();
+    long healed = ticker.nanos();
+    notes.addAll(new Agreements(regions, ticker).await(observations));
+    awaitWell(healed, calm);
+    long well = ticker.nanos();
+    Patience.pass(WELL, ticker);
+    long ended = ticker.nanos();
+    stopped = true;
+    RecordedHistory history = load.stop();
+    Aftermath aftermath = new Aftermath(regions, ticker, firstChannel);
+    observations.recovered(
+        new Recovery(
+            before,
+            healed,
+            Duration.ofNanos(well - healed),
+            ended,
+            Spells.TOGETHER,
+            aftermath.queues()));
+    breaches.addAll(aftermath.sweep(schedule.workload().channels(), history, observations));
+    lookout.tell(observations, storms(nemesis));
+    tellOfStorms(nemesis, before);
+    notes.add("callers stood still for %d ms at most".formatted(standstills.longestMillis()));
+    new EpochLog(regions.cluster(), regions.nodes()).tell(observations);
+    if (nemesis.harms().size() == 1) {
+      Spared.tell(nemesis.harms().getFirst(), schedule.workload().channels(), observations);
+    }
+    notes.add(
+        "%.1f s of faults, well again after %.1f s, %.1f s in all"
+            .formatted(
+                (healed - calmUntil) / 1e9,
+                (well - healed) / 1e9,
+                (ticker.nanos() - calmUntil) / 1e9));
+    notes.add("meanwhile: " + Stretch.of(history, calmUntil, healed, _ -> true));
+    notes.add("crowd: %d asked, %d refused".formatted(crowd.asked(), crowd.refused()));
+    crowd.defects().forEach(each -> breaches.add(new Breach("I13", each)));
+    return conclude(nemesis, history);
+  }
+
+  /** Returns the period of a storm, if that is the run's only fault. */
+  private static List<Period> storms(Nemesis nemesis) {
+    return nemesis.harms().size() == 1
+        ? nemesis.harms().stream()
+            .filter(harm -> harm.hotChannel().isPresent())
+            .flatMap(harm -> harm.period().stream())
+            .toList()
+        : List.of();
+  }
+
+  private void tellOfStorms(Nemesis nemesis, Period before) {
+    for (Period storm : storms(nemesis)) {
+      long hot = nemesis.harms().getFirst().hotChannel().orElseThrow().value() - firstChannel;
+      observations.stormed(new Storm((int) hot, before, storm));
+    }
+  }
+
+  RecordedHistory history() {
+    return load.history();
+  }
+
+  /** When the schedule began. */
+  long faultNanos() {
+    return faultNanos;
+  }
+
+  /** Waits for a baseline period without failures. A timeout makes the run invalid. */
+  private Stretch awaitCalm() {
+    long begun = ticker.nanos();
+    Patience.pass(CALM, ticker);
+    boolean isCalm =
+        Patience.holdsWithin(
+            CALM_LIMIT,
+            () -> {
+              Patience.pass(LOOK, ticker);
+              return lately(CALM).failed() == 0 && isHome();
+            },
+            ticker);
+    Stretch calm = lately(CALM);
+    if (!isCalm) {
+      invalid.add("never calm before the faults: " + calm);
+    }
+    notes.add("calm after %.1f s: %s".formatted((ticker.nanos() - begun) / 1e9, calm));
+    return calm;
+  }
+
+  private Stretch lately(Duration time) {
+    long now = ticker.nanos();
+    return Stretch.of(load.history(), now - time.toNanos(), now, _ -> true);
+  }
+
+  /** Whether nearly all requests are served by their home region. */
+  private boolean isHome() {
+    long now = ticker.nanos();
+    return Stretch.of(load.history(), now - CALM.toNanos() / 2, now, Stretch::needsOneRegion)
+            .awayShare()
+        <= MOST_AWAY;
+  }
+
+  /** Waits until failures stop and throughput is back. A timeout violates I12. */
+  private void awaitWell(long healed, Stretch calm) {
+    Duration left = RECOVERY.minusNanos(ticker.nanos() - healed);
+    double least = AS_MUCH * calm.answered() / CALM.toNanos() * WELL.toNanos() / 2;
+    boolean isWell =
+        Patience.holdsWithin(
+            left,
+            () -> {
+              Patience.pass(LOOK, ticker);
+              Stretch now = lately(WELL.dividedBy(2));
+              return now.failed() == 0 && now.answered() >= least && isHome();
+            },
+            ticker);
+    if (!isWell) {
+      breaches.add(
+          new Breach(
+              "I12",
+              "not well %d s after all was healed: %s"
+                  .formatted(RECOVERY.toSeconds(), lately(WELL))));
+    }
+  }
+
+  private Finding conclude(Nemesis nemesis, RecordedHistory history) {
+    Map<String, List<Evidence>> evidence = new LinkedHashMap<>();
+    for (Harm harm : nemesis.harms()) {
+      evidence.put(harm.fault().number(), harm.evidence());
+      breaches.addAll(harm.breaches());
+      if (!harm.hasFired()) {
+        invalid.add(harm.fault().number() + " did not fire as planned");
+      }
+    }
+    if (history.size() < LEAST_OPERATIONS) {
+      invalid.add("only %d operations".formatted(history.size()));
+    }
+    Verdict verdict = Checkers.all(history, observations, settings());
+    verdict
+        .violations()
+        .forEach(each -> breaches.add(new Breach(each.invariant().number(), each.toString())));
+    load.examples().forEach((code, said) -> notes.add("the first %s: %s".formatted(code, said)));
+    notes.add(
+        "%d operations, failures %s; %s"
+            .formatted(history.size(), load.failuresByCode(), verdict.seen()));
+    notes.add("not judged: " + verdict.unjudged());
+    return new Finding(schedule, invalid, breaches, evidence, notes);
+  }
+
+  private CheckerSettings settings() {
+    CheckerSettings settings = CheckerSettings.ofSeveralRegions().withLeastSamples(LEAST_SAMPLES);
+    boolean clocks =
+        schedule.faults().stream().anyMatch(planned -> planned.fault() == Fault.CLOCKS);
+    return clocks ? settings.skewed(MOST_SKEW) : settings;
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    if (!stopped) {
+      load.stop();
+    }
+    lookout.close();
+    standstills.close();
+    eu.close();
+    us.close();
+  }
+}

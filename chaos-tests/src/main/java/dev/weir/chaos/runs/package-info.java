@@ -1,0 +1,11 @@
+/**
+ * Chaos runs against real processes: apply load, inject scheduled faults, verify that they fired,
+ * and check the history.
+ *
+ * <p>Start at {@link dev.weir.chaos.runs.Testbed}, then {@link dev.weir.chaos.runs.ChaosRun};
+ * {@link dev.weir.chaos.runs.Schedules} lists the runs. Methods block and are not thread-safe.
+ */
+@NullMarked
+package dev.weir.chaos.runs;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package dev.weir.chaos.sim.kernel;
+
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** Simulates one thread of a host. Tasks run in order, each after a small random delay. */
+public final class Turns extends AbstractExecutorService implements ScheduledExecutorService {
+
+  /** The maximum scheduling delay. */
+  private static final int LONGEST_NANOS = 20_000;
+
+  private final Host host;
+  private final Agenda agenda;
+  private final RandomGenerator random;
+  private final Consumer<Throwable> failures;
+  private long lastNanos;
+  private boolean shutdown;
+
+  /**
+   * Creates an executor.
+   *
+   * @param failures receives exceptions thrown by scheduled tasks
+   */
+  public Turns(Host host, Agenda agenda, RandomGenerator random, Consumer<Throwable> failures) {
+    this.host = host;
+    this.agenda = agenda;
+    this.random = random;
+    this.failures = failures;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    if (shutdown) {
+      throw new RejectedExecutionException(host + " has shut this thread down");
+    }
+    // Keeps the order of submission.
+    lastNanos = Math.max(lastNanos, agenda.nanos() + random.nextInt(LONGEST_NANOS));
+    host.after(
+        lastNanos - agenda.nanos(),
+        () -> {
+          if (!shutdown) {
+            task.run();
+          }
+        });
+  }
+
+  @Override
+  public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+    return plan(
+        new PlannedTask<>(
+            () -> {
+              task.run();
+              return true;
+            },
+            agenda,
+            0,
+            false),
+        unit.toNanos(delay));
+  }
+
+  @Override
+  public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
+    return plan(new PlannedTask<>(task, agenda, 0, false), unit.toNanos(delay));
+  }
+
+  @Override
+  public ScheduledFuture<?> scheduleAtFixedRate(
+      Runnable task, long initialDelay, long period, TimeUnit unit) {
+    return plan(repeating(task, unit.toNanos(period), true), unit.toNanos(initialDelay));
+  }
+
+  @Override
+  public ScheduledFuture<?> scheduleWithFixedDelay(
+      Runnable task, long initialDelay, long delay, TimeUnit unit) {
+    return plan(repeating(task, unit.toNanos(delay), false), unit.toNanos(initialDelay));
+  }
+
+  private PlannedTask<Boolean> repeating(Runnable task, long periodNanos, boolean fixedRate) {
+    return new PlannedTask<>(
+        () -> {
+          task.run();
+          return true;
+        },
+        agenda,
+        periodNanos,
+        fixedRate);
+  }
+
+  private <V> PlannedTask<V> plan(PlannedTask<V> task, long delayNanos) {
+    if (shutdown) {
+      throw new RejectedExecutionException(host + " has shut this thread down");
+    }
+    task.dueIn(delayNanos);
+    task.appointment(host.timer(delayNanos, () -> due(task)));
+    return task;
+  }
+
+  private void due(PlannedTask<?> task) {
+    if (shutdown) {
+      return;
+    }
+    long again = task.run(failures);
+    if (again >= 0) {
+      task.appointment(host.timer(again, () -> due(task)));
+    }
+  }
+
+  @Override
+  public void shutdown() {
+    shutdown = true;
+  }
+
+  @Override
+  public List<Runnable> shutdownNow() {
+    shutdown = true;
+    return List.of();
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return shutdown;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return shutdown;
+  }
+
+  /** Returns at once, because no other task can be running. */
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) {
+    return shutdown;
+  }
+}

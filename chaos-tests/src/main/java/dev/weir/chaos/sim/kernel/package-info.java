@@ -1,0 +1,9 @@
+/**
+ * The simulation kernel: virtual time, hosts and the network.
+ *
+ * <p>Start at {@link dev.weir.chaos.sim.kernel.Agenda}. Single-threaded and non-blocking.
+ */
+@NullMarked
+package dev.weir.chaos.sim.kernel;
+
+import org.jspecify.annotations.NullMarked;

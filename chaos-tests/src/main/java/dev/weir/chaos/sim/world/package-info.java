@@ -1,9 +1,0 @@
-/**
- * The simulation kernel: virtual time, hosts and the network.
- *
- * <p>Start at {@link dev.weir.chaos.sim.world.Agenda}. Single-threaded and non-blocking.
- */
-@NullMarked
-package dev.weir.chaos.sim.world;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package dev.weir.chaos.runs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.mutation.MutantLoader;
+import dev.weir.chaos.sim.zoo.Bug;
+import dev.weir.chaos.sim.zoo.Zoo;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that chaos runs detect bugs planted in the nodes. */
+@Tag("long")
+@Tag("chaos")
+@Tag("longest")
+class PlantedBugsIT {
+
+  /** Each schedule passes without the planted bug. */
+  @ParameterizedTest
+  @CsvSource({
+    "fence-off, F21:0",
+    "breaker-never-opens, F23:0",
+    "budget-ignored, F22+F28:0",
+    "never-shares, F27:0",
+  })
+  void wrongNodes_areCaught(String name, String schedule, @TempDir Path directory)
+      throws Exception {
+    Bug bug = Zoo.named(name);
+    Path classes = directory.resolve("classes");
+    new MutantLoader(PlantedBugsIT.class.getClassLoader(), bug.mutations()).writeTo(classes);
+    try (Testbed testbed =
+        Testbed.start(
+            Optional.of(classes),
+            directory.resolve("cluster"),
+            ChaosIT.RECORDS.resolve(name),
+            System::nanoTime,
+            step -> {})) {
+      Finding finding = testbed.run(Schedules.named(schedule).getFirst());
+      System.out.println(finding.told());
+      List<String> broken = finding.breaches().stream().map(Breach::invariant).toList();
+      assertThat(finding.verdict()).isEqualTo(Finding.Verdict.VIOLATED);
+      assertThat(broken).containsAnyElementsOf(bug.expected());
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.weir.node.auth;
+
+import dev.weir.topology.ChannelId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A set of channels, such as one tenant's. The text form is a comma-separated list like {@code
+ * 42,1000..1999}, or {@code *} for all channels.
+ *
+ * @param stretches at most {@value #MAX}
+ */
+public record ChannelScope(List<Stretch> stretches) {
+
+  /** The number of intervals that fit into an access token. */
+  public static final int MAX = 64;
+
+  public static final ChannelScope ALL =
+      new ChannelScope(List.of(new Stretch(Long.MIN_VALUE, Long.MAX_VALUE)));
+
+  private static final String EVERY = "*";
+  private static final Pattern STRETCH = Pattern.compile("(-?\\d{1,19})(?:\\.\\.(-?\\d{1,19}))?");
+
+  /** Consecutive channel ids, both ends inclusive. */
+  public record Stretch(long first, long last) {
+
+    public Stretch {
+      if (first > last) {
+        throw new IllegalArgumentException("%d..%d ends before it begins".formatted(first, last));
+      }
+    }
+
+    boolean holds(long channel) {
+      return first <= channel && channel <= last;
+    }
+
+    @Override
+    public String toString() {
+      return first == last ? Long.toString(first) : first + ".." + last;
+    }
+  }
+
+  public ChannelScope {
+    stretches = List.copyOf(stretches);
+    if (stretches.size() > MAX) {
+      throw new IllegalArgumentException(
+          "%d stretches of channels, at most %d".formatted(stretches.size(), MAX));
+    }
+  }
+
+  /**
+   * Parses the output of {@link #toString}.
+   *
+   * @throws IllegalArgumentException naming the invalid part
+   */
+  public static ChannelScope parse(String text) {
+    if (text.equals(EVERY)) {
+      return ALL;
+    }
+    return new ChannelScope(
+        Arrays.stream(text.split(","))
+            .map(String::strip)
+            .filter(part -> !part.isEmpty())
+            .map(ChannelScope::stretch)
+            .toList());
+  }
+
+  private static Stretch stretch(String text) {
+    Matcher matcher = STRETCH.matcher(text);
+    if (!matcher.matches()) {
+      throw new IllegalArgumentException(
+          "'%s' is not channels: say 42, 1000..1999 or *".formatted(text));
+    }
+    long first = Long.parseLong(matcher.group(1));
+    String last = matcher.group(2);
+    return new Stretch(first, last == null ? first : Long.parseLong(last));
+  }
+
+  public boolean holds(ChannelId channel) {
+    return stretches.stream().anyMatch(stretch -> stretch.holds(channel.value()));
+  }
+
+  @Override
+  public String toString() {
+    return equals(ALL)
+        ? EVERY
+        : stretches.stream().map(Stretch::toString).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,88 @@
+package dev.weir.node.embedded;
+
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restarts a database member that has exited, as soon as its disk has free space.
+ *
+ * <p>A full disk is the usual cause: Cassandra stops after a failed write to its commit log.
+ */
+public final class DatabaseRestarter implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestarter.class);
+  private static final long LOOK_MILLIS = 1_000;
+  private static final long STOP_SECONDS = 30;
+
+  /** The maximum size of the commit log. */
+  private static final long LEAST_FREE_MEGABYTES = 64;
+
+  private final EmbeddedCassandra database;
+  private final String member;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("database-restarter").factory());
+
+  /** Keeps the same error from being logged each second. */
+  private String said = "";
+
+  private DatabaseRestarter(EmbeddedCassandra database, String member) {
+    this.database = database;
+    this.member = member;
+  }
+
+  /** Starts watching a running member. Close the restarter before the database. */
+  public static DatabaseRestarter of(EmbeddedCassandra database, String member) {
+    DatabaseRestarter restarter = new DatabaseRestarter(database, member);
+    var _ =
+        restarter.thread.scheduleWithFixedDelay(
+            restarter::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    return restarter;
+  }
+
+  private void look() {
+    if (database.isRunning(member)) {
+      return;
+    }
+    Path directory = database.spec().directory().resolve(member).toAbsolutePath();
+    long freeMegabytes = directory.toFile().getUsableSpace() >> 20;
+    if (freeMegabytes < LEAST_FREE_MEGABYTES) {
+      say(
+          "the disk of %s is full, so the embedded database has stopped; it starts again when %d MB are free"
+              .formatted(directory, LEAST_FREE_MEGABYTES));
+      return;
+    }
+    say("the embedded database in %s has ended; it is started again".formatted(directory));
+    try {
+      database.restart(member);
+      LOG.warn("the embedded database runs again");
+      said = "";
+    } catch (DatabaseException e) {
+      say("the embedded database does not start: " + e.getMessage());
+    }
+  }
+
+  private void say(String what) {
+    if (!what.equals(said)) {
+      said = what;
+      LOG.error(what);
+    }
+  }
+
+  /** Also interrupts a restart in progress. */
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    try {
+      if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+        LOG.warn("the embedded database is still being started");
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

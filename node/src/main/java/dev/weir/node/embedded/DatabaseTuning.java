@@ -1,0 +1,59 @@
+package dev.weir.node.embedded;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Sizes, limits and settings that apply to every member of an embedded database.
+ *
+ * @param heapMegabytes each member's heap limit, 256 to 31,000; a JVM takes about 60 MB on top
+ * @param fullCompiler enables the optimising compiler, for benchmarks: slower starts, but higher
+ *     and steadier throughput
+ * @param startLimit the start fails if the cluster is not ready within this time
+ * @param stopLimit a member is killed if its graceful stop takes longer
+ * @param yaml overrides for cassandra.yaml, with values in YAML syntax; an empty value removes the
+ *     entry
+ */
+public record DatabaseTuning(
+    int heapMegabytes,
+    boolean fullCompiler,
+    Duration startLimit,
+    Duration stopLimit,
+    Map<String, String> yaml) {
+  /** Small and quick to start, for the demo, the drills and the tests. */
+  public static final DatabaseTuning DEFAULT =
+      new DatabaseTuning(384, false, Duration.ofMinutes(3), Duration.ofSeconds(20), Map.of());
+
+  public DatabaseTuning {
+    if (heapMegabytes < 256 || heapMegabytes > 31_000) {
+      throw new IllegalArgumentException("the heap must be 256 to 31000 MB; got " + heapMegabytes);
+    }
+    requirePositive("start limit", startLimit);
+    requirePositive("stop limit", stopLimit);
+    yaml = Map.copyOf(yaml);
+  }
+
+  /** Returns a copy with the optimising compiler and this heap. */
+  public DatabaseTuning forBenchmarks(int heapMegabytes) {
+    return new DatabaseTuning(heapMegabytes, true, startLimit, stopLimit, yaml);
+  }
+
+  /** Returns a copy with one more override for cassandra.yaml. */
+  public DatabaseTuning withYaml(String key, String value) {
+    var more = new LinkedHashMap<>(yaml);
+    more.put(key, value);
+    return new DatabaseTuning(heapMegabytes, fullCompiler, startLimit, stopLimit, more);
+  }
+
+  public DatabaseTuning withStartLimit(Duration limit) {
+    return new DatabaseTuning(heapMegabytes, fullCompiler, limit, stopLimit, yaml);
+  }
+
+  private static void requirePositive(String what, Duration duration) {
+    if (!duration.isPositive()) {
+      throw new IllegalArgumentException(
+          "the %s must be positive; got %s".formatted(what, duration));
+    }
+  }
+}

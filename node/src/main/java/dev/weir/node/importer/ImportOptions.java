@@ -1,0 +1,64 @@
+package dev.weir.node.importer;
+
+import java.nio.file.Path;
+
+/**
+ * Tuning options of an import.
+ *
+ * @param concurrency requests in flight, 1 to {@value #MAX_CONCURRENCY}
+ * @param windowLines the maximum lines per checkpoint, at least 1; a window of few channels ends at
+ *     a tenth of it
+ * @param sortBytes the size of the in-memory sort buffer, at least 1
+ * @param tempDirectory holds the messages that exceed {@code sortBytes}
+ */
+public record ImportOptions(
+    int concurrency, int windowLines, int sortBytes, Path tempDirectory, Patience patience) {
+
+  /** The default of {@link #concurrency}. */
+  public static final int CONCURRENCY = 8;
+
+  public static final int MAX_CONCURRENCY = 1_024;
+
+  private static final int WINDOW_LINES = 20_000;
+  private static final int SORT_BYTES = 16 * 1024 * 1024;
+
+  public static final ImportOptions DEFAULT =
+      new ImportOptions(
+          CONCURRENCY,
+          WINDOW_LINES,
+          SORT_BYTES,
+          Path.of(System.getProperty("java.io.tmpdir")),
+          Patience.DEFAULT);
+
+  public ImportOptions {
+    if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
+      throw new IllegalArgumentException(
+          "concurrency %d is not within 1..%d".formatted(concurrency, MAX_CONCURRENCY));
+    }
+    if (windowLines < 1 || sortBytes < 1) {
+      throw new IllegalArgumentException(
+          "windows of %d lines, %d bytes to sort: at least one each"
+              .formatted(windowLines, sortBytes));
+    }
+  }
+
+  public ImportOptions withConcurrency(int requests) {
+    return new ImportOptions(requests, windowLines, sortBytes, tempDirectory, patience);
+  }
+
+  public ImportOptions withWindowLines(int lines) {
+    return new ImportOptions(concurrency, lines, sortBytes, tempDirectory, patience);
+  }
+
+  public ImportOptions withSortBytes(int max) {
+    return new ImportOptions(concurrency, windowLines, max, tempDirectory, patience);
+  }
+
+  public ImportOptions withPatience(Patience other) {
+    return new ImportOptions(concurrency, windowLines, sortBytes, tempDirectory, other);
+  }
+
+  public ImportOptions withTempDirectory(Path directory) {
+    return new ImportOptions(concurrency, windowLines, sortBytes, directory, patience);
+  }
+}

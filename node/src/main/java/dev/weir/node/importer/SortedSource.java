@@ -1,0 +1,143 @@
+package dev.weir.node.importer;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.WeirException;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** All entries of a source, sorted by channel and time. For one thread. */
+final class SortedSource implements Source.Sink, AutoCloseable {
+
+  private static final int PROGRESS_ENTRIES = 1_024;
+
+  private final ImportOptions options;
+  private final ImportListener listener;
+  private final BooleanSupplier stopping;
+  private final ExternalSort sort;
+  private final Remarks remarks = new Remarks();
+  private final CRC32C checksum = new CRC32C();
+  private @Nullable ReplyIndex replies;
+  private long entries;
+  private long rejected;
+  private long sourceIds;
+  private long lastLine;
+  private boolean hasReplies;
+
+  SortedSource(ImportOptions options, ImportListener listener, BooleanSupplier stopping) {
+    this.options = options;
+    this.listener = listener;
+    this.stopping = stopping;
+    this.sort = new ExternalSort(options.tempDirectory(), options.sortBytes());
+  }
+
+  /**
+   * Reads the source to its end, or until the import stops. Blocks.
+   *
+   * @return the failure, if the source could only be read in part
+   */
+  Optional<WeirException> load(Source source) {
+    Optional<WeirException> failure = Optional.empty();
+    try {
+      source.read(this);
+    } catch (CancellationException _) {
+      return failure;
+    } catch (IOException e) {
+      String where = lastLine == 0 ? "" : " behind line %,d".formatted(lastLine);
+      String text = "cannot read %s%s: %s".formatted(source.name(), where, e.getMessage());
+      ErrorCode code =
+          e instanceof Source.Malformed ? ErrorCode.FILE_FORMAT_UNKNOWN : ErrorCode.FILE_UNREADABLE;
+      failure = Optional.of(new WeirException(code, text, e));
+    }
+    if (hasReplies && sourceIds > 0) {
+      indexSourceIds();
+    }
+    listener.sorted(entries);
+    return failure;
+  }
+
+  /** Needs a separate pass, because a reply may sort before its parent. */
+  private void indexSourceIds() {
+    ReplyIndex index = new ReplyIndex(options.tempDirectory(), sourceIds);
+    replies = index;
+    Numbering numbering = new Numbering();
+    for (Iterator<byte[]> all = sort.iterator(); all.hasNext() && !stopping.getAsBoolean(); ) {
+      Entry entry = EntryCodec.decode(all.next());
+      if (numbering.next(entry) instanceof Numbering.Numbered numbered
+          && !entry.sourceId().isEmpty()) {
+        index.putIfAbsent(entry.channel(), entry.sourceId(), numbered.id());
+      }
+    }
+  }
+
+  @Override
+  public void accept(Entry entry) {
+    byte[] encoded = EntryCodec.encode(entry, entries++);
+    checksum.update(encoded);
+    sort.add(encoded);
+    sourceIds += entry.sourceId().isEmpty() ? 0 : 1;
+    hasReplies |= !entry.sourceReplyTo().isEmpty();
+    advance(entry.location());
+  }
+
+  @Override
+  public void reject(Location location, String reason) {
+    rejected++;
+    listener.rejected(location, reason);
+    advance(location);
+  }
+
+  private void advance(Location location) {
+    lastLine = location.file().isEmpty() ? location.line() : 0;
+    if (stopping.getAsBoolean()) {
+      throw new CancellationException();
+    }
+    if ((entries + rejected) % PROGRESS_ENTRIES == 0) {
+      listener.reading();
+    }
+  }
+
+  @Override
+  public Remarks remarks() {
+    return remarks;
+  }
+
+  /** The entries, as {@link EntryCodec} writes them. */
+  Iterator<byte[]> entries() {
+    return sort.iterator();
+  }
+
+  /** The id of a reply's parent, if the source contains it. */
+  Optional<MessageId> parent(Entry reply) {
+    return replies == null ? Optional.empty() : replies.get(reply.channel(), reply.sourceReplyTo());
+  }
+
+  /** Changes with the content, and with options that affect how it is parsed. */
+  String fingerprint() {
+    return "%d entries, CRC %x".formatted(entries, checksum.getValue());
+  }
+
+  /** The number of lines rejected while reading. */
+  long rejected() {
+    return rejected;
+  }
+
+  /** The last line that was read; 0 for a folder or an archive. */
+  long lastLine() {
+    return lastLine;
+  }
+
+  @Override
+  public void close() {
+    try (sort) {
+      if (replies != null) {
+        replies.close();
+      }
+    }
+  }
+}

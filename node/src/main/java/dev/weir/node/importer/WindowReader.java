@@ -1,0 +1,132 @@
+package dev.weir.node.importer;
+
+import dev.weir.messages.Body;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Payload;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Iterator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Turns sorted entries into messages, and cuts them into windows. For one thread. */
+final class WindowReader {
+
+  private static final long MAX_BYTES = 4L * 1024 * 1024;
+
+  /** A window ends early once it averages this many messages per channel. */
+  private static final int ENOUGH_PER_CHANNEL = 64;
+
+  /** A window never ends early before it is {@code 1 / EARLIEST_END} full. */
+  private static final int EARLIEST_END = 10;
+
+  private final SortedSource source;
+  private final Iterator<byte[]> entries;
+  private final Numbering numbering = new Numbering();
+  private @Nullable TrackedChannel channel;
+  private long channels;
+  private long read;
+  private long unmoved;
+
+  WindowReader(SortedSource source) {
+    this.source = source;
+    this.entries = source.entries();
+  }
+
+  boolean hasNext() {
+    return entries.hasNext();
+  }
+
+  /** The next entries, up to a number and a size. */
+  Window next(long maxEntries) {
+    Window window = new Window();
+    while (!isFull(window, maxEntries) && entries.hasNext()) {
+      byte[] encoded = entries.next();
+      if (unmoved == read && EntryCodec.ordinal(encoded) == read) {
+        unmoved++;
+      }
+      read++;
+      window.count(encoded.length);
+      add(window, EntryCodec.decode(encoded));
+    }
+    // A kept id may differ a little from the time that its entry is sorted by.
+    window.batches().forEach(batch -> batch.messages().sort(Pending.BY_ID));
+    return window;
+  }
+
+  /** The channels seen so far. */
+  long channels() {
+    return channels;
+  }
+
+  /** How many leading entries of the source the sort left in their place. */
+  long unmoved() {
+    return unmoved;
+  }
+
+  private void add(Window window, Entry entry) {
+    switch (numbering.next(entry)) {
+      case Numbering.Numbered(MessageId id, Optional<MessageId> alias) -> {
+        Message message = new Message(id, entry.author(), body(entry), editedAt(entry, id));
+        window.add(
+            channel(entry), new Pending(entry.location(), message, entry.id().isPresent(), alias));
+      }
+      case Numbering.Repeated(MessageId id) -> {
+        source.remarks().lose("repetitions of an id");
+        Optional<Instant> edited = editedAt(entry, id);
+        if (edited.isPresent()) {
+          window.update(entry.channel(), new Message(id, entry.author(), body(entry), edited));
+        }
+      }
+      case Numbering.Reserved() -> {}
+      case Numbering.Refused(String reason) -> window.reject(entry.location(), reason);
+    }
+  }
+
+  private TrackedChannel channel(Entry entry) {
+    if (channel == null || !channel.id().equals(entry.channel())) {
+      channel = new TrackedChannel(entry.channel(), entry.channelName());
+      channels++;
+    }
+    return channel;
+  }
+
+  private Body body(Entry entry) {
+    if (entry.sourceReplyTo().isEmpty()) {
+      return entry.body();
+    }
+    Optional<MessageId> parent = source.parent(entry);
+    if (parent.isEmpty()) {
+      source.remarks().lose("links of replies to messages outside the source");
+      return entry.body();
+    }
+    String json = new String(entry.body().payload().toBytes(), StandardCharsets.UTF_8);
+    String linked =
+        json.substring(0, json.length() - 1) + ",\"reply_to\":\"" + parent.get() + "\"}";
+    return new Body(entry.body().content(), Payload.of(linked.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private Optional<Instant> editedAt(Entry entry, MessageId id) {
+    if (entry.editedMicros().isEmpty()) {
+      return Optional.empty();
+    }
+    long micros = entry.editedMicros().getAsLong();
+    if (micros <= id.unixMicros()) {
+      source.remarks().assume("an edit that is not later than its message follows it by 1 µs");
+      micros = id.unixMicros() + 1;
+    }
+    return Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+  }
+
+  private static boolean isFull(Window window, long maxEntries) {
+    long channels = window.batches().size();
+    boolean isEnough =
+        window.lines() * EARLIEST_END >= maxEntries
+            && window.messages() >= channels * ENOUGH_PER_CHANNEL;
+    return window.lines() >= maxEntries
+        || window.bytes() >= MAX_BYTES
+        || (channels > 0 && isEnough);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.weir.node.store.netty;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.connection.ReconnectionPolicy.ReconnectionSchedule;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class ReconnectionsTest {
+
+  private final AtomicInteger lookedUp = new AtomicInteger();
+  private final Reconnections reconnections =
+      new Reconnections(new SplittableRandom(1), lookedUp::incrementAndGet);
+
+  @Test
+  void controlConnection_isTriedTwiceASecond_withFreshAddresses() {
+    ReconnectionSchedule schedule = reconnections.newControlConnectionSchedule(false);
+    for (int i = 0; i < 100; i++) {
+      assertThat(schedule.nextDelay())
+          .isBetween(Reconnections.FIRST.dividedBy(2), Reconnections.FIRST);
+    }
+    assertThat(lookedUp).hasValue(100);
+  }
+
+  @Test
+  void otherConnections_areTriedEverMoreRarely_atRandom() {
+    Set<Duration> last = new HashSet<>();
+    for (int i = 0; i < 10; i++) {
+      last.add(afterTenTries(reconnections).nextDelay());
+    }
+    assertThat(last)
+        .hasSize(10)
+        .allSatisfy(delay ->
+            assertThat(delay).isBetween(Reconnections.LONGEST.dividedBy(2), Reconnections.LONGEST));
+  }
+
+  @Test
+  void databaseThatIsBack_isNotWaitedFor() {
+    ReconnectionSchedule schedule = afterTenTries(reconnections);
+    reconnections.databaseIsBack();
+    assertThat(schedule.nextDelay()).isLessThanOrEqualTo(Reconnections.FIRST);
+  }
+
+  private static ReconnectionSchedule afterTenTries(Reconnections reconnections) {
+    ReconnectionSchedule schedule = reconnections.rarer();
+    for (int i = 0; i < 10; i++) {
+      schedule.nextDelay();
+    }
+    return schedule;
+  }
+}
