@@ -20,7 +20,7 @@ record Backoff(Duration min, Duration max, RandomGenerator random) {
    *
    * @param failures consecutive failures, 1 or more
    */
-  long pauseNanos(int failures) {
+  long delayNanos(int failures) {
     int doublings = Math.min(failures - 1, MAX_DOUBLINGS);
     long bound = Math.min(max.toNanos(), min.toNanos() << doublings);
     return random.nextLong(bound + 1);

@@ -100,9 +100,9 @@ public final class Channel {
 
   /** Stores a message and returns its generated id. */
   public MessageId append(long author, Body body) {
-    Call call = write();
-    MessageId name = client.name(call);
-    session.ask(new Append(id, name, author, body), call);
+    Call call = writeCall();
+    MessageId name = client.generateId(call);
+    session.execute(new Append(id, name, author, body), call);
     return name;
   }
 
@@ -117,7 +117,7 @@ public final class Channel {
    * mix.
    */
   public void append(MessageId message, long author, Body body) {
-    session.ask(new Append(id, message, author, body), write());
+    session.execute(new Append(id, message, author, body), writeCall());
   }
 
   /** As {@link #append(long, String)}, without blocking. */
@@ -127,7 +127,7 @@ public final class Channel {
 
   /** As {@link #append(long, Body)}, without blocking. */
   public CompletionStage<MessageId> appendAsync(long author, Body body) {
-    Call call = write();
+    Call call = writeCall();
     return client
         .nameMessage(call)
         .thenCompose(name ->
@@ -143,7 +143,7 @@ public final class Channel {
 
   /** As {@link #append(MessageId, long, Body)}, without blocking. */
   public CompletionStage<Void> appendAsync(MessageId message, long author, Body body) {
-    return asked(() -> session.append(new Append(id, message, author, body), write()))
+    return failInStage(() -> session.append(new Append(id, message, author, body), writeCall()))
         .thenAccept(acknowledged -> {});
   }
 
@@ -154,12 +154,12 @@ public final class Channel {
    *     total
    */
   public void appendAll(List<Message> messages) {
-    session.ask(new AppendAll(id, messages), write());
+    session.execute(new AppendAll(id, messages), writeCall());
   }
 
   /** As {@link #appendAll}, without blocking. */
   public CompletionStage<Void> appendAllAsync(List<Message> messages) {
-    return asked(() -> session.appendAll(new AppendAll(id, messages), write()))
+    return failInStage(() -> session.appendAll(new AppendAll(id, messages), writeCall()))
         .thenAccept(acknowledged -> {});
   }
 
@@ -183,17 +183,17 @@ public final class Channel {
    * @param limit 1 to {@value History#MAX_LIMIT}
    */
   public Page page(Slice slice, int limit) {
-    return session.ask(new History(id, slice, limit), call());
+    return session.execute(new History(id, slice, limit), call());
   }
 
   /** As {@link #page}, without blocking. */
   public CompletionStage<Page> pageAsync(Slice slice, int limit) {
-    return asked(() -> session.history(new History(id, slice, limit), call()));
+    return failInStage(() -> session.history(new History(id, slice, limit), call()));
   }
 
   /** Reads one message; empty if it does not exist or is deleted. */
   public Optional<Message> get(MessageId message) {
-    return session.ask(new Get(id, message), call()).message();
+    return session.execute(new Get(id, message), call()).message();
   }
 
   /** As {@link #get}, without blocking. */
@@ -212,28 +212,30 @@ public final class Channel {
 
   /** Replaces a message's text and payload, in one write and without a read. */
   public void edit(MessageId message, Body body) {
-    session.ask(new Edit(id, message, body, timeAfter(message)), write());
+    session.execute(new Edit(id, message, body, timeAfter(message)), writeCall());
   }
 
   /** As {@link #edit(MessageId, String)}, without blocking. */
   public CompletionStage<Void> editAsync(MessageId message, String text) {
-    return asked(() -> textEdit(message, text).start());
+    return failInStage(() -> textEdit(message, text).start());
   }
 
   /** As {@link #edit(MessageId, Body)}, without blocking. */
   public CompletionStage<Void> editAsync(MessageId message, Body body) {
-    return asked(() -> session.edit(new Edit(id, message, body, timeAfter(message)), write()))
+    return failInStage(
+            () -> session.edit(new Edit(id, message, body, timeAfter(message)), writeCall()))
         .thenAccept(acknowledged -> {});
   }
 
   /** Deletes a message permanently. */
   public void delete(MessageId message) {
-    session.ask(new Delete(id, message, timeAfter(message)), write());
+    session.execute(new Delete(id, message, timeAfter(message)), writeCall());
   }
 
   /** As {@link #delete}, without blocking. */
   public CompletionStage<Void> deleteAsync(MessageId message) {
-    return asked(() -> session.delete(new Delete(id, message, timeAfter(message)), write()))
+    return failInStage(
+            () -> session.delete(new Delete(id, message, timeAfter(message)), writeCall()))
         .thenAccept(acknowledged -> {});
   }
 
@@ -249,7 +251,7 @@ public final class Channel {
 
   /** As {@link #deleteAll}, without blocking. */
   public CompletionStage<Void> deleteAllAsync(List<MessageId> messages) {
-    return asked(() -> deleteBulkAsync(deletionOf(messages)));
+    return failInStage(() -> deleteBulkAsync(deletionOf(messages)));
   }
 
   /**
@@ -272,17 +274,17 @@ public final class Channel {
    *     are safe
    */
   public void deleteBefore(Instant time) {
-    deleteBefore(present(floor(time)));
+    deleteBefore(clampToNow(floor(time)));
   }
 
   /** As {@link #deleteBefore(MessageId)}, without blocking. */
   public CompletionStage<Void> deleteBeforeAsync(MessageId message) {
-    return asked(() -> deleteBulkAsync(deletionBefore(message)));
+    return failInStage(() -> deleteBulkAsync(deletionBefore(message)));
   }
 
   /** As {@link #deleteBefore(Instant)}, without blocking. */
   public CompletionStage<Void> deleteBeforeAsync(Instant time) {
-    return asked(() -> deleteBulkAsync(deletionBefore(present(floor(time)))));
+    return failInStage(() -> deleteBulkAsync(deletionBefore(clampToNow(floor(time)))));
   }
 
   @Override
@@ -295,7 +297,7 @@ public final class Channel {
     return client.call().at(level);
   }
 
-  private Call write() {
+  private Call writeCall() {
     Call call = call();
     return durability.map(call::kept).orElse(call);
   }
@@ -304,7 +306,7 @@ public final class Channel {
     return new TextEdit(
         session,
         new Edit(id, message, Body.of(text), timeAfter(message)),
-        write(),
+        writeCall(),
         client.halfway());
   }
 
@@ -312,13 +314,13 @@ public final class Channel {
     Optional<DeleteBulk> next = Optional.of(first);
     while (next.isPresent()) {
       DeleteBulk step = next.get();
-      next = restOf(step, session.ask(step, write()));
+      next = restOf(step, session.execute(step, writeCall()));
     }
   }
 
   private CompletionStage<Void> deleteBulkAsync(DeleteBulk step) {
     return session
-        .deleteBulk(step, write())
+        .deleteBulk(step, writeCall())
         .thenCompose(progress ->
             restOf(step, progress)
                 .map(this::deleteBulkAsync)
@@ -339,7 +341,7 @@ public final class Channel {
   }
 
   private DeleteBulk deletionBefore(MessageId message) {
-    return new DeleteBulk(id, new DeleteBulk.Before(message), justAfter(message));
+    return new DeleteBulk(id, new DeleteBulk.Before(message), deletionTime(message));
   }
 
   private static MessageId floor(Instant time) {
@@ -352,7 +354,7 @@ public final class Channel {
   }
 
   /** Limits a bound to the corrected time, because this machine's clock may be ahead. */
-  private MessageId present(MessageId bound) {
+  private MessageId clampToNow(MessageId bound) {
     return Collections.min(List.of(bound, MessageId.floor(client.clock().wallMicros() / 1_000)));
   }
 
@@ -360,7 +362,7 @@ public final class Channel {
    * Returns the current time, or the time just after a bound that is slightly ahead. Nodes reject a
    * bound further ahead, because it would delete future messages.
    */
-  private long justAfter(MessageId bound) {
+  private long deletionTime(MessageId bound) {
     long now = client.nextMicros();
     return bound.unixMicros() - now < NEAR_MICROS ? Math.max(now, bound.unixMicros() + 1) : now;
   }
@@ -371,9 +373,9 @@ public final class Channel {
   }
 
   /** Turns a validation error into a failed stage. */
-  private static <T> CompletionStage<T> asked(Supplier<CompletionStage<T>> question) {
+  private static <T> CompletionStage<T> failInStage(Supplier<CompletionStage<T>> operation) {
     try {
-      return question.get();
+      return operation.get();
     } catch (WeirException e) {
       return CompletableFuture.failedStage(e);
     }

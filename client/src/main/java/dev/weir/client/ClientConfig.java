@@ -113,7 +113,7 @@ public record ClientConfig(
           Duration.ofMinutes(10),
           problems);
       checkWithin("connecting.suspectAfter", suspectAfter, Duration.ofMillis(10), MINUTE, problems);
-      refuse(problems);
+      throwIfAny(problems);
     }
   }
 
@@ -136,7 +136,7 @@ public record ClientConfig(
     static void requireBounds(Payload credentials) {
       List<String> problems = new ArrayList<>();
       checkWithin("credentials' size", credentials.size(), 0, MAX_CREDENTIALS, problems);
-      refuse(problems);
+      throwIfAny(problems);
     }
   }
 
@@ -158,7 +158,7 @@ public record ClientConfig(
       checkWithin("limits.inFlight", inFlight, 1, 1_000_000, problems);
       checkWithin("limits.bytesInFlight", bytesInFlight, 2 << 20, 1 << 30, problems);
       checkWithin("limits.tries", tries, 1, 10, problems);
-      refuse(problems);
+      throwIfAny(problems);
     }
   }
 
@@ -181,7 +181,7 @@ public record ClientConfig(
     checkDistinct(contacts, elsewhere, problems);
     checkWithin("name's length", name.length(), 0, Query.Hello.MAX_NAME, problems);
     checkWithin("timeout", timeout, MILLISECOND, Deadline.MAX, problems);
-    refuse(problems);
+    throwIfAny(problems);
   }
 
   /**
@@ -208,7 +208,7 @@ public record ClientConfig(
         DEFAULT_TIMEOUT,
         Connecting.DEFAULT,
         Limits.DEFAULT,
-        Threads.CALLBACKS);
+        SharedExecutors.CALLBACKS);
   }
 
   /**
@@ -333,7 +333,7 @@ public record ClientConfig(
     }
   }
 
-  private static void refuse(List<String> problems) {
+  private static void throwIfAny(List<String> problems) {
     if (!problems.isEmpty()) {
       throw new WeirException(ErrorCode.CONFIG_INVALID, String.join("; ", problems));
     }

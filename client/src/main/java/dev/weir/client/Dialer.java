@@ -26,36 +26,41 @@ final class Dialer {
 
   private static final Duration STAGGER = Duration.ofMillis(250);
 
-  private final Place place;
-  private final IoLoop loop;
+  private final RegionSettings settings;
+  private final EventLoop loop;
   private final Timers timers;
-  private final Connection.Owner owner;
-  private final Contacts contacts;
+  private final NodeConnection.Listener listener;
+  private final EndpointSet endpoints;
   private final Ground.Names names;
-  private final Set<Connection> live = new LinkedHashSet<>();
+  private final Set<NodeConnection> live = new LinkedHashSet<>();
   private boolean closed;
   private long nextDialNanos;
-  private Optional<Timers.Timer> nextLook = Optional.empty();
+  private Optional<Timers.Timer> nextCheck = Optional.empty();
   private volatile Optional<WeirException> lastFailure = Optional.empty();
 
-  Dialer(Place place, IoLoop loop, Timers timers, RandomGenerator random, Connection.Owner owner) {
-    this.place = place;
+  Dialer(
+      RegionSettings settings,
+      EventLoop loop,
+      Timers timers,
+      RandomGenerator random,
+      NodeConnection.Listener listener) {
+    this.settings = settings;
     this.loop = loop;
     this.timers = timers;
-    this.owner = owner;
+    this.listener = listener;
     Backoff backoff =
-        new Backoff(place.connecting().minBackoff(), place.connecting().maxBackoff(), random);
-    contacts =
-        new Contacts(
-            place.contacts(),
-            place.self(),
-            address -> new Contact(address, backoff, timers.nowNanos()));
+        new Backoff(settings.connecting().minBackoff(), settings.connecting().maxBackoff(), random);
+    endpoints =
+        new EndpointSet(
+            settings.contacts(),
+            settings.self(),
+            address -> new Endpoint(address, backoff, timers.nowNanos()));
     names = loop.names();
     nextDialNanos = timers.nowNanos();
   }
 
-  Contacts contacts() {
-    return contacts;
+  EndpointSet endpoints() {
+    return endpoints;
   }
 
   /** Why the last connection broke or could not be made. Any thread. */
@@ -67,45 +72,48 @@ final class Dialer {
    * Unless a connection takes requests, and its node is not silent: tries the next contact, or
    * waits until one may be tried.
    */
-  void seek() {
-    nextLook.ifPresent(timers::cancel);
-    nextLook = Optional.empty();
-    if (contacts.firstTrusted().isPresent()) {
+  void ensureAnyConnection() {
+    nextCheck.ifPresent(timers::cancel);
+    nextCheck = Optional.empty();
+    if (endpoints.firstHealthy().isPresent()) {
       return;
     }
     long now = timers.nowNanos();
     if (nextDialNanos - now > 0) {
-      lookAgain(nextDialNanos - now);
+      scheduleCheck(nextDialNanos - now);
       return;
     }
-    List<Contact> idle = contacts.all().stream().filter(Contact::isIdle).toList();
-    Optional<Contact> next =
+    List<Endpoint> idle = endpoints.all().stream().filter(Endpoint::isIdle).toList();
+    Optional<Endpoint> next =
         idle.stream()
-            .filter(contact -> contact.pauseNanos(now) <= 0)
-            .min(Comparator.comparingInt(Contact::failures));
+            .filter(endpoint -> endpoint.pauseNanos(now) <= 0)
+            .min(Comparator.comparingInt(Endpoint::failures));
     if (next.isPresent()) {
       dial(next.get());
       nextDialNanos = now + STAGGER.toNanos();
-      lookAgain(STAGGER.toNanos());
+      scheduleCheck(STAGGER.toNanos());
     } else {
-      idle.stream().mapToLong(contact -> contact.pauseNanos(now)).min().ifPresent(this::lookAgain);
+      idle.stream()
+          .mapToLong(endpoint -> endpoint.pauseNanos(now))
+          .min()
+          .ifPresent(this::scheduleCheck);
     }
   }
 
-  private void lookAgain(long delayNanos) {
-    nextLook = Optional.of(timers.after(delayNanos, this::seek));
+  private void scheduleCheck(long delayNanos) {
+    nextCheck = Optional.of(timers.after(delayNanos, this::ensureAnyConnection));
   }
 
   /** Requests want to go there: connects, now or as soon as the contact may be tried again. */
-  void want(Contact contact) {
-    if (!contact.isIdle() || contact.isAwaited()) {
+  void ensureConnection(Endpoint endpoint) {
+    if (!endpoint.isIdle() || endpoint.isAwaited()) {
       return;
     }
-    long pauseNanos = contact.pauseNanos(timers.nowNanos());
+    long pauseNanos = endpoint.pauseNanos(timers.nowNanos());
     if (pauseNanos <= 0) {
-      dial(contact);
+      dial(endpoint);
     } else {
-      contact.awaited(timers.after(pauseNanos, () -> wantAgain(contact)));
+      endpoint.awaited(timers.after(pauseNanos, () -> wantAgain(endpoint)));
     }
   }
 
@@ -113,117 +121,118 @@ final class Dialer {
    * Connects to a node that has not failed this request; returns whether there is one to connect
    * to.
    */
-  boolean seekFor(Errand errand) {
-    Optional<Contact> other =
-        contacts.all().stream()
-            .filter(contact -> !contact.isFailing() && !errand.hasFailedAt(contact.address()))
+  boolean connectToUntried(PendingRequest request) {
+    Optional<Endpoint> other =
+        endpoints.all().stream()
+            .filter(endpoint -> !endpoint.isFailing() && !request.hasFailedAt(endpoint.address()))
             .findFirst();
-    other.ifPresent(this::want);
+    other.ifPresent(this::ensureConnection);
     return other.isPresent();
   }
 
-  private void wantAgain(Contact contact) {
-    contact.takeNextTry();
-    want(contact);
+  private void wantAgain(Endpoint endpoint) {
+    endpoint.takeNextTry();
+    ensureConnection(endpoint);
   }
 
   /** Takes over a table's members; those who left it get no requests any more. */
   void adopt(RangeTable table) {
-    leave(contacts.adopt(table));
+    leave(endpoints.adopt(table));
     if (keepsAll()) {
-      List.copyOf(contacts.all()).forEach(this::want);
+      List.copyOf(endpoints.all()).forEach(this::ensureConnection);
     }
   }
 
   /** Other contacts take the place of the configured ones. */
   void configure(List<NodeAddress> configured) {
-    leave(contacts.configure(configured));
+    leave(endpoints.configure(configured));
   }
 
-  private void leave(List<Contact> gone) {
-    for (Contact contact : gone) {
-      contact.takeNextTry().ifPresent(timers::cancel);
-      contact.connection().ifPresent(Connection::retire);
+  private void leave(List<Endpoint> gone) {
+    for (Endpoint endpoint : gone) {
+      endpoint.takeNextTry().ifPresent(timers::cancel);
+      endpoint.connection().ifPresent(NodeConnection::retire);
     }
   }
 
   private boolean keepsAll() {
-    return place.self().isPresent();
+    return settings.self().isPresent();
   }
 
   /** The connections whose nodes are silent, also those that take no more requests. */
-  List<Connection> suspects() {
-    return live.stream().filter(Connection::isSuspect).toList();
+  List<NodeConnection> suspects() {
+    return live.stream().filter(NodeConnection::isSuspect).toList();
   }
 
   /** A connection answered something beyond HELLO. */
-  void proved(Connection connection) {
-    contacts.holding(connection).ifPresent(Contact::proved);
+  void proved(NodeConnection connection) {
+    endpoints.holding(connection).ifPresent(Endpoint::resetFailures);
   }
 
   /** A connection broke, could not be made, or takes no more requests. */
-  void lost(Connection connection, WeirException cause) {
-    contacts.holding(connection).ifPresent(contact -> failed(contact, cause));
+  void lost(NodeConnection connection, WeirException cause) {
+    endpoints.holding(connection).ifPresent(endpoint -> failed(endpoint, cause));
   }
 
   /** A connection is no more. */
-  void closed(Connection connection) {
+  void closed(NodeConnection connection) {
     live.remove(connection);
   }
 
   /** Closes every connection, and makes no more. */
   void close() {
     closed = true;
-    nextLook.ifPresent(timers::cancel);
+    nextCheck.ifPresent(timers::cancel);
     names.close();
-    live.forEach(Connection::close);
+    live.forEach(NodeConnection::close);
     live.clear();
   }
 
-  private void failed(Contact contact, WeirException cause) {
+  private void failed(Endpoint endpoint, WeirException cause) {
     lastFailure = Optional.of(cause);
     nextDialNanos = timers.nowNanos();
-    contact.failed(nextDialNanos);
+    endpoint.failed(nextDialNanos);
     if (keepsAll()) {
-      want(contact);
+      ensureConnection(endpoint);
     }
   }
 
-  private void dial(Contact contact) {
-    contact.dialled();
+  private void dial(Endpoint endpoint) {
+    endpoint.dialled();
     names.lookUp(
-        contact.address().host(),
-        found -> loop.execute(() -> connect(contact, found)),
-        unknown -> loop.execute(() -> unknown(contact, unknown)));
+        endpoint.address().host(),
+        found -> loop.execute(() -> connect(endpoint, found)),
+        unknown -> loop.execute(() -> unknown(endpoint, unknown)));
   }
 
-  private void connect(Contact contact, List<InetAddress> found) {
-    if (closed || !contacts.isCurrent(contact)) {
+  private void connect(Endpoint endpoint, List<InetAddress> found) {
+    if (closed || !endpoints.isCurrent(endpoint)) {
       return;
     }
     // A name with several addresses: another one each time.
-    InetAddress address = found.get(contact.failures() % found.size());
+    InetAddress address = found.get(endpoint.failures() % found.size());
     try {
-      Connection connection = new Connection(contact.address(), place, loop, timers, owner);
+      NodeConnection connection =
+          new NodeConnection(endpoint.address(), settings, loop, timers, listener);
       live.add(connection);
-      contact.connecting(connection);
-      connection.connect(new InetSocketAddress(address, contact.address().port()));
+      endpoint.connecting(connection);
+      connection.connect(new InetSocketAddress(address, endpoint.address().port()));
     } catch (IOException e) {
       undialled(
-          contact, "no socket for node %s: %s".formatted(contact.address(), e.getMessage()), e);
+          endpoint, "no socket for node %s: %s".formatted(endpoint.address(), e.getMessage()), e);
     }
   }
 
-  private void unknown(Contact contact, UnknownHostException e) {
-    if (closed || !contacts.isCurrent(contact)) {
+  private void unknown(Endpoint endpoint, UnknownHostException e) {
+    if (closed || !endpoints.isCurrent(endpoint)) {
       return;
     }
-    undialled(contact, "node %s has no address".formatted(contact.address()), e);
+    undialled(endpoint, "node %s has no address".formatted(endpoint.address()), e);
   }
 
-  private void undialled(Contact contact, String message, IOException cause) {
-    failed(contact, new WeirException(ErrorCode.CONNECTION_LOST, message, cause));
-    owner.undialled();
-    seek();
+  private void undialled(Endpoint endpoint, String message, IOException cause) {
+    failed(endpoint, new WeirException(ErrorCode.CONNECTION_LOST, message, cause));
+    listener.onDialFailed();
+    ensureAnyConnection();
   }
 }

@@ -20,11 +20,11 @@ final class FrameInput {
   private static final ByteBuffer NONE = ByteBuffer.allocate(0);
 
   private final Supplier<ByteBuffer> buffers;
-  private ByteBuffer usual = NONE;
+  private ByteBuffer defaultBuffer = NONE;
   private ByteBuffer buffer = NONE;
 
   /** The number of bytes read, and whether the stream ended. */
-  record Turn(int bytes, boolean ended) {}
+  record ReadResult(int bytes, boolean ended) {}
 
   /**
    * Allocates nothing until the first read.
@@ -41,24 +41,24 @@ final class FrameInput {
    *
    * @throws CodecException if a frame is too large, or if the consumer throws it
    */
-  Turn readFrom(ReadableByteChannel channel, Consumer<ByteBuffer> frames) throws IOException {
-    if (usual.capacity() == 0) {
-      usual = buffers.get();
-      buffer = usual;
+  ReadResult readFrom(ReadableByteChannel channel, Consumer<ByteBuffer> frames) throws IOException {
+    if (defaultBuffer.capacity() == 0) {
+      defaultBuffer = buffers.get();
+      buffer = defaultBuffer;
     }
     int bytes = 0;
     for (int i = 0; i < READS_PER_TURN; i++) {
       int read = channel.read(buffer);
       if (read <= 0) {
-        return new Turn(bytes, read < 0);
+        return new ReadResult(bytes, read < 0);
       }
       bytes += read;
-      cut(frames);
+      splitFrames(frames);
     }
-    return new Turn(bytes, false);
+    return new ReadResult(bytes, false);
   }
 
-  private void cut(Consumer<ByteBuffer> frames) {
+  private void splitFrames(Consumer<ByteBuffer> frames) {
     buffer.flip();
     int needed = Codec.LENGTH_BYTES;
     while (buffer.remaining() >= needed) {
@@ -71,16 +71,16 @@ final class FrameInput {
         needed = Codec.LENGTH_BYTES;
       }
     }
-    makeRoomFor(needed);
+    ensureCapacity(needed);
   }
 
-  private void makeRoomFor(int needed) {
+  private void ensureCapacity(int needed) {
     if (needed > buffer.capacity()) {
       buffer = ByteBuffer.allocate(needed).put(buffer);
     } else if (buffer.hasRemaining()) {
       buffer.compact();
     } else {
-      buffer = usual.clear();
+      buffer = defaultBuffer.clear();
     }
   }
 }

@@ -28,12 +28,12 @@ public interface Ground {
    * thread-safe secure random generator.
    */
   static Ground machine() {
-    return MachineGround.unique();
+    return SystemPlatform.unique();
   }
 
   /** Returns a platform whose sockets use TLS and verify the nodes' certificates. */
   default Ground withTls(Tls tls) {
-    return new TlsGround(this, tls);
+    return new TlsPlatform(this, tls);
   }
 
   /** The monotonic clock for deadlines and timers. */

@@ -18,15 +18,15 @@ final class HotChannels {
 
   static final int MAX_CHANNELS = 1_024;
 
-  private record Hot(int nodes, long untilNanos) {}
+  private record Advice(int nodes, long untilNanos) {}
 
-  private final Map<ChannelId, Hot> channels = new LinkedHashMap<>();
+  private final Map<ChannelId, Advice> channels = new LinkedHashMap<>();
   private final Timers timers;
-  private final int lot;
+  private final int randomOffset;
 
   HotChannels(Timers timers, RandomGenerator random) {
     this.timers = timers;
-    this.lot = random.nextInt() & Integer.MAX_VALUE;
+    this.randomOffset = random.nextInt() & Integer.MAX_VALUE;
   }
 
   /** Records a node's advice, replacing any earlier advice for the channel. */
@@ -35,21 +35,22 @@ final class HotChannels {
     if (channels.size() >= MAX_CHANNELS) {
       channels.remove(channels.keySet().iterator().next());
     }
-    channels.put(channel, new Hot(spread.nodes(), timers.nowNanos() + spread.lasting().toNanos()));
+    channels.put(
+        channel, new Advice(spread.nodes(), timers.nowNanos() + spread.lasting().toNanos()));
   }
 
   /** The node to read a hot channel from; empty for the owner. */
   Optional<Member> readerOf(ChannelId channel, RangeTable table) {
-    Hot hot = channels.get(channel);
-    if (hot == null) {
+    Advice advice = channels.get(channel);
+    if (advice == null) {
       return Optional.empty();
     }
-    if (hot.untilNanos - timers.nowNanos() <= 0) {
+    if (advice.untilNanos - timers.nowNanos() <= 0) {
       channels.remove(channel);
       return Optional.empty();
     }
     int members = table.members().size();
-    int steps = lot % Math.min(hot.nodes, members);
+    int steps = randomOffset % Math.min(advice.nodes, members);
     int owner = table.ownerIndex(table.rangeOf(channel));
     return steps == 0
         ? Optional.empty()

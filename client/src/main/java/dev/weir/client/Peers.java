@@ -23,18 +23,18 @@ import java.util.concurrent.CompletionStage;
 public final class Peers implements AutoCloseable {
 
   private final PeersConfig config;
-  private final HeardClocks clocks;
-  private final Engine engine;
+  private final NodeClockOffsets clocks;
+  private final ClientCore core;
 
   private Peers(PeersConfig config, Ground ground) {
     this.config = config;
-    this.clocks = new HeardClocks(ground.ticker(), ground.wall());
-    this.engine = new Engine(Setup.of(config), ground, clocks::heard);
+    this.clocks = new NodeClockOffsets(ground.ticker(), ground.wall());
+    this.core = new ClientCore(CoreConfig.of(config), ground, clocks::update);
   }
 
   /** Starts a client, which connects once it is given a range table. Does not block. */
   public static Peers start(PeersConfig config) {
-    return on(config, MachineGround.usual());
+    return on(config, SystemPlatform.usual());
   }
 
   /** As {@link #start}, on the given platform. */
@@ -47,7 +47,7 @@ public final class Peers implements AutoCloseable {
    * from removed ones after their last response. Does not block.
    */
   public void learn(RangeTable table) {
-    engine.learn(table);
+    core.learn(table);
   }
 
   /**
@@ -67,7 +67,7 @@ public final class Peers implements AutoCloseable {
       NodeId node, Request<A> request, Call call) {
     Query query = Query.Ask.of(request, call.forward());
     return WeirClient.mapped(
-        engine.submit(query, call.deadline(), Optional.of(node), config.callbacks()),
+        core.submit(query, call.deadline(), Optional.of(node), config.callbacks()),
         reply -> WeirClient.servedOf(request, reply));
   }
 
@@ -85,10 +85,10 @@ public final class Peers implements AutoCloseable {
    */
   @Override
   public void close() {
-    engine.close();
+    core.close();
   }
 
   int inFlight() {
-    return engine.inFlight();
+    return core.inFlight();
   }
 }

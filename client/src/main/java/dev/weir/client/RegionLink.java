@@ -31,14 +31,14 @@ public final class RegionLink implements Room, AutoCloseable {
 
   private final Region region;
   private final Executor callbacks;
-  private final HeardClocks clocks;
-  private final Engine engine;
+  private final NodeClockOffsets clocks;
+  private final ClientCore core;
 
-  RegionLink(Region region, Setup setup, Executor callbacks, Ground ground) {
+  RegionLink(Region region, CoreConfig config, Executor callbacks, Ground ground) {
     this.region = region;
     this.callbacks = callbacks;
-    this.clocks = new HeardClocks(ground.ticker(), ground.wall());
-    this.engine = new Engine(setup, ground, clocks::heard);
+    this.clocks = new NodeClockOffsets(ground.ticker(), ground.wall());
+    this.core = new ClientCore(config, ground, clocks::update);
   }
 
   /**
@@ -51,7 +51,7 @@ public final class RegionLink implements Room, AutoCloseable {
    * @throws WeirException CONFIG_INVALID
    */
   public static RegionLink start(Region region, List<NodeAddress> contacts, Executor callbacks) {
-    return on(region, contacts, callbacks, MachineGround.usual());
+    return on(region, contacts, callbacks, SystemPlatform.usual());
   }
 
   /**
@@ -61,7 +61,8 @@ public final class RegionLink implements Room, AutoCloseable {
    */
   public static RegionLink on(
       Region region, List<NodeAddress> contacts, Executor callbacks, Ground ground) {
-    return new RegionLink(region, Setup.of(new Elsewhere(region, contacts)), callbacks, ground);
+    return new RegionLink(
+        region, CoreConfig.of(new Elsewhere(region, contacts)), callbacks, ground);
   }
 
   /** The remote region. */
@@ -86,7 +87,7 @@ public final class RegionLink implements Room, AutoCloseable {
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
     Query query = Query.Ask.of(request, call.stay());
     return WeirClient.mapped(
-        engine.submit(query, call.deadline(), callbacks),
+        core.submit(query, call.deadline(), callbacks),
         reply -> WeirClient.servedOf(request, reply));
   }
 
@@ -99,7 +100,7 @@ public final class RegionLink implements Room, AutoCloseable {
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
     return WeirClient.mapped(
-        engine.submitAside(new Query.LeaseForNode(holder, kept), deadline, callbacks),
+        core.submitAside(new Query.LeaseForNode(holder, kept), deadline, callbacks),
         RegionLink::grantOf);
   }
 
@@ -110,12 +111,12 @@ public final class RegionLink implements Room, AutoCloseable {
 
   /** Whether a connection to the region is healthy. Never blocks. */
   public boolean isReachable() {
-    return engine.regions().get(0).reachable();
+    return core.regions().get(0).reachable();
   }
 
   /** The last connection failure, if any. Never blocks. */
   public Optional<String> lastFailure() {
-    return engine.lastFailure().map(WeirException::getMessage);
+    return core.lastFailure().map(WeirException::getMessage);
   }
 
   /**
@@ -126,12 +127,12 @@ public final class RegionLink implements Room, AutoCloseable {
    * @throws WeirException CONFIG_INVALID
    */
   public void contacts(List<NodeAddress> contacts) {
-    engine.contacts(new Elsewhere(region, contacts).contacts());
+    core.contacts(new Elsewhere(region, contacts).contacts());
   }
 
   /** The number of pending requests. */
   public int inFlight() {
-    return engine.inFlight();
+    return core.inFlight();
   }
 
   /**
@@ -148,6 +149,6 @@ public final class RegionLink implements Room, AutoCloseable {
    */
   @Override
   public void close() {
-    engine.close();
+    core.close();
   }
 }

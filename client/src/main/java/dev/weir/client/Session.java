@@ -53,10 +53,10 @@ import java.util.function.Consumer;
 public final class Session implements Room {
 
   private final WeirClient client;
-  private final SeenTokens seen;
+  private final SessionTokenStore seen;
   private volatile Consumer<Degraded> whenDegraded = degraded -> {};
 
-  Session(WeirClient client, SeenTokens seen) {
+  Session(WeirClient client, SessionTokenStore seen) {
     this.client = client;
     this.seen = seen;
   }
@@ -98,14 +98,14 @@ public final class Session implements Room {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    Asked asked = asked(request, call);
-    return client.pass(request, asked.call(), receipt -> received(asked, receipt));
+    SentRequest sent = asked(request, call);
+    return client.pass(request, sent.call(), receipt -> received(sent, receipt));
   }
 
   /** Sends a request and blocks for the answer. */
-  <A extends Answer> A ask(Request<A> request, Call call) {
-    Asked asked = asked(request, call);
-    return client.ask(request, asked.call(), receipt -> received(asked, receipt));
+  <A extends Answer> A execute(Request<A> request, Call call) {
+    SentRequest sent = asked(request, call);
+    return client.submitAndWait(request, sent.call(), receipt -> received(sent, receipt));
   }
 
   /**
@@ -113,29 +113,29 @@ public final class Session implements Room {
    *
    * @param known the tokens that the response's token replaces
    */
-  private record Asked(Optional<ChannelId> channel, Tokens known, Call call) {}
+  private record SentRequest(Optional<ChannelId> channel, Tokens known, Call call) {}
 
-  private Asked asked(Request<?> request, Call call) {
+  private SentRequest asked(Request<?> request, Call call) {
     Optional<ChannelId> channel = request.routingKey();
     boolean isRead = request instanceof History || request instanceof Get;
     if (channel.isEmpty() || (isRead && call.level() == ReadLevel.EVENTUAL)) {
-      return new Asked(channel, Tokens.NONE, call);
+      return new SentRequest(channel, Tokens.NONE, call);
     }
     Tokens known = seen.of(channel.get());
-    return new Asked(channel, known, isRead ? call.after(known.and(call.tokens())) : call);
+    return new SentRequest(channel, known, isRead ? call.after(known.and(call.tokens())) : call);
   }
 
-  private void received(Asked asked, Receipt receipt) {
-    if (asked.channel().isPresent() && receipt.token().isPresent()) {
-      seen.answered(asked.channel().get(), receipt.token().get(), asked.known());
+  private void received(SentRequest sent, Receipt receipt) {
+    if (sent.channel().isPresent() && receipt.token().isPresent()) {
+      seen.update(sent.channel().get(), receipt.token().get(), sent.known());
     }
     if (receipt.degraded().isPresent()) {
-      tell(receipt.degraded().get());
+      notifyDegraded(receipt.degraded().get());
     }
   }
 
   /** A failing listener must not fail the request. */
-  private void tell(Degraded degraded) {
+  private void notifyDegraded(Degraded degraded) {
     try {
       whenDegraded.accept(degraded);
     } catch (RuntimeException e) {

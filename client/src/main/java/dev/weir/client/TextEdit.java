@@ -31,14 +31,14 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
   void run() {
     Found found;
     try {
-      found = session.ask(get(), Call.by(write.deadline()));
+      found = session.execute(get(), Call.by(write.deadline()));
       if (found.message().isEmpty()) {
         found = searchAllReplicas();
       }
     } catch (WeirException e) {
       found = nothingIfForbidden(e);
     }
-    session.ask(withPayloadOf(found), write);
+    session.execute(withPayloadOf(found), write);
   }
 
   /** As {@link #run}, without blocking. */
@@ -61,7 +61,7 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
   /** Another region may hold the message. A replica that is down must not stop the edit. */
   private Found searchAllReplicas() {
     try {
-      return session.ask(get(), strong());
+      return session.execute(get(), strong());
     } catch (WeirException e) {
       return new Found(Optional.empty());
     }

@@ -22,7 +22,7 @@ final class Timers {
       };
 
   private final Ticker ticker;
-  private final List<Timer> lasting = new ArrayList<>();
+  private final List<Timer> persistent = new ArrayList<>();
   private TreeSet<Timer> pending = new TreeSet<>(ORDER);
   private long count;
 
@@ -45,15 +45,15 @@ final class Timers {
     return at(ticker.nanos() + delayNanos, task);
   }
 
-  /** As {@link #after}, but the timer survives {@link #renew}. */
-  void lasting(long delayNanos, Runnable task) {
-    lasting.add(after(delayNanos, task));
+  /** As {@link #after}, but the timer survives {@link #reset}. */
+  void persistent(long delayNanos, Runnable task) {
+    persistent.add(after(delayNanos, task));
   }
 
   /** Drops all timers except the persistent ones. */
-  void renew() {
+  void reset() {
     TreeSet<Timer> kept = new TreeSet<>(ORDER);
-    kept.addAll(lasting);
+    kept.addAll(persistent);
     pending = kept;
   }
 
@@ -75,8 +75,8 @@ final class Timers {
     long now = ticker.nanos();
     while (!pending.isEmpty() && pending.first().atNanos - now <= 0) {
       Timer due = pending.pollFirst();
-      if (!lasting.isEmpty()) {
-        lasting.remove(due);
+      if (!persistent.isEmpty()) {
+        persistent.remove(due);
       }
       due.task.run();
     }

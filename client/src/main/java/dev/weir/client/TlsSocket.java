@@ -18,39 +18,39 @@ import java.util.Optional;
 final class TlsSocket implements Ground.Socket, Ground.Watcher {
 
   /** Moves slow work off the event loop. */
-  interface Elsewhere {
+  interface Offloader {
 
     /** Runs {@code work} in the background, and afterwards {@code then} on the event loop. */
     void run(Runnable work, Runnable then);
   }
 
-  private interface Step {
+  private interface IoAction {
     void run() throws IOException;
   }
 
   private final Tls tls;
   private final Ground.Watcher watcher;
-  private final Elsewhere elsewhere;
+  private final Offloader offloader;
   private final Ground.Socket socket;
-  private Optional<TlsSession> session = Optional.empty();
+  private Optional<TlsRecordLayer> session = Optional.empty();
   private Optional<Throwable> unreadable = Optional.empty();
   private boolean working;
   private boolean open;
   private boolean delivering;
-  private boolean roomWanted;
+  private boolean writeInterest;
 
-  TlsSocket(Tls tls, Ground.Driver driver, Ground.Watcher watcher, Elsewhere elsewhere)
+  TlsSocket(Tls tls, Ground.Driver driver, Ground.Watcher watcher, Offloader offloader)
       throws IOException {
     this.tls = tls;
     this.watcher = watcher;
-    this.elsewhere = elsewhere;
+    this.offloader = offloader;
     this.socket = driver.socket(this);
   }
 
   @Override
   public boolean connect(InetSocketAddress target) {
     // Guarded, because starting a thread can fail.
-    guarded(() -> elsewhere.run(() -> prepare(target), () -> connectPrepared(target)));
+    guarded(() -> offloader.run(() -> prepare(target), () -> connectPrepared(target)));
     return false;
   }
 
@@ -58,7 +58,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
     try {
       session =
           Optional.of(
-              new TlsSession(tls.towards(target.getHostString(), target.getPort()), socket));
+              new TlsRecordLayer(tls.towards(target.getHostString(), target.getPort()), socket));
     } catch (RuntimeException | Error e) {
       unreadable = Optional.of(e);
     }
@@ -70,14 +70,14 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
         throw new IOException(unreadable.get().getMessage(), unreadable.get());
       }
       if (socket.connect(target)) {
-        shake();
+        handshake();
       }
     });
   }
 
   @Override
   public void connected() {
-    guarded(this::shake);
+    guarded(this::handshake);
   }
 
   @Override
@@ -92,7 +92,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
       if (open) {
         deliver();
       } else {
-        shake();
+        handshake();
       }
     });
   }
@@ -101,29 +101,29 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
   public void writable() {
     guarded(() -> {
       if (!open) {
-        shake();
+        handshake();
         return;
       }
       session().flush();
-      awaitRoom(roomWanted);
-      if (roomWanted) {
+      awaitRoom(writeInterest);
+      if (writeInterest) {
         watcher.writable();
       }
     });
   }
 
-  private void shake() throws IOException {
+  private void handshake() throws IOException {
     if (working) {
       return;
     }
-    switch (session().shake()) {
+    switch (session().handshake()) {
       case WORK -> {
         working = true;
-        elsewhere.run(
+        offloader.run(
             () -> session().task().ifPresent(Runnable::run),
             () -> {
               working = false;
-              guarded(this::shake);
+              guarded(this::handshake);
             });
       }
       case SOCKET -> socket.awaitRoom(session().hasUnsent());
@@ -150,7 +150,7 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
 
   @Override
   public void awaitRoom(boolean wanted) {
-    roomWanted = wanted;
+    writeInterest = wanted;
     socket.awaitRoom(wanted || session().hasUnsent());
   }
 
@@ -180,22 +180,22 @@ final class TlsSocket implements Ground.Socket, Ground.Watcher {
   @Override
   public void close() throws IOException {
     if (socket.isOpen()) {
-      session.ifPresent(TlsSession::close);
+      session.ifPresent(TlsRecordLayer::close);
     }
     socket.close();
   }
 
   /** Present once the socket is connected. */
-  private TlsSession session() {
+  private TlsRecordLayer session() {
     return session.orElseThrow();
   }
 
-  private void guarded(Step step) {
+  private void guarded(IoAction action) {
     if (!socket.isOpen()) {
       return;
     }
     try {
-      step.run();
+      action.run();
     } catch (IOException e) {
       watcher.failed(e);
     } catch (RuntimeException | Error e) {

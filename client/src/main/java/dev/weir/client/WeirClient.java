@@ -70,7 +70,7 @@ import java.util.random.RandomGenerator;
 public final class WeirClient implements Room, AutoCloseable {
 
   /** Independent of the request timeout, because no caller waits for a lease. */
-  private static final Duration LEASE_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(10);
 
   /** Identifies this client in worker leases. */
   private final UUID holder;
@@ -78,29 +78,31 @@ public final class WeirClient implements Room, AutoCloseable {
   private final ClientConfig config;
   private final Ticker ticker;
   private final HybridClock clock;
-  private final SeenClock seen;
+  private final ObservedClock seen;
   private final MessageNamer namer;
-  private final MessageNames names;
-  private final Engine engine;
-  private final LateMessages late;
-  private final Session own;
+  private final MessageIdSource ids;
+  private final ClientCore core;
+  private final HistoryReader historyReader;
+  private final Session defaultSession;
 
   private WeirClient(ClientConfig config, Ground ground) {
     RandomGenerator random = ground.random();
     this.holder = new UUID(random.nextLong(), random.nextLong());
     this.config = config;
     this.ticker = ground.ticker();
-    CorrectedWall wall = new CorrectedWall(ground.wall(), ticker);
+    CorrectedWallClock wall = new CorrectedWallClock(ground.wall(), ticker);
     this.clock = new HybridClock(wall);
-    this.seen = new SeenClock(clock, wall, ticker);
+    this.seen = new ObservedClock(clock, wall, ticker);
     this.namer = new MessageNamer(clock, ticker);
     Ground secured = config.security().tls().map(ground::withTls).orElse(ground);
-    this.engine = new Engine(Setup.of(config), secured, (node, frame) -> seen.observe(frame));
-    this.late = new LateMessages(engine::submit, engine::submitAside, ticker, wall::nodesMillis);
-    LeaseKeeper keeper = new LeaseKeeper(holder, namer, this::lease, engine::after, ticker, random);
-    this.names =
-        new MessageNames(namer, seen, engine::submit, () -> engine.execute(() -> begin(keeper)));
-    this.own = session(Sightings.NONE);
+    this.core =
+        new ClientCore(CoreConfig.of(config), secured, (node, frame) -> seen.observe(frame));
+    this.historyReader =
+        new HistoryReader(core::submit, core::submitAside, ticker, wall::nodesMillis);
+    LeaseKeeper keeper = new LeaseKeeper(holder, namer, this::lease, core::after, ticker, random);
+    this.ids =
+        new MessageIdSource(namer, seen, core::submit, () -> core.execute(() -> begin(keeper)));
+    this.defaultSession = session(TimedTokens.NONE);
   }
 
   /**
@@ -112,7 +114,7 @@ public final class WeirClient implements Room, AutoCloseable {
    *     UNSUPPORTED_VERSION or UNAUTHENTICATED as soon as a home node reports it
    */
   public static WeirClient connect(ClientConfig config) {
-    WeirClient client = on(config, MachineGround.unique());
+    WeirClient client = on(config, SystemPlatform.unique());
     client.awaitFirstWelcome();
     return client;
   }
@@ -144,7 +146,7 @@ public final class WeirClient implements Room, AutoCloseable {
 
   /** Creates an empty session. */
   public Session session() {
-    return session(Sightings.NONE);
+    return session(TimedTokens.NONE);
   }
 
   /**
@@ -154,16 +156,16 @@ public final class WeirClient implements Room, AutoCloseable {
    * @throws WeirException INVALID_ARGUMENT for any other text
    */
   public Session session(String token) {
-    SessionString carried = SessionString.parse(token);
-    seen.goOnFrom(carried.clockMicros());
+    SerializedSession carried = SerializedSession.parse(token);
+    seen.resumeFrom(carried.clockMicros());
     // Use the earlier clock, because a fast one would expire tokens too early.
     long nowMicros = Math.min(clock.wallMicros(), seen.seenMicros());
-    return session(Sightings.of(carried, nowMicros, ticker.nanos()));
+    return session(TimedTokens.of(carried, nowMicros, ticker.nanos()));
   }
 
   /** Returns a handle for one channel in the client's default session. */
   public Channel channel(ChannelId id) {
-    return own.channel(id);
+    return defaultSession.channel(id);
   }
 
   /** As {@link #channel(ChannelId)}. */
@@ -202,7 +204,7 @@ public final class WeirClient implements Room, AutoCloseable {
    * second old. Does not block.
    */
   public List<RegionState> regions() {
-    return engine.regions();
+    return core.regions();
   }
 
   /**
@@ -211,8 +213,8 @@ public final class WeirClient implements Room, AutoCloseable {
    */
   @Override
   public void close() {
-    namer.retire().ifPresent(this::giveBack);
-    engine.close();
+    namer.retire().ifPresent(this::releaseLease);
+    core.close();
   }
 
   /** As {@link #pass(Request, Call)}; {@code receipts} runs before the stage completes. */
@@ -228,22 +230,22 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /** Blocks for the answer. Its receipt is the last one passed to {@code receipts}. */
-  <A extends Answer> A ask(Request<A> request, Call call, Consumer<Receipt> receipts) {
+  <A extends Answer> A submitAndWait(Request<A> request, Call call, Consumer<Receipt> receipts) {
     Served<A> served = servedOf(request, await(submit(request, call, Runnable::run, receipts)));
     receipts.accept(served.receipt());
     return served.answer();
   }
 
   /** Blocks if a node has to generate the id. */
-  MessageId name(Call call) {
-    return names.own().orElseGet(() -> await(names.ofNode(call.deadline(), Runnable::run)));
+  MessageId generateId(Call call) {
+    return ids.generateLocally()
+        .orElseGet(() -> await(ids.generateAtNode(call.deadline(), Runnable::run)));
   }
 
   CompletionStage<MessageId> nameMessage(Call call) {
-    return names
-        .own()
+    return ids.generateLocally()
         .map(CompletableFuture::completedStage)
-        .orElseGet(() -> names.ofNode(call.deadline(), config.callbacks()));
+        .orElseGet(() -> ids.generateAtNode(call.deadline(), config.callbacks()));
   }
 
   /** The worker lease; empty while nodes generate the ids. */
@@ -252,16 +254,16 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   int inFlight() {
-    return engine.inFlight();
+    return core.inFlight();
   }
 
   void awaitFirstWelcome() {
-    Duration patience = config.connecting().timeout();
+    Duration timeout = config.connecting().timeout();
     try {
-      engine.firstWelcome().get(patience.toNanos(), TimeUnit.NANOSECONDS);
+      core.firstWelcome().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       close();
-      throw engine.notConnected();
+      throw core.notConnected();
     } catch (ExecutionException e) {
       close();
       throw failureOf(e);
@@ -275,26 +277,26 @@ public final class WeirClient implements Room, AutoCloseable {
   private CompletableFuture<Reply> submit(
       Request<?> request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
     return request instanceof History history
-        ? late.ask(history, call, callbacks, receipts)
-        : engine.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
+        ? historyReader.readPage(history, call, callbacks, receipts)
+        : core.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
   }
 
   /** Requests a worker lease, exempt from the application's in-flight limit. */
   private CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept) {
     Query.AboutWorker query = new Query.LeaseWorker(holder, kept);
-    Deadline deadline = Deadline.in(LEASE_PATIENCE, ticker);
-    return mapped(engine.submitAside(query, deadline, Runnable::run), RegionLink::grantOf)
+    Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
+    return mapped(core.submitAside(query, deadline, Runnable::run), RegionLink::grantOf)
         .thenApply(seen::near);
   }
 
-  private void giveBack(WorkerLease rest) {
-    Deadline deadline = Deadline.in(LEASE_PATIENCE, ticker);
+  private void releaseLease(WorkerLease rest) {
+    Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
     CompletableFuture<Reply> unused =
-        engine.submitAside(new Query.ReturnWorker(holder, rest), deadline, Runnable::run);
+        core.submitAside(new Query.ReturnWorker(holder, rest), deadline, Runnable::run);
   }
 
-  private Session session(Sightings seen) {
-    return new Session(this, new SeenTokens(ticker, seen, SeenTokens.MAX_CHANNELS));
+  private Session session(TimedTokens seen) {
+    return new Session(this, new SessionTokenStore(ticker, seen, SessionTokenStore.MAX_CHANNELS));
   }
 
   private static void begin(LeaseKeeper keeper) {
@@ -302,7 +304,7 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   private <T> T await(CompletableFuture<T> outcome) {
-    if (engine.mustNotWait()) {
+    if (core.mustNotWait()) {
       throw new IllegalStateException(
           "a blocking call from within the client would wait for itself: give the client a"
               + " callbacks executor with threads of its own");

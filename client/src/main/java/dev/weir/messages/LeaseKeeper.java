@@ -83,30 +83,31 @@ public final class LeaseKeeper {
 
   /** Requests the first lease, and completes when it is held. Call it once. */
   public CompletableFuture<WorkerLease> start() {
-    ask();
+    requestLease();
     return first;
   }
 
-  private void ask() {
+  private void requestLease() {
     Optional<WorkerLease> kept = namer.lease();
     // Counting from before the request ensures that the lease expires here no later than at the
     // grantor.
-    long askedNanos = ticker.nanos();
+    long sentNanos = ticker.nanos();
     CompletionStage<WorkerGrant> unused =
         lessor
             .lease(
                 holder,
                 kept.map(lease -> OptionalInt.of(lease.worker())).orElseGet(OptionalInt::empty))
             .whenComplete((grant, failure) ->
-                later.after(Duration.ZERO, () -> answered(askedNanos, grant, failure)));
+                later.after(Duration.ZERO, () -> onResponse(sentNanos, grant, failure)));
   }
 
-  private void answered(long askedNanos, @Nullable WorkerGrant grant, @Nullable Throwable failure) {
+  private void onResponse(
+      long sentNanos, @Nullable WorkerGrant grant, @Nullable Throwable failure) {
     if (grant == null) {
       pause(failure == null ? Duration.ZERO : WeirException.of(failure).retryAfter());
       return;
     }
-    Deadline end = new Deadline(askedNanos + grant.left().toNanos());
+    Deadline end = new Deadline(sentNanos + grant.left().toNanos());
     if (end.hasPassed(ticker)) {
       pause(Duration.ZERO);
       return;
@@ -114,15 +115,16 @@ public final class LeaseKeeper {
     failures = 0;
     namer.hold(grant.lease(), end);
     first.complete(grant.lease());
-    long halfNanos = askedNanos + grant.left().toNanos() / 2 - ticker.nanos();
-    later.after(atLeast(SHORTEST_PAUSE, Duration.ofNanos(halfNanos)), this::ask);
+    long halfNanos = sentNanos + grant.left().toNanos() / 2 - ticker.nanos();
+    later.after(atLeast(SHORTEST_PAUSE, Duration.ofNanos(halfNanos)), this::requestLease);
   }
 
   private void pause(Duration hint) {
     long bound = FIRST_PAUSE.toNanos() << Math.min(failures, MAX_DOUBLINGS);
     failures++;
     long nanos = random.nextLong(Math.min(bound, LONGEST_PAUSE.toNanos()) + 1);
-    later.after(atLeast(SHORTEST_PAUSE, atLeast(hint, Duration.ofNanos(nanos))), this::ask);
+    later.after(
+        atLeast(SHORTEST_PAUSE, atLeast(hint, Duration.ofNanos(nanos))), this::requestLease);
   }
 
   private static Duration atLeast(Duration least, Duration other) {

@@ -145,11 +145,11 @@ public final class MessageNamer {
   private Optional<MessageId> next(WorkerLease lease) {
     long fresh = (clock.nextMicros() / MICROS_PER_MILLI) << countedBits;
     last = Math.max(fresh, last + 1);
-    Optional<MessageId> name = nameOf(lease);
+    Optional<MessageId> name = idOf(lease);
     if (name.isPresent() && !clock.isAfterRead(name.get())) {
       // A message read in this millisecond has a higher worker number, so skip to the next one.
       last = endOfMilli() + 1;
-      name = nameOf(lease);
+      name = idOf(lease);
     }
     name.ifPresent(id -> clock.observe(id.unixMicros()));
     return name;
@@ -160,7 +160,7 @@ public final class MessageNamer {
   }
 
   /** The counter's id, if the lease covers it. */
-  private Optional<MessageId> nameOf(WorkerLease lease) {
+  private Optional<MessageId> idOf(WorkerLease lease) {
     long millis = last >> countedBits;
     long micros = millis * MICROS_PER_MILLI;
     if (micros < lease.fromMicros() || micros >= lease.untilMicros()) {

@@ -32,9 +32,9 @@ class BackoffTest {
           }
         };
     Backoff backoff = new Backoff(MIN, MAX, highest);
-    assertThat(IntStream.rangeClosed(1, 8).mapToLong(i -> millis(backoff.pauseNanos(i))))
+    assertThat(IntStream.rangeClosed(1, 8).mapToLong(i -> millis(backoff.delayNanos(i))))
         .containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_000L, 3_000L, 3_000L);
-    assertThat(millis(backoff.pauseNanos(Integer.MAX_VALUE))).isEqualTo(3_000);
+    assertThat(millis(backoff.delayNanos(Integer.MAX_VALUE))).isEqualTo(3_000);
   }
 
   @Test
@@ -42,7 +42,7 @@ class BackoffTest {
     Duration minute = Duration.ofSeconds(60);
     Backoff backoff = new Backoff(minute, minute, new SplittableRandom(1));
     for (int failures = 1; failures < 100; failures++) {
-      assertThat(backoff.pauseNanos(failures)).isBetween(0L, minute.toNanos());
+      assertThat(backoff.delayNanos(failures)).isBetween(0L, minute.toNanos());
     }
   }
 
@@ -50,7 +50,7 @@ class BackoffTest {
   void jitter_isFull() {
     Backoff backoff = new Backoff(MIN, MAX, new SplittableRandom(1));
     Set<Long> tenths =
-        LongStream.generate(() -> backoff.pauseNanos(1))
+        LongStream.generate(() -> backoff.delayNanos(1))
             .limit(1_000)
             .mapToObj(pause -> millis(pause) / 10)
             .collect(Collectors.toSet());

@@ -30,14 +30,14 @@ class CallbacksTest extends ClientFixture {
     CountDownLatch begun = new CountDownLatch(callbacks);
     attach(client, callbacks, begun);
 
-    assertThat(answer(ask(client, 99))).isNotNull();
+    assertThat(answer(send(client, 99))).isNotNull();
   }
 
   @Test
   void moreCallbacksThanThreads_waitForTheirTurn_andNoneIsLost() throws Exception {
     WeirClient client = connect(node);
-    CountDownLatch begun = new CountDownLatch(Threads.MAX_CALLBACKS);
-    List<CompletableFuture<Void>> all = attach(client, 3 * Threads.MAX_CALLBACKS, begun);
+    CountDownLatch begun = new CountDownLatch(SharedExecutors.MAX_CALLBACKS);
+    List<CompletableFuture<Void>> all = attach(client, 3 * SharedExecutors.MAX_CALLBACKS, begun);
     begun.await();
 
     blocked.countDown();
@@ -53,7 +53,7 @@ class CallbacksTest extends ClientFixture {
     node.freeze();
     List<CompletableFuture<Void>> all = new ArrayList<>();
     for (int i = 0; i < callbacks; i++) {
-      all.add(ask(client, i).thenAccept(answer -> block(begun)));
+      all.add(send(client, i).thenAccept(answer -> block(begun)));
     }
     node.thaw();
     return all;

@@ -23,7 +23,7 @@ class CarriedSessionTest {
 
   private long passedNanos;
   private final HybridClock clock = new HybridClock(() -> START.plusNanos(passedNanos));
-  private String cookie = new SessionString(Tokens.NONE, 0).toString();
+  private String cookie = new SerializedSession(Tokens.NONE, 0).toString();
 
   @Test
   void forWeeks_whileTheOwnerIsRestartedEachDay_theReaderCarriesOneToken() {
@@ -69,27 +69,27 @@ class CarriedSessionTest {
 
   @Test
   void processThatReadsThousandsOfChannels_ofManyNodes_sharesAllItsReads() {
-    SeenTokens seen = new SeenTokens(() -> passedNanos, Tokens.NONE);
+    SessionTokenStore seen = new SessionTokenStore(() -> passedNanos, Tokens.NONE);
     for (int i = 0; i < 30_000; i++) {
       pass(Duration.ofMillis(1));
       ChannelId channel = new ChannelId(i * 7_919L % 5_000);
       Tokens known = seen.of(channel);
       assertThat(known.more()).as("read %d", i).isFalse();
-      seen.answered(channel, token(channel.value() % 40), known);
+      seen.update(channel, token(channel.value() % 40), known);
     }
   }
 
   /** One web request: resumes the session, reads a channel, and updates the cookie. */
   private void read(ChannelId channel, long node) {
-    SeenTokens session = session();
-    session.answered(channel, token(node), session.of(channel));
+    SessionTokenStore session = session();
+    session.update(channel, token(node), session.of(channel));
     clock.observe(nowMicros());
     cookie = session.carried(clock).toString();
   }
 
-  private SeenTokens session() {
-    Sightings seen = Sightings.of(SessionString.parse(cookie), nowMicros(), passedNanos);
-    return new SeenTokens(() -> passedNanos, seen, SeenTokens.MAX_CHANNELS);
+  private SessionTokenStore session() {
+    TimedTokens seen = TimedTokens.of(SerializedSession.parse(cookie), nowMicros(), passedNanos);
+    return new SessionTokenStore(() -> passedNanos, seen, SessionTokenStore.MAX_CHANNELS);
   }
 
   /** The tokens of the next request. */

@@ -82,11 +82,11 @@ class ClientFixture {
     return new Append(CHANNEL, ID, author, Body.of("hello"));
   }
 
-  static CompletableFuture<Acknowledged> ask(WeirClient client, long author) {
+  static CompletableFuture<Acknowledged> send(WeirClient client, long author) {
     return client.append(append(author), client.call()).toCompletableFuture();
   }
 
-  static <A extends Answer> CompletableFuture<A> ask(
+  static <A extends Answer> CompletableFuture<A> send(
       WeirClient client, Request<A> request, Duration timeout) {
     Deadline deadline = Deadline.in(timeout, System::nanoTime);
     return request.ask(client, Call.by(deadline)).toCompletableFuture();

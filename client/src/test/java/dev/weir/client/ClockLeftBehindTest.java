@@ -46,7 +46,7 @@ class ClockLeftBehindTest {
   /** An unconnected client whose clock is ahead. */
   private static WeirClient client(Duration ahead) {
     VirtualTime time = new VirtualTime();
-    time.pass(ahead);
+    time.advance(ahead);
     return WeirClient.on(ClientConfig.of("nowhere:1"), new FakeGround(time, 1));
   }
 }

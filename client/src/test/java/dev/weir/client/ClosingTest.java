@@ -29,11 +29,11 @@ class ClosingTest extends ClientFixture {
     WeirClient client = connect(node);
     List<CompletableFuture<Acknowledged>> answers = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      answers.add(ask(client, i));
+      answers.add(send(client, i));
     }
     client.close();
     answers.forEach(answer -> assertFails(answer, ErrorCode.CLIENT_CLOSED));
-    assertFails(ask(client, 1), ErrorCode.CLIENT_CLOSED);
+    assertFails(send(client, 1), ErrorCode.CLIENT_CLOSED);
     assertThat(client.inFlight()).isZero();
   }
 
@@ -43,7 +43,7 @@ class ClosingTest extends ClientFixture {
     WeirClient client = connect(node);
     node.close();
     await().until(() -> node.lastPeer().hasEnded());
-    CompletableFuture<Acknowledged> waiting = ask(client, 1);
+    CompletableFuture<Acknowledged> waiting = send(client, 1);
     client.close();
     assertFails(waiting, ErrorCode.CLIENT_CLOSED);
   }
@@ -76,7 +76,7 @@ class ClosingTest extends ClientFixture {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     for (int i = 0; i < 20; i++) {
       WeirClient client = connect(node);
-      answer(ask(client, i));
+      answer(send(client, i));
       client.close();
     }
     // A failed connect also releases its resources.
@@ -108,7 +108,7 @@ class ClosingTest extends ClientFixture {
       Thread asking =
           new Thread(() -> {
             for (int i = 0; i < 200; i++) {
-              answers.add(ask(client, i));
+              answers.add(send(client, i));
               begun.countDown();
             }
           });
@@ -130,9 +130,9 @@ class ClosingTest extends ClientFixture {
         closing(
             WeirClient.on(
                 config(mute),
-                new MachineGround(
+                new SystemPlatform(
                     System::nanoTime, InstantSource.system(), new SplittableRandom(1))));
-    CompletableFuture<Acknowledged> waiting = ask(client, 1);
+    CompletableFuture<Acknowledged> waiting = send(client, 1);
     await().until(() -> mute.hellos().size() == 1);
     client.close();
     assertFails(waiting, ErrorCode.CLIENT_CLOSED);

@@ -34,7 +34,7 @@ class ConnectTest extends ClientFixture {
         connect(
             ClientConfig.of(List.of(nobody, second.address(), third.address()))
                 .withConnecting(config.connecting()));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(second.requests()).hasSize(1);
     assertThat(third.peers()).isEmpty();
   }
@@ -49,7 +49,7 @@ class ConnectTest extends ClientFixture {
             config(first, second)
                 .withConnecting(connecting(Duration.ofSeconds(19), Duration.ofSeconds(10))));
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(15));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(second.requests()).hasSize(1);
   }
 
@@ -66,9 +66,9 @@ class ConnectTest extends ClientFixture {
         closing(
             WeirClient.on(
                 config(node),
-                new MachineGround(
+                new SystemPlatform(
                     System::nanoTime, InstantSource.system(), new SplittableRandom(1))));
-    CompletableFuture<Acknowledged> answer = ask(client, 1);
+    CompletableFuture<Acknowledged> answer = send(client, 1);
     await().until(() -> node.hellos().size() == 1);
     later.countDown();
     answer(answer);

@@ -37,7 +37,7 @@ class FailedTurnTest extends ClientFixture {
       caller.setUncaughtExceptionHandler((thread, failure) -> {});
       caller.start();
       caller.join();
-      assertThat(answer(ask(client, i))).as("after %d overflows", i + 1).isNotNull();
+      assertThat(answer(send(client, i))).as("after %d overflows", i + 1).isNotNull();
     }
     assertThat(overflows).hasValue(50);
     await().untilAsserted(() -> assertThat(client.inFlight()).isZero());
@@ -54,7 +54,7 @@ class FailedTurnTest extends ClientFixture {
   @SuppressWarnings("InfiniteRecursion")
   private static void goDown(WeirClient client, int depth) {
     if (depth % 7 == 0) {
-      CompletableFuture<Acknowledged> unused = ask(client, depth);
+      CompletableFuture<Acknowledged> unused = send(client, depth);
     }
     goDown(client, depth + 1);
   }
@@ -73,7 +73,7 @@ class FailedTurnTest extends ClientFixture {
                   }
                   return Payload.of((byte) 1);
                 }));
-    CompletableFuture<Acknowledged> underWay = ask(client, 7);
+    CompletableFuture<Acknowledged> underWay = send(client, 7);
     await().until(() -> node.requests().size() == 1);
     node.script(FakeNode.ACKNOWLEDGE);
 
@@ -89,7 +89,7 @@ class FailedTurnTest extends ClientFixture {
   @Test
   void requests_endByTheirDeadlines_whileTheClientCannotBeginAnew() throws Exception {
     FakeNode node = node(FakeNode.SILENCE);
-    Exhausted ground = new Exhausted(MachineGround.unique());
+    Exhausted ground = new Exhausted(SystemPlatform.unique());
     WeirClient client =
         closing(
             WeirClient.on(
@@ -99,12 +99,12 @@ class FailedTurnTest extends ClientFixture {
                       return Payload.of((byte) 1);
                     }),
                 ground));
-    CompletableFuture<Acknowledged> underWay = ask(client, append(1), Duration.ofSeconds(2));
+    CompletableFuture<Acknowledged> underWay = send(client, append(1), Duration.ofSeconds(2));
     await().until(() -> node.requests().size() == 1);
     ground.exhausted = true;
     await().dontCatchUncaughtExceptions().until(() -> ground.refused.get() > 1);
 
-    CompletableFuture<Acknowledged> later = ask(client, append(2), Duration.ofMillis(100));
+    CompletableFuture<Acknowledged> later = send(client, append(2), Duration.ofMillis(100));
 
     assertThat(failure(later))
         .hasMessageContaining("could not work")
@@ -115,14 +115,14 @@ class FailedTurnTest extends ClientFixture {
 
     ground.exhausted = false;
     node.script(FakeNode.ACKNOWLEDGE);
-    assertThat(answer(ask(client, 3))).isNotNull();
+    assertThat(answer(send(client, 3))).isNotNull();
   }
 
   /** Notifying the caller can also run out of memory. */
   @Test
   void callerWhoCannotBeTold_isToldLater() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
-    Exhausted ground = new Exhausted(MachineGround.unique());
+    Exhausted ground = new Exhausted(SystemPlatform.unique());
     WeirClient client =
         closing(
             WeirClient.on(
@@ -135,11 +135,11 @@ class FailedTurnTest extends ClientFixture {
                       return Payload.of((byte) 1);
                     }),
                 ground));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     ground.exhausted = true;
     await().dontCatchUncaughtExceptions().until(() -> ground.refused.get() > 1);
     ground.untold.set(2);
-    CompletableFuture<Acknowledged> late = ask(client, append(2), Duration.ofMillis(100));
+    CompletableFuture<Acknowledged> late = send(client, append(2), Duration.ofMillis(100));
     assertThat(failure(late).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(ground.untold).hasNegativeValue();
   }
@@ -158,13 +158,13 @@ class FailedTurnTest extends ClientFixture {
                   }
                   return Payload.of((byte) 1);
                 }));
-    CompletableFuture<Acknowledged> underWay = ask(client, append(1), Duration.ofSeconds(2));
+    CompletableFuture<Acknowledged> underWay = send(client, append(1), Duration.ofSeconds(2));
     await().until(() -> node.requests().size() == 1);
     removed.set(true);
     node.lastPeer().reset();
     await().until(() -> node.peers().size() > 1);
 
-    assertThat(failure(ask(client, append(2), Duration.ofMillis(100))))
+    assertThat(failure(send(client, append(2), Duration.ofMillis(100))))
         .hasMessageContaining("token.jwt cannot be read");
     assertThat(failure(underWay)).hasMessageContaining("token.jwt cannot be read");
   }

@@ -46,7 +46,7 @@ class FailoverTest extends ClientFixture {
         });
     WeirClient client = connect(node);
 
-    answer(ask(client, 1));
+    answer(send(client, 1));
 
     assertThat(node.peers()).hasSize(3);
     List<byte[]> sent = node.bytes().stream().map(FailoverTest::withoutTimeLeft).toList();
@@ -71,7 +71,7 @@ class FailoverTest extends ClientFixture {
     WeirClient client = connect(node);
     List<CompletableFuture<Acknowledged>> answers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      answers.add(ask(client, i));
+      answers.add(send(client, i));
     }
     for (CompletableFuture<Acknowledged> each : answers) {
       answer(each);
@@ -83,7 +83,7 @@ class FailoverTest extends ClientFixture {
   @Test
   void nodeThatAlwaysResets_isTriedThreeTimes() {
     FakeNode node = node(FakeNode.RESET);
-    WeirException failure = failure(ask(connect(node), 1));
+    WeirException failure = failure(send(connect(node), 1));
     assertThat(failure.code()).isEqualTo(ErrorCode.CONNECTION_LOST);
     assertThat(failure)
         .hasMessageContaining("sent 3 times")
@@ -96,7 +96,7 @@ class FailoverTest extends ClientFixture {
     FakeNode first = node(FakeNode.SILENCE);
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(first, second);
-    CompletableFuture<Acknowledged> answer = ask(client, 1);
+    CompletableFuture<Acknowledged> answer = send(client, 1);
     await().until(() -> first.requests().size() == 1);
     assertThat(second.peers()).isEmpty();
 
@@ -112,7 +112,7 @@ class FailoverTest extends ClientFixture {
     FakeNode first = node((peer, frame) -> peer.send(NO_FRAME));
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(first, second);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     await().until(() -> first.lastPeer().hasEnded());
     assertThat(second.requests()).hasSize(1);
   }
@@ -122,7 +122,7 @@ class FailoverTest extends ClientFixture {
     FakeNode first = node((peer, frame) -> peer.answer(frame.id(), new Found(Optional.empty())));
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(first, second);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     await().until(() -> first.lastPeer().hasEnded());
     assertThat(second.requests()).hasSize(1);
   }
@@ -136,9 +136,9 @@ class FailoverTest extends ClientFixture {
           peer.send(answer);
         });
     WeirClient client = connect(node);
-    assertFails(ask(client, 1), ErrorCode.UNKNOWN_OPERATION);
+    assertFails(send(client, 1), ErrorCode.UNKNOWN_OPERATION);
     node.script(FakeNode.ACKNOWLEDGE);
-    answer(ask(client, 2));
+    answer(send(client, 2));
     assertThat(node.peers()).hasSize(1);
   }
 
@@ -164,7 +164,7 @@ class FailoverTest extends ClientFixture {
             });
     WeirClient client = connect(node);
     await().atMost(SOON).until(() -> connections.get() > 100);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(client.inFlight()).isZero();
   }
 
@@ -177,8 +177,8 @@ class FailoverTest extends ClientFixture {
           }
         });
     WeirClient client = connect(node);
-    answer(ask(client, 1));
-    answer(ask(client, 2));
+    answer(send(client, 1));
+    answer(send(client, 2));
   }
 
   @Test
@@ -189,7 +189,7 @@ class FailoverTest extends ClientFixture {
           peer.send(Arrays.copyOf(answer, answer.length / 2));
         });
     WeirClient client = connect(node);
-    assertFails(ask(client, append(1), Duration.ofMillis(50)), ErrorCode.DEADLINE_EXCEEDED);
+    assertFails(send(client, append(1), Duration.ofMillis(50)), ErrorCode.DEADLINE_EXCEEDED);
   }
 
   @Test
@@ -198,15 +198,15 @@ class FailoverTest extends ClientFixture {
     FakeNode first = node((peer, frame) -> held.add(frame));
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(first, second);
-    CompletableFuture<Acknowledged> kept = ask(client, 1);
-    CompletableFuture<Acknowledged> moved = ask(client, 2);
+    CompletableFuture<Acknowledged> kept = send(client, 1);
+    CompletableFuture<Acknowledged> moved = send(client, 2);
     await().until(() -> held.size() == 2);
 
     FakeNode.Peer peer = first.lastPeer();
     peer.reply(held.get(1).id(), draining());
 
     answer(moved);
-    answer(ask(client, 3));
+    answer(send(client, 3));
     assertThat(second.requests()).hasSize(2);
     assertThat(peer.hasEnded()).isFalse();
     peer.answer(held.get(0).id(), new Acknowledged());
@@ -224,11 +224,11 @@ class FailoverTest extends ClientFixture {
         closing(
             WeirClient.on(
                 config(first, second),
-                new MachineGround(System::nanoTime, InstantSource.system(), () -> 0)));
+                new SystemPlatform(System::nanoTime, InstantSource.system(), () -> 0)));
     client.awaitFirstWelcome();
     first.lastPeer().reply(0, draining());
     await().until(() -> second.hellos().size() == 1 && first.lastPeer().hasEnded());
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(second.requests()).hasSize(1);
     assertThat(first.peers()).hasSize(1);
   }
@@ -239,7 +239,7 @@ class FailoverTest extends ClientFixture {
         node((peer, frame) ->
             peer.reply(0, new Reply.Refused(ErrorCode.INTERNAL, "broken", Duration.ZERO)));
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
-    answer(ask(connect(first, second), 1));
+    answer(send(connect(first, second), 1));
     assertThat(second.requests()).hasSize(1);
   }
 
@@ -253,7 +253,7 @@ class FailoverTest extends ClientFixture {
             config(first, second)
                 .withConnecting(connecting(Duration.ofSeconds(10), Duration.ofMillis(50))));
     // The first node freezes, and the second one answers within the deadline.
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(second.requests()).hasSize(1);
     assertThat(first.pings()).isLessThanOrEqualTo(2);
     frozen.countDown();
@@ -270,14 +270,14 @@ class FailoverTest extends ClientFixture {
             config(first, second)
                 .withConnecting(connecting(Duration.ofSeconds(10), Duration.ofSeconds(10))));
     // After this, the client's internal requests are answered too.
-    answer(ask(client, 1));
+    answer(send(client, 1));
     first.script((peer, frame) -> frozen.await());
-    assertFails(ask(client, append(1), Duration.ofMillis(500)), ErrorCode.DEADLINE_EXCEEDED);
+    assertFails(send(client, append(1), Duration.ofMillis(500)), ErrorCode.DEADLINE_EXCEEDED);
     // A response to an internal request may have arrived after the first request.
     await()
         .atMost(Duration.ofSeconds(8))
         .ignoreExceptions()
-        .untilAsserted(() -> answer(ask(client, append(2), Duration.ofMillis(500))));
+        .untilAsserted(() -> answer(send(client, append(2), Duration.ofMillis(500))));
     assertThat(second.requests()).hasSize(1);
     frozen.countDown();
   }
@@ -289,7 +289,7 @@ class FailoverTest extends ClientFixture {
         connect(
             config(node).withConnecting(connecting(Duration.ofSeconds(10), Duration.ofMillis(10))));
     await().until(() -> node.pings() > 5);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(node.peers()).hasSize(1);
   }
 
@@ -297,13 +297,13 @@ class FailoverTest extends ClientFixture {
   void requestThatWasNeverSent_isNotConnected_notOverTime() throws Exception {
     FakeNode node = new FakeNode(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(node);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     node.close();
     await().until(() -> node.lastPeer().hasEnded());
 
-    CompletableFuture<Acknowledged> first = ask(client, append(2), Duration.ofMillis(200));
+    CompletableFuture<Acknowledged> first = send(client, append(2), Duration.ofMillis(200));
     first.handle((answer, failure) -> answer).join();
-    WeirException failure = failure(ask(client, append(3), Duration.ofMillis(100)));
+    WeirException failure = failure(send(client, append(3), Duration.ofMillis(100)));
     assertThat(failure.code()).isEqualTo(ErrorCode.NOT_CONNECTED);
     assertThat(failure).hasMessageContaining(node.address().toString());
     assertThat(client.inFlight()).isZero();
@@ -316,7 +316,7 @@ class FailoverTest extends ClientFixture {
     int port = node.address().port();
     node.close();
     await().until(() -> node.lastPeer().hasEnded());
-    CompletableFuture<Acknowledged> waiting = ask(client, 1);
+    CompletableFuture<Acknowledged> waiting = send(client, 1);
 
     FakeNode again = closing(new FakeNode(FakeNode.ACKNOWLEDGE, port));
 

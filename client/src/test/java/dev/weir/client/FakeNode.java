@@ -147,7 +147,7 @@ final class FakeNode implements AutoCloseable {
   }
 
   /** Sends a range table to current and future subscribers. */
-  void tell(RangeTable newTable) throws IOException {
+  void publish(RangeTable newTable) throws IOException {
     this.table = Optional.of(newTable);
     for (Peer peer : peers) {
       if (peer.follows && !peer.ended) {

@@ -20,7 +20,7 @@ class FrameInputTest {
 
   private final SplittableRandom random = new SplittableRandom(SEED);
   private final FrameInput input =
-      new FrameInput(() -> ByteBuffer.allocateDirect(MachineSocket.BUFFER_BYTES));
+      new FrameInput(() -> ByteBuffer.allocateDirect(SystemSocket.BUFFER_BYTES));
   private final List<byte[]> received = new ArrayList<>();
 
   @Test

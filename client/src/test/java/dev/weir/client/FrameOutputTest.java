@@ -15,7 +15,7 @@ class FrameOutputTest {
 
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
   private final FrameOutput output =
-      new FrameOutput(() -> ByteBuffer.allocateDirect(MachineSocket.BUFFER_BYTES));
+      new FrameOutput(() -> ByteBuffer.allocateDirect(SystemSocket.BUFFER_BYTES));
 
   @Test
   void frames_ofAnySize_passAChannelOfAnyWidth_inOrder() throws IOException {

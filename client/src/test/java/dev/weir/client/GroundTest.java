@@ -3,7 +3,7 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.weir.client.ScriptedNode.Mood;
+import dev.weir.client.ScriptedNode.Health;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
@@ -43,7 +43,7 @@ class GroundTest {
   @Test
   void request_isAnswered_onOneThread() {
     WeirClient client = connected();
-    Outcome outcome = ask(client, 1);
+    TimedOutcome outcome = send(client, 1);
     assertThat(outcome.isThere()).isFalse();
     time.passMillis(1);
     assertThat(outcome.atNanos()).isEqualTo(time.nowNanos());
@@ -54,10 +54,10 @@ class GroundTest {
   @Test
   void silentNode_isSuspectAfter200Milliseconds_andAnotherOneIsAsked() {
     WeirClient client = connected();
-    first.mood(Mood.FROZEN);
+    first.mood(Health.FROZEN);
     long askedNanos = time.nowNanos();
-    Outcome outcome = ask(client, 1);
-    time.pass(Duration.ofSeconds(1));
+    TimedOutcome outcome = send(client, 1);
+    time.advance(Duration.ofSeconds(1));
     // No other node is connected, so a handshake precedes the retry.
     long suspectNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(200);
     assertThat(second.connectNanos()).containsExactly(suspectNanos + ONE_WAY);
@@ -71,14 +71,14 @@ class GroundTest {
   void busyProcess_whoseCallersGoOnAsking_takesNoNodeForSilent() {
     WeirClient client = connected();
     ground.busy(true);
-    List<Outcome> outcomes = new ArrayList<>();
+    List<TimedOutcome> outcomes = new ArrayList<>();
     for (int i = 0; i < 35; i++) {
-      outcomes.add(ask(client, i));
+      outcomes.add(send(client, i));
       time.passMillis(10);
     }
     ground.busy(false);
-    time.pass(Duration.ofSeconds(1));
-    assertThat(outcomes).allMatch(Outcome::isGood);
+    time.advance(Duration.ofSeconds(1));
+    assertThat(outcomes).allMatch(TimedOutcome::isGood);
     assertThat(first.arrivalNanos()).hasSize(35);
     assertThat(second.connectNanos()).isEmpty();
   }
@@ -87,18 +87,18 @@ class GroundTest {
   void answerThatCameInTime_countsAtTheDeadline() {
     WeirClient client = connected();
     ground.busy(true);
-    Outcome outcome = ask(client, 1);
-    time.pass(Duration.ofSeconds(6));
+    TimedOutcome outcome = send(client, 1);
+    time.advance(Duration.ofSeconds(6));
     assertThat(outcome.isGood()).isTrue();
   }
 
   @Test
   void slowNode_isNotSuspect_butTheDeadlineHolds() {
     WeirClient client = connected();
-    first.mood(Mood.SLOW);
+    first.mood(Health.SLOW);
     long askedNanos = time.nowNanos();
-    Outcome outcome = ask(client, 1);
-    time.pass(Duration.ofSeconds(60));
+    TimedOutcome outcome = send(client, 1);
+    time.advance(Duration.ofSeconds(60));
     assertThat(outcome.atNanos()).isEqualTo(askedNanos + TimeUnit.SECONDS.toNanos(5));
     assertThat(outcome.failure()).contains(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(second.connectNanos()).isEmpty();
@@ -106,10 +106,10 @@ class GroundTest {
 
   @Test
   void nodeThatIsDown_isLeftAloneForEverLonger_thenFound() {
-    first.mood(Mood.DOWN);
+    first.mood(Health.DOWN);
     WeirClient client = on(ground, first);
-    Outcome late = ask(client, 1);
-    time.pass(Duration.ofSeconds(60));
+    TimedOutcome late = send(client, 1);
+    time.advance(Duration.ofSeconds(60));
     assertThat(late.failure()).contains(ErrorCode.NOT_CONNECTED);
     assertThat(late.atNanos()).isEqualTo(TimeUnit.SECONDS.toNanos(5));
     List<Long> knocks = first.connectNanos();
@@ -119,9 +119,9 @@ class GroundTest {
     }
     assertThat(knocks).hasSizeBetween(25, 80);
 
-    first.mood(Mood.WELL);
-    Outcome found = ask(client, 2);
-    time.pass(Duration.ofSeconds(4));
+    first.mood(Health.WELL);
+    TimedOutcome found = send(client, 2);
+    time.advance(Duration.ofSeconds(4));
     assertThat(found.isGood()).isTrue();
   }
 
@@ -129,22 +129,22 @@ class GroundTest {
   @Test
   void nodeWithoutAWorkersNumber_isPassedOver_forTheNextContactWithAnAddress() {
     ScriptedNode third = ground.node("eu-3").naming();
-    Outcome name = nameAt(first.contact(), new NodeAddress("lost", 1), third.contact());
+    TimedOutcome name = nameAt(first.contact(), new NodeAddress("lost", 1), third.contact());
     assertThat(name.isGood()).isTrue();
   }
 
   @Test
   void onlyNodeWithAnAddress_refusesAtOnce_whenItHasNoWorkersNumber() {
-    Outcome name = nameAt(first.contact(), new NodeAddress("lost", 1));
+    TimedOutcome name = nameAt(first.contact(), new NodeAddress("lost", 1));
     assertThat(name.failure()).contains(ErrorCode.UNAVAILABLE);
   }
 
   /** Requests an id and waits 10 ms. */
-  private Outcome nameAt(NodeAddress... contacts) {
+  private TimedOutcome nameAt(NodeAddress... contacts) {
     WeirClient client =
         WeirClient.on(ClientConfig.of(List.of(contacts)).withCallbacks(Runnable::run), ground);
-    time.pass(Duration.ofSeconds(1));
-    Outcome name = new Outcome(time, client.nameMessage());
+    time.advance(Duration.ofSeconds(1));
+    TimedOutcome name = new TimedOutcome(time, client.nameMessage());
     time.passMillis(10);
     return name;
   }
@@ -152,12 +152,12 @@ class GroundTest {
   @Test
   void idleConnection_isPinged_andGivenUpAsDead() {
     WeirClient client = connected();
-    time.pass(Duration.ofMinutes(10));
+    time.advance(Duration.ofMinutes(10));
     assertThat(first.connectNanos()).hasSize(1);
-    first.mood(Mood.FROZEN);
-    time.pass(Duration.ofSeconds(41));
+    first.mood(Health.FROZEN);
+    time.advance(Duration.ofSeconds(41));
     assertThat(second.connectNanos()).hasSize(1);
-    Outcome outcome = ask(client, 1);
+    TimedOutcome outcome = send(client, 1);
     time.passMillis(2);
     assertThat(outcome.isGood()).isTrue();
   }
@@ -165,8 +165,8 @@ class GroundTest {
   @Test
   void largeRequest_goesThroughASmallSocket() {
     WeirClient client = connected();
-    Outcome outcome = ask(client, new Append(CHANNEL, ID, 1, Body.of("x".repeat(5_000))));
-    time.pass(Duration.ofSeconds(1));
+    TimedOutcome outcome = send(client, new Append(CHANNEL, ID, 1, Body.of("x".repeat(5_000))));
+    time.advance(Duration.ofSeconds(1));
     assertThat(outcome.isGood()).isTrue();
     assertThat(first.arrivalNanos()).hasSize(1);
   }
@@ -174,27 +174,27 @@ class GroundTest {
   @Test
   void close_endsAtOnce_alsoWithinATurn() {
     WeirClient client = connected();
-    first.mood(Mood.SLOW);
-    Outcome slow = ask(client, 1);
+    first.mood(Health.SLOW);
+    TimedOutcome slow = send(client, 1);
     time.passMillis(100);
     client.close();
     assertThat(slow.failure()).contains(ErrorCode.CLIENT_CLOSED);
-    assertThat(ask(client, 2).failure()).contains(ErrorCode.CLIENT_CLOSED);
+    assertThat(send(client, 2).failure()).contains(ErrorCode.CLIENT_CLOSED);
 
-    first.mood(Mood.WELL);
+    first.mood(Health.WELL);
     WeirClient other = connected();
-    List<Outcome> within = new ArrayList<>();
-    ask(other, 3)
+    List<TimedOutcome> within = new ArrayList<>();
+    send(other, 3)
         .then(() -> {
-          within.add(ask(other, 4));
+          within.add(send(other, 4));
           other.close();
-          within.add(ask(other, 5));
+          within.add(send(other, 5));
         });
     time.passMillis(10);
     assertThat(within)
         .allSatisfy(each -> assertThat(each.failure()).contains(ErrorCode.CLIENT_CLOSED));
     int events = time.trace().size();
-    time.pass(Duration.ofMinutes(1));
+    time.advance(Duration.ofMinutes(1));
     assertThat(time.trace()).hasSize(events);
   }
 
@@ -215,8 +215,8 @@ class GroundTest {
     time.passMillis(10);
     assertThat(link.isReachable()).isTrue();
     Call call = Call.by(Deadline.in(Duration.ofSeconds(1), ground.ticker()));
-    Outcome ofPeer = new Outcome(time, peers.ask(new NodeId("eu-2"), append(1), call));
-    Outcome ofLink = new Outcome(time, link.pass(append(2), call));
+    TimedOutcome ofPeer = new TimedOutcome(time, peers.ask(new NodeId("eu-2"), append(1), call));
+    TimedOutcome ofLink = new TimedOutcome(time, link.pass(append(2), call));
     time.passMillis(10);
     assertThat(ofPeer.isGood()).isTrue();
     assertThat(ofLink.isGood()).isTrue();
@@ -247,10 +247,11 @@ class GroundTest {
             ground);
     for (int i = 0; i < 1_000; i++) {
       if (random.nextInt(20) == 0) {
-        all[random.nextInt(all.length)].mood(Mood.values()[random.nextInt(Mood.values().length)]);
+        all[random.nextInt(all.length)].mood(
+            Health.values()[random.nextInt(Health.values().length)]);
       }
       int number = i;
-      Outcome outcome = new Outcome(time, append(i).ask(client, client.call()));
+      TimedOutcome outcome = new TimedOutcome(time, append(i).ask(client, client.call()));
       outcome.then(() -> time.note("request %d: %s".formatted(number, outcome.failure())));
       time.passMillis(random.nextInt(100));
     }
@@ -261,7 +262,7 @@ class GroundTest {
 
   private WeirClient connected() {
     WeirClient client = on(ground, first, second);
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     return client;
   }
 
@@ -284,11 +285,11 @@ class GroundTest {
     return new Append(CHANNEL, ID, author, Body.of("hello"));
   }
 
-  private Outcome ask(WeirClient client, long author) {
-    return ask(client, append(author));
+  private TimedOutcome send(WeirClient client, long author) {
+    return send(client, append(author));
   }
 
-  private Outcome ask(WeirClient client, Request<Acknowledged> request) {
-    return new Outcome(time, request.ask(client, client.call()));
+  private TimedOutcome send(WeirClient client, Request<Acknowledged> request) {
+    return new TimedOutcome(time, request.ask(client, client.call()));
   }
 }

@@ -31,9 +31,9 @@ class OneWrongClockTest {
 
   private final InstantSource wall =
       () -> Instant.ofEpochMilli(START).plusNanos(nowNanos).minus(behind);
-  private final CorrectedWall corrected = new CorrectedWall(wall, () -> nowNanos);
+  private final CorrectedWallClock corrected = new CorrectedWallClock(wall, () -> nowNanos);
   private final HybridClock clock = new HybridClock(corrected);
-  private final SeenClock seen = new SeenClock(clock, corrected, () -> nowNanos);
+  private final ObservedClock seen = new ObservedClock(clock, corrected, () -> nowNanos);
 
   private void hear(Duration ahead, Reply reply) {
     seen.observe(new ResponseFrame(1, micros(ahead), reply));

@@ -30,7 +30,7 @@ class PeersTest extends RegionFixture {
     assertThat(self.peers()).isEmpty();
 
     untilReached(peers, third);
-    answer(ask(peers, third, 7));
+    answer(send(peers, third, 7));
 
     assertThat(flagsOf(third, 7)).containsExactly(true);
     assertThat(third.follows()).isEmpty();
@@ -40,10 +40,10 @@ class PeersTest extends RegionFixture {
   void whoIsNotConnected_orNotKnown_isNotConnectedAtOnce() {
     FakeNode mute = node("eu-4", FakeNode.ACKNOWLEDGE).onHello(FakeNode.SILENCE);
     Peers peers = peers(PATIENT);
-    assertFails(ask(peers, second, 1), ErrorCode.NOT_CONNECTED);
+    assertFails(send(peers, second, 1), ErrorCode.NOT_CONNECTED);
     peers.learn(table(1, self, mute));
-    assertFails(ask(peers, mute, 1), ErrorCode.NOT_CONNECTED);
-    assertFails(ask(peers, second, 1), ErrorCode.NOT_CONNECTED);
+    assertFails(send(peers, mute, 1), ErrorCode.NOT_CONNECTED);
+    assertFails(send(peers, second, 1), ErrorCode.NOT_CONNECTED);
     assertThat(peers.inFlight()).isZero();
   }
 
@@ -51,7 +51,7 @@ class PeersTest extends RegionFixture {
   void brokenConnection_isLost_andNothingIsSentAgain() throws Exception {
     Peers peers = connected(PATIENT);
     second.script((peer, frame) -> peer.reset());
-    assertFails(ask(peers, second, 7), ErrorCode.CONNECTION_LOST);
+    assertFails(send(peers, second, 7), ErrorCode.CONNECTION_LOST);
     second.script(FakeNode.ACKNOWLEDGE);
     // Peers reconnect without waiting for a request.
     await().until(() -> second.hellos().size() == 2);
@@ -64,8 +64,8 @@ class PeersTest extends RegionFixture {
   void frozenPeer_isLost_thenNotConnectedAtOnce_untilItSpeaks() throws Exception {
     Peers peers = connected(Duration.ofMillis(200));
     second.freeze();
-    assertFails(ask(peers, second, 7), ErrorCode.CONNECTION_LOST);
-    assertFails(ask(peers, second, 8), ErrorCode.NOT_CONNECTED);
+    assertFails(send(peers, second, 7), ErrorCode.CONNECTION_LOST);
+    assertFails(send(peers, second, 8), ErrorCode.NOT_CONNECTED);
     second.thaw();
     untilReached(peers, second);
     assertThat(flagsOf(second, 8)).isEmpty();
@@ -76,7 +76,7 @@ class PeersTest extends RegionFixture {
   void refusals_arriveAsTheyAre() throws Exception {
     Peers peers = connected(PATIENT);
     second.script((peer, frame) -> peer.reply(frame.id(), draining()));
-    assertFails(ask(peers, second, 7), ErrorCode.DRAINING);
+    assertFails(send(peers, second, 7), ErrorCode.DRAINING);
     assertThat(flagsOf(third, 7)).isEmpty();
   }
 
@@ -88,7 +88,7 @@ class PeersTest extends RegionFixture {
     peers.learn(table(1, self, second, third));
     await().until(() -> second.hellos().size() == 1);
     untilReached(peers, third);
-    assertFails(ask(peers, second, 7), ErrorCode.NOT_CONNECTED);
+    assertFails(send(peers, second, 7), ErrorCode.NOT_CONNECTED);
     assertThat(second.requests()).isEmpty();
   }
 
@@ -98,7 +98,7 @@ class PeersTest extends RegionFixture {
     peers.learn(table(2, self, third));
     await().until(() -> second.lastPeer().hasEnded());
     peers.learn(table(1, self, second, third));
-    assertFails(ask(peers, second, 1), ErrorCode.NOT_CONNECTED);
+    assertFails(send(peers, second, 1), ErrorCode.NOT_CONNECTED);
     untilReached(peers, third);
     assertThat(second.peers()).hasSize(1);
   }
@@ -107,12 +107,12 @@ class PeersTest extends RegionFixture {
   void close_failsWhatIsUnderWay() throws Exception {
     Peers peers = connected(PATIENT);
     second.script(FakeNode.SILENCE);
-    CompletableFuture<Served<Acknowledged>> underWay = ask(peers, second, 7);
+    CompletableFuture<Served<Acknowledged>> underWay = send(peers, second, 7);
     await().until(() -> flagsOf(second, 7).size() == 1);
     peers.close();
     peers.close();
     assertFails(underWay, ErrorCode.CLIENT_CLOSED);
-    assertFails(ask(peers, second, 8), ErrorCode.CLIENT_CLOSED);
+    assertFails(send(peers, second, 8), ErrorCode.CLIENT_CLOSED);
     peers.learn(table(9, self, third));
   }
 
@@ -134,10 +134,10 @@ class PeersTest extends RegionFixture {
   private static void untilReached(Peers peers, FakeNode node) {
     await()
         .atMost(SOON)
-        .until(() -> ask(peers, node, 99).handle((answer, failure) -> failure == null).get());
+        .until(() -> send(peers, node, 99).handle((answer, failure) -> failure == null).get());
   }
 
-  private static CompletableFuture<Served<Acknowledged>> ask(
+  private static CompletableFuture<Served<Acknowledged>> send(
       Peers peers, FakeNode node, long author) {
     NodeId name = node.name();
     Deadline deadline = Deadline.in(Duration.ofSeconds(20), System::nanoTime);

@@ -25,7 +25,7 @@ class RefusedAfterLostTryTest extends ClientFixture {
   void write_lostByTheFirstNode_refusedByTheSecond_isUnknown(ErrorCode refusal) {
     FakeNode first = node(FakeNode.RESET);
     FakeNode second = node(refusing(refusal));
-    WeirException failure = failure(ask(connect(first, second), 1));
+    WeirException failure = failure(send(connect(first, second), 1));
     assertThat(failure.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(failure).hasMessageContaining("too bad");
     assertThat(failure.retryAfter()).isEqualTo(Duration.ofMillis(7));
@@ -35,13 +35,13 @@ class RefusedAfterLostTryTest extends ClientFixture {
   @Test
   void write_refusedByTheFirstNode_isNotKept() {
     WeirClient client = connect(node(refusing(ErrorCode.OVERLOADED)));
-    assertFails(ask(client, 1), ErrorCode.OVERLOADED);
+    assertFails(send(client, 1), ErrorCode.OVERLOADED);
   }
 
   @Test
   void read_leavesNothingBehind_andHearsTheRefusal() {
     WeirClient client = connect(node(FakeNode.RESET), node(refusing(ErrorCode.OVERLOADED)));
-    assertFails(ask(client, new Get(CHANNEL, ID), SOON), ErrorCode.OVERLOADED);
+    assertFails(send(client, new Get(CHANNEL, ID), SOON), ErrorCode.OVERLOADED);
   }
 
   private static FakeNode.Script refusing(ErrorCode code) {

@@ -77,7 +77,7 @@ class RegionFixture extends ClientFixture {
         .atMost(SOON)
         .until(() -> {
           int before = node.requests().size();
-          answer(ask(client, append(channel, 99), SOON));
+          answer(send(client, append(channel, 99), SOON));
           return node.requests().size() > before;
         });
   }

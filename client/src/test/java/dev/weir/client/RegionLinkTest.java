@@ -42,14 +42,14 @@ class RegionLinkTest extends RegionFixture {
 
   @Test
   void requests_goToTheOwner_andAskItToStay() throws Exception {
-    standby.tell(table(1, owner, standby));
+    standby.publish(table(1, owner, standby));
     RegionLink link = connected(link("eu", standby));
     await()
         .until(() -> {
-          answer(ask(link, 1));
+          answer(send(link, 1));
           return !owner.requests().isEmpty();
         });
-    answer(ask(link, 2));
+    answer(send(link, 2));
     assertThat(asks(owner)).isNotEmpty().allMatch(Query.Ask::regional);
     assertThat(asks(standby)).allMatch(Query.Ask::regional);
     assertThat(flagsOf(owner, 2)).containsExactly(false);
@@ -63,7 +63,7 @@ class RegionLinkTest extends RegionFixture {
     await().until(() -> link.lastFailure().isPresent());
     assertThat(link.isReachable()).isFalse();
     // Must fail early: the deadline is 20 s, and the test waits 10 s.
-    assertFails(ask(link, 1), ErrorCode.NOT_CONNECTED);
+    assertFails(send(link, 1), ErrorCode.NOT_CONNECTED);
     assertThat(link.inFlight()).isZero();
   }
 
@@ -73,7 +73,7 @@ class RegionLinkTest extends RegionFixture {
     await().until(() -> owner.hellos().size() > 1);
     assertThat(link.isReachable()).isFalse();
     assertThat(link.lastFailure().orElseThrow()).contains("is of region eu, not of us");
-    assertFails(ask(link, 1), ErrorCode.NOT_CONNECTED);
+    assertFails(send(link, 1), ErrorCode.NOT_CONNECTED);
     assertThat(owner.requests()).isEmpty();
     assertThat(owner.follows()).isEmpty();
   }
@@ -82,7 +82,7 @@ class RegionLinkTest extends RegionFixture {
   void brokenConnection_isTriedOnceMoreOnAnotherNode() throws Exception {
     RegionLink link = linkToBoth();
     owner.script(FakeNode.RESET);
-    answer(ask(link, 7));
+    answer(send(link, 7));
     assertThat(flagsOf(owner, 7)).hasSize(1);
     assertThat(flagsOf(standby, 7)).containsExactly(true);
   }
@@ -92,7 +92,7 @@ class RegionLinkTest extends RegionFixture {
     RegionLink link = linkToBoth();
     owner.script(FakeNode.RESET);
     standby.script(FakeNode.RESET);
-    assertThat(failure(ask(link, 7)))
+    assertThat(failure(send(link, 7)))
         .satisfies(e -> assertThat(e.code()).isEqualTo(ErrorCode.CONNECTION_LOST))
         .hasMessageContaining("sent 2 times");
   }
@@ -101,7 +101,7 @@ class RegionLinkTest extends RegionFixture {
   void onlyNodeThatBreaks_isLost_notWaitedFor() {
     owner.script(FakeNode.RESET);
     RegionLink link = connected(link("eu", owner));
-    assertFails(ask(link, 7), ErrorCode.CONNECTION_LOST);
+    assertFails(send(link, 7), ErrorCode.CONNECTION_LOST);
     assertThat(flagsOf(owner, 7)).hasSize(1);
   }
 
@@ -109,7 +109,7 @@ class RegionLinkTest extends RegionFixture {
   void onlyNodeThatDrains_saysSo() {
     owner.script((peer, frame) -> peer.reply(frame.id(), draining()));
     RegionLink link = connected(link("eu", owner));
-    assertFails(ask(link, 7), ErrorCode.DRAINING);
+    assertFails(send(link, 7), ErrorCode.DRAINING);
   }
 
   @Test
@@ -117,7 +117,7 @@ class RegionLinkTest extends RegionFixture {
     suspectAfter = Duration.ofMillis(10);
     RegionLink link = linkToBoth();
     owner.freeze();
-    answer(ask(link, 7));
+    answer(send(link, 7));
     assertThat(flagsOf(standby, 7)).containsExactly(true);
   }
 
@@ -133,7 +133,7 @@ class RegionLinkTest extends RegionFixture {
       }
     });
     owner.freeze();
-    assertFails(ask(link, 7), ErrorCode.CONNECTION_LOST);
+    assertFails(send(link, 7), ErrorCode.CONNECTION_LOST);
     assertThat(flagsOf(standby, 7)).containsExactly(true);
     assertThat(link.inFlight()).isZero();
   }
@@ -142,14 +142,14 @@ class RegionLinkTest extends RegionFixture {
   void onlyNodeThatFallsSilent_isLost_longBeforeTheDeadline_andUnreachable() throws Exception {
     suspectAfter = Duration.ofMillis(10);
     RegionLink link = connected(link("eu", owner));
-    answer(ask(link, 1));
+    answer(send(link, 1));
     owner.freeze();
-    assertFails(ask(link, 7), ErrorCode.CONNECTION_LOST);
+    assertFails(send(link, 7), ErrorCode.CONNECTION_LOST);
     assertThat(link.isReachable()).isFalse();
-    assertFails(ask(link, 8), ErrorCode.NOT_CONNECTED);
+    assertFails(send(link, 8), ErrorCode.NOT_CONNECTED);
     owner.thaw();
     await().until(link::isReachable);
-    answer(ask(link, 9));
+    answer(send(link, 9));
   }
 
   @Test
@@ -175,7 +175,7 @@ class RegionLinkTest extends RegionFixture {
     RegionLink link = connected(link("eu", owner));
     link.contacts(List.of(standby.address()));
     await().until(() -> owner.lastPeer().hasEnded() && link.isReachable());
-    answer(ask(link, 7));
+    answer(send(link, 7));
     assertThat(flagsOf(standby, 7)).hasSize(1);
     assertThatThrownBy(() -> link.contacts(List.of())).isInstanceOf(WeirException.class);
   }
@@ -184,38 +184,38 @@ class RegionLinkTest extends RegionFixture {
   void closedLink_failsWhatIsUnderWay() {
     owner.script(FakeNode.SILENCE);
     RegionLink link = connected(link("eu", owner));
-    CompletableFuture<Acknowledged> asked = ask(link, 1);
+    CompletableFuture<Acknowledged> asked = send(link, 1);
     await().until(() -> !owner.requests().isEmpty());
     link.close();
     assertFails(asked, ErrorCode.CLIENT_CLOSED);
-    assertFails(ask(link, 2), ErrorCode.CLIENT_CLOSED);
+    assertFails(send(link, 2), ErrorCode.CLIENT_CLOSED);
   }
 
   private RegionLink linkToBoth() throws Exception {
-    owner.tell(table(1, owner, standby));
+    owner.publish(table(1, owner, standby));
     RegionLink link = connected(link("eu", owner, standby));
     // The client connects to the standby only on demand.
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     owner.script((peer, frame) -> held.add(frame));
-    standby.tell(table(2, standby, owner));
-    owner.tell(table(2, standby, owner));
+    standby.publish(table(2, standby, owner));
+    owner.publish(table(2, standby, owner));
     await()
         .until(() -> {
-          ask(link, 99);
+          send(link, 99);
           return !standby.requests().isEmpty();
         });
     owner.script(FakeNode.ACKNOWLEDGE);
-    standby.tell(table(3, owner, standby));
+    standby.publish(table(3, owner, standby));
     await()
         .until(() -> {
           int before = owner.requests().size();
-          answer(ask(link, 99));
+          answer(send(link, 99));
           return owner.requests().size() > before;
         });
     return link;
   }
 
-  private static CompletableFuture<Acknowledged> ask(RegionLink link, long author) {
+  private static CompletableFuture<Acknowledged> send(RegionLink link, long author) {
     Call call = Call.by(Deadline.in(Duration.ofSeconds(20), System::nanoTime));
     return link.append(append(author), call).toCompletableFuture();
   }
@@ -226,16 +226,16 @@ class RegionLinkTest extends RegionFixture {
 
   private RegionLink link(String region, NodeAddress... contacts) {
     Elsewhere elsewhere = new Elsewhere(new Region(region), List.of(contacts));
-    Setup setup =
-        Setup.linkTo(
+    CoreConfig config =
+        CoreConfig.linkTo(
             elsewhere,
             impatient(suspectAfter, connecting(Duration.ofSeconds(10), Duration.ofSeconds(10))));
     return closing(
         new RegionLink(
             elsewhere.region(),
-            setup,
+            config,
             Runnable::run,
-            new MachineGround(System::nanoTime, InstantSource.system(), new SplittableRandom(1))));
+            new SystemPlatform(System::nanoTime, InstantSource.system(), new SplittableRandom(1))));
   }
 
   private static RegionLink connected(RegionLink link) {

@@ -81,7 +81,7 @@ class RegionsTest extends RegionFixture {
       answer(each);
     }
     assertThat(away.requests()).hasSize(50);
-    answer(ask(client, 2));
+    answer(send(client, 2));
     assertThat(away.requests()).hasSize(51);
     assertThat(far.requests()).isEmpty();
     assertThat(asks(away)).noneMatch(ask -> ask.regional() || ask.forwarded());
@@ -91,7 +91,7 @@ class RegionsTest extends RegionFixture {
         .containsExactly(false, true, true);
 
     away.close();
-    answer(ask(client, 3));
+    answer(send(client, 3));
     assertThat(far.requests()).hasSize(1);
     assertThat(client.inFlight()).isZero();
   }
@@ -101,18 +101,18 @@ class RegionsTest extends RegionFixture {
     WeirClient client = connectToBoth(config(home));
     home.lastPeer().reply(0, draining());
     await().until(() -> client.regions().get(1).share() == 100);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(away.requests()).hasSize(1);
   }
 
   @Test
   void homeThatFreezes_isLeft_andWhatItHasIsAskedElsewhere() throws Exception {
     WeirClient client = connectToBoth(impatient(SUSPECT_AFTER, home));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     home.freeze();
-    answer(ask(client, 2));
+    answer(send(client, 2));
     assertThat(flagsOf(away, 2)).containsExactly(false);
-    answer(ask(client, 3));
+    answer(send(client, 3));
     assertThat(flagsOf(away, 3)).containsExactly(false);
     assertThat(client.regions().get(0).reachable()).isFalse();
   }
@@ -122,14 +122,14 @@ class RegionsTest extends RegionFixture {
     FakeNode second = node("eu-2", FakeNode.ACKNOWLEDGE);
     FakeNode third = node("eu-3", FakeNode.ACKNOWLEDGE);
     FakeNode fourth = node("eu-4", FakeNode.ACKNOWLEDGE);
-    home.tell(shared(1, 4, home, second, third, fourth));
+    home.publish(shared(1, 4, home, second, third, fourth));
     WeirClient client = connectToBoth(impatient(SUSPECT_AFTER, home, second, third, fourth));
     for (FakeNode node : List.of(home, second, third, fourth)) {
       untilSomethingIsServedBy(node, client);
     }
     List.of(home, second, third, fourth).forEach(FakeNode::freeze);
 
-    answer(ask(client, 7));
+    answer(send(client, 7));
 
     assertThat(flagsOf(away, 7)).containsExactly(false);
   }
@@ -141,7 +141,7 @@ class RegionsTest extends RegionFixture {
             frame.id(), new Reply.Refused(ErrorCode.UNAVAILABLE, "database", Duration.ZERO)));
     WeirClient client = connectToBoth(config(home));
     for (int i = 0; i < 20; i++) {
-      assertFails(ask(client, i), ErrorCode.UNAVAILABLE);
+      assertFails(send(client, i), ErrorCode.UNAVAILABLE);
     }
     assertThat(away.requests()).isEmpty();
     assertThat(client.regions().get(0).share()).isEqualTo(100);
@@ -150,7 +150,7 @@ class RegionsTest extends RegionFixture {
   @Test
   void oneNodeOfHomeThatDies_itsOthersServe() throws Exception {
     FakeNode second = node("eu-2", FakeNode.ACKNOWLEDGE);
-    home.tell(shared(1, 64, home, second));
+    home.publish(shared(1, 64, home, second));
     WeirClient client = connectToBoth(config(home, second));
     untilSomethingIsServedBy(second, client);
     home.close();
@@ -166,7 +166,7 @@ class RegionsTest extends RegionFixture {
     int port = home.address().port();
     WeirClient client = connectToBoth(config(home));
     home.close();
-    answer(ask(client, 1));
+    answer(send(client, 1));
 
     FakeNode again = closing(new FakeNode("eu-1", FakeNode.ACKNOWLEDGE, port));
     awaitHome(client, true);
@@ -195,11 +195,11 @@ class RegionsTest extends RegionFixture {
     int port = home.address().port();
     WeirClient client = connectToBoth(config(home));
     home.close();
-    answer(ask(client, 1));
+    answer(send(client, 1));
     FakeNode again = closing(new FakeNode("eu-1", FakeNode.ACKNOWLEDGE, port));
     awaitHome(client, true);
     away.close();
-    answer(ask(client, 2));
+    answer(send(client, 2));
     assertThat(again.requests()).hasSize(1);
   }
 
@@ -209,7 +209,7 @@ class RegionsTest extends RegionFixture {
         (peer, frame) -> peer.reply(away(frame.id(), new Reply.Answered(new Acknowledged()), 60)));
     home.onPing((peer, frame) -> peer.reply(away(frame.id(), new Reply.Pong(), 60)));
     WeirClient client = connectToBoth(config(home));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(servedAtHome(client, home)).isBetween(25, 55);
 
     home.script(
@@ -219,7 +219,7 @@ class RegionsTest extends RegionFixture {
     for (int i = 0; i < 10; i++) {
       long pings = home.pings();
       ahead.addAndGet(Duration.ofSeconds(1).toNanos());
-      answer(ask(client, 2));
+      answer(send(client, 2));
       await().until(() -> home.pings() > pings);
       assertThat(servedAtHome(client, home)).isZero();
     }
@@ -246,7 +246,7 @@ class RegionsTest extends RegionFixture {
   void homeThatIsDown_doesNotKeepAClientFromStarting() throws Exception {
     home.close();
     WeirClient client = connect(config(home).withRegion(elsewhere("us", away)));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(away.requests()).hasSize(1);
   }
 
@@ -258,7 +258,7 @@ class RegionsTest extends RegionFixture {
             config(home)
                 .withConnecting(connecting(Duration.ofSeconds(19), Duration.ofSeconds(10)))
                 .withRegion(elsewhere("us", away)));
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(away.requests()).hasSize(1);
   }
 
@@ -270,7 +270,7 @@ class RegionsTest extends RegionFixture {
         .isEqualTo(new RegionState(Optional.of(AP), false, false, 0));
     home.close();
     awaitHome(client, false);
-    assertFails(ask(client, append(1), Duration.ofMillis(100)), ErrorCode.NOT_CONNECTED);
+    assertFails(send(client, append(1), Duration.ofMillis(100)), ErrorCode.NOT_CONNECTED);
     assertThat(away.requests()).isEmpty();
   }
 
@@ -282,7 +282,7 @@ class RegionsTest extends RegionFixture {
     away.close();
     awaitHome(client, false);
     await().until(() -> !client.regions().get(1).reachable());
-    CompletableFuture<Acknowledged> waiting = ask(client, 1);
+    CompletableFuture<Acknowledged> waiting = send(client, 1);
     FakeNode again = closing(new FakeNode("us-1", FakeNode.ACKNOWLEDGE, port));
     answer(waiting);
     assertThat(again.requests()).hasSize(1);
@@ -293,7 +293,7 @@ class RegionsTest extends RegionFixture {
         closing(
             WeirClient.on(
                 config.withRegion(elsewhere("us", away)),
-                new MachineGround(
+                new SystemPlatform(
                     () -> System.nanoTime() + ahead.get(),
                     InstantSource.system(),
                     new SplittableRandom(1))));
@@ -309,8 +309,8 @@ class RegionsTest extends RegionFixture {
   /** Advances the client's time, and sends a request so that its timers run. */
   private void advance(Duration time, WeirClient client) throws Exception {
     ahead.addAndGet(time.toNanos());
-    answer(ask(client, 99));
-    answer(ask(client, 99));
+    answer(send(client, 99));
+    answer(send(client, 99));
   }
 
   /** Counts how many of 100 channels the home region serves. */

@@ -37,7 +37,7 @@ class RoutingTest extends RegionFixture {
       node("eu-3", FakeNode.ACKNOWLEDGE)
     };
     RangeTable table = shared(1, 64, nodes);
-    nodes[0].tell(table);
+    nodes[0].publish(table);
     // Only one node is configured; the table provides the others.
     WeirClient client = connect(nodes[0]);
     List<ChannelId> channels = new ArrayList<>();
@@ -47,7 +47,7 @@ class RoutingTest extends RegionFixture {
     }
 
     for (ChannelId channel : channels) {
-      answer(ask(client, append(channel, 1_000 + channel.value()), SOON));
+      answer(send(client, append(channel, 1_000 + channel.value()), SOON));
     }
 
     Set<FakeNode> served = new HashSet<>();
@@ -63,19 +63,19 @@ class RoutingTest extends RegionFixture {
   void newerTable_movesRequests_andAnOlderOneDoesNot() throws Exception {
     FakeNode first = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode second = node("eu-2", FakeNode.ACKNOWLEDGE);
-    first.tell(table(5, first, second));
+    first.publish(table(5, first, second));
     WeirClient client = connect(first);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(first.follows()).containsExactly(new Query.FollowTable(Optional.empty()));
 
-    first.tell(table(6, second, first));
+    first.publish(table(6, second, first));
     untilServedBy(second, client);
     await().until(() -> second.follows().size() == 1);
     assertThat(second.follows()).containsExactly(new Query.FollowTable(Optional.of(epoch(6))));
 
-    second.tell(table(5, first, second));
-    answer(ask(client, 2));
-    answer(ask(client, 3));
+    second.publish(table(5, first, second));
+    answer(send(client, 2));
+    answer(send(client, 3));
     assertThat(flagsOf(second, 3)).containsExactly(false);
   }
 
@@ -86,7 +86,7 @@ class RoutingTest extends RegionFixture {
     WeirClient client = connectedToBoth(owner, standby);
     owner.script((peer, frame) -> peer.reset());
 
-    answer(ask(client, 7));
+    answer(send(client, 7));
 
     assertThat(flagsOf(owner, 7)).containsExactly(false);
     assertThat(flagsOf(standby, 7)).containsExactly(true);
@@ -99,7 +99,7 @@ class RoutingTest extends RegionFixture {
     WeirClient client = connectedToBoth(owner, standby);
     owner.script((peer, frame) -> peer.reply(frame.id(), draining()));
 
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(flagsOf(owner, 7)).containsExactly(false);
     assertThat(flagsOf(standby, 7)).containsExactly(true);
   }
@@ -112,13 +112,13 @@ class RoutingTest extends RegionFixture {
     int port = owner.address().port();
     owner.close();
     untilServedBy(standby, client);
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(flagsOf(standby, 7)).containsExactly(true);
 
     FakeNode again = closing(new FakeNode("eu-1", FakeNode.ACKNOWLEDGE, port));
 
     untilServedBy(again, client);
-    answer(ask(client, 8));
+    answer(send(client, 8));
     assertThat(flagsOf(again, 8)).containsExactly(false);
   }
 
@@ -132,14 +132,14 @@ class RoutingTest extends RegionFixture {
       later.await();
       owner.welcoming(10).receive(peer, frame);
     });
-    other.tell(table(1, owner, standby, other));
+    other.publish(table(1, owner, standby, other));
     WeirClient client = connect(other);
-    answer(ask(client, 6));
+    answer(send(client, 6));
 
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(flagsOf(other, 7)).containsExactly(false);
     await().until(() -> owner.hellos().size() == 1);
-    answer(ask(client, 8));
+    answer(send(client, 8));
     assertThat(flagsOf(other, 8)).containsExactly(false);
 
     later.countDown();
@@ -152,12 +152,12 @@ class RoutingTest extends RegionFixture {
     FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
     FakeNode other = node("eu-3", FakeNode.ACKNOWLEDGE);
-    other.tell(table(1, owner, standby, other));
+    other.publish(table(1, owner, standby, other));
     WeirClient client = connect(other);
     owner.close();
     standby.close();
     for (int i = 0; i < 5; i++) {
-      answer(ask(client, 7));
+      answer(send(client, 7));
     }
     assertThat(flagsOf(other, 7)).containsOnly(false).hasSize(5);
   }
@@ -171,22 +171,22 @@ class RoutingTest extends RegionFixture {
     RangeTable table = shared(1, 2, full, free);
     ChannelId fulls = channelOf(full, table, full, free);
     ChannelId frees = channelOf(free, table, full, free);
-    free.tell(table);
+    free.publish(table);
     WeirClient client = connect(free);
-    answer(ask(client, append(frees, 1), SOON));
+    answer(send(client, append(frees, 1), SOON));
     List<CompletableFuture<Acknowledged>> waiting = new ArrayList<>();
     await()
         .until(() -> {
           if (held.isEmpty()) {
-            waiting.add(ask(client, append(fulls, 2), SOON));
+            waiting.add(send(client, append(fulls, 2), SOON));
           }
           return !held.isEmpty();
         });
     for (int i = 0; i < 10; i++) {
-      waiting.add(ask(client, append(fulls, 3), SOON));
+      waiting.add(send(client, append(fulls, 3), SOON));
     }
 
-    answer(ask(client, append(frees, 4), SOON));
+    answer(send(client, append(frees, 4), SOON));
 
     assertThat(held).hasSize(1);
     full.script(FakeNode.ACKNOWLEDGE);
@@ -206,7 +206,7 @@ class RoutingTest extends RegionFixture {
     owner.script(FakeNode.SILENCE);
     List<CompletableFuture<Acknowledged>> waiting = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      waiting.add(ask(client, 7));
+      waiting.add(send(client, 7));
     }
     await().until(() -> flagsOf(owner, 7).size() == 1);
     owner.close();
@@ -222,14 +222,14 @@ class RoutingTest extends RegionFixture {
     FakeNode contact = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode leaver = node("eu-2", FakeNode.ACKNOWLEDGE);
     FakeNode stayer = node("eu-3", FakeNode.ACKNOWLEDGE);
-    contact.tell(table(1, leaver, contact));
+    contact.publish(table(1, leaver, contact));
     WeirClient client = connect(contact);
     untilServedBy(leaver, client);
     leaver.script((peer, frame) -> held.add(frame));
-    CompletableFuture<Acknowledged> underWay = ask(client, 7);
+    CompletableFuture<Acknowledged> underWay = send(client, 7);
     await().until(() -> held.size() == 1);
 
-    contact.tell(table(2, stayer));
+    contact.publish(table(2, stayer));
     untilServedBy(stayer, client);
 
     assertThat(leaver.lastPeer().hasEnded()).isFalse();
@@ -237,7 +237,7 @@ class RoutingTest extends RegionFixture {
     answer(underWay);
     await().until(() -> leaver.lastPeer().hasEnded());
     assertThat(contact.lastPeer().hasEnded()).isFalse();
-    contact.tell(table(3, leaver, contact));
+    contact.publish(table(3, leaver, contact));
     leaver.script(FakeNode.ACKNOWLEDGE);
     untilServedBy(leaver, client);
     assertThat(leaver.peers()).hasSize(2);
@@ -246,12 +246,12 @@ class RoutingTest extends RegionFixture {
   @Test
   void nodeAtAnotherAddressThanTheTables_isKnownByItsName() throws Exception {
     FakeNode node = node("eu-1", FakeNode.ACKNOWLEDGE);
-    node.tell(table(1, node));
+    node.publish(table(1, node));
     NodeAddress alias = new NodeAddress("localhost", node.address().port());
     WeirClient client =
         connect(ClientConfig.of(List.of(alias)).withConnecting(config(node).connecting()));
     for (int i = 0; i < 10; i++) {
-      answer(ask(client, 7));
+      answer(send(client, 7));
     }
     assertThat(node.peers()).hasSize(1);
   }
@@ -261,16 +261,16 @@ class RoutingTest extends RegionFixture {
     FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
     NodeAddress alias = new NodeAddress("localhost", owner.address().port());
-    owner.tell(table(1, standby, owner));
+    owner.publish(table(1, standby, owner));
     WeirClient client =
         connect(
             ClientConfig.of(List.of(alias, standby.address()))
                 .withConnecting(config(owner).connecting()));
     untilServedBy(standby, client);
-    owner.tell(table(2, owner, standby));
+    owner.publish(table(2, owner, standby));
     untilServedBy(owner, client);
     owner.script((peer, frame) -> peer.reset());
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(flagsOf(standby, 7)).containsExactly(true);
   }
 
@@ -291,13 +291,13 @@ class RoutingTest extends RegionFixture {
     WeirClient client = connectedToBoth(owner, standby);
     standby.script((peer, frame) -> peer.answer(frame.id(), nothing));
     Channels channels = new Channels(Optional.empty(), 5);
-    assertThat(answer(ask(client, channels, SOON))).isEqualTo(nothing);
+    assertThat(answer(send(client, channels, SOON))).isEqualTo(nothing);
     assertThat(asks(standby)).extracting(Query.Ask::request).contains(channels);
   }
 
   /** A client that contacts the standby and discovers the owner. */
   private WeirClient connectedToBoth(FakeNode owner, FakeNode standby) throws Exception {
-    standby.tell(table(1, owner, standby));
+    standby.publish(table(1, owner, standby));
     WeirClient client = connect(standby);
     untilServedBy(owner, client);
     return client;

@@ -25,7 +25,7 @@ final class ScriptedNode {
   private static final int PORT = 1;
 
   /** How the node responds. */
-  enum Mood {
+  enum Health {
     /** Answers. */
     WELL,
     /** Answers only pings. */
@@ -42,7 +42,7 @@ final class ScriptedNode {
   private final List<Peer> peers = new ArrayList<>();
   private final List<Long> arrivalNanos = new ArrayList<>();
   private final List<Long> connectNanos = new ArrayList<>();
-  private Mood mood = Mood.WELL;
+  private Health health = Health.WELL;
   private boolean naming;
   private int names;
 
@@ -73,10 +73,10 @@ final class ScriptedNode {
     return new Region(name.split("-", 2)[0]);
   }
 
-  void mood(Mood now) {
+  void mood(Health now) {
     time.note(name + " is " + now);
-    mood = now;
-    if (now == Mood.DOWN) {
+    health = now;
+    if (now == Health.DOWN) {
       peers.forEach(Peer::reset);
       peers.clear();
     }
@@ -104,7 +104,7 @@ final class ScriptedNode {
 
   void arrived(Peer peer) {
     connectNanos.add(time.nowNanos());
-    if (mood == Mood.DOWN) {
+    if (health == Health.DOWN) {
       peer.socket.refused();
     } else {
       peers.add(peer);
@@ -154,7 +154,7 @@ final class ScriptedNode {
       if (query instanceof Query.Ask) {
         arrivalNanos.add(time.nowNanos());
       }
-      if (mood == Mood.FROZEN || mood == Mood.SLOW && query instanceof Query.Ask) {
+      if (health == Health.FROZEN || health == Health.SLOW && query instanceof Query.Ask) {
         return;
       }
       if (query instanceof Query.Hello) {

@@ -42,7 +42,7 @@ class SeenTokensInterleavingTest {
   private static final class Round {
     private final SplittableRandom random;
     private final String name;
-    private final SeenTokens seen;
+    private final SessionTokenStore seen;
     private final List<Asked> underWay = new ArrayList<>();
     private final Map<Token, Set<Token>> behind = new HashMap<>();
     private final Map<ChannelId, Set<Token>> brought = new HashMap<>();
@@ -52,14 +52,14 @@ class SeenTokensInterleavingTest {
     Round(long seed, int maxChannels) {
       this.random = new SplittableRandom(seed);
       this.name = "seed %d, %d channels".formatted(seed, maxChannels);
-      this.seen = new SeenTokens(() -> nowNanos, Tokens.NONE, maxChannels);
+      this.seen = new SessionTokenStore(() -> nowNanos, Tokens.NONE, maxChannels);
     }
 
     void run() {
       for (int step = 0; step < STEPS; step++) {
         nowNanos += random.nextInt(1_000);
         if (underWay.isEmpty() || random.nextInt(2) == 0) {
-          ask();
+          send();
         } else {
           answer(underWay.remove(random.nextInt(underWay.size())));
         }
@@ -71,7 +71,7 @@ class SeenTokensInterleavingTest {
       check();
     }
 
-    private void ask() {
+    private void send() {
       ChannelId channel = new ChannelId(random.nextInt(4));
       boolean isEventual = random.nextInt(5) == 0;
       underWay.add(new Asked(channel, isEventual ? Tokens.NONE : seen.of(channel)));
@@ -89,7 +89,7 @@ class SeenTokensInterleavingTest {
       Token token = new Token(region, node, sequence);
       Set<Token> behindIt = behind.computeIfAbsent(token, Round::itself);
       asked.known().within(region).listed().forEach(each -> behindIt.addAll(covered(each)));
-      seen.answered(asked.channel(), token, asked.known());
+      seen.update(asked.channel(), token, asked.known());
       brought.computeIfAbsent(asked.channel(), channel -> new HashSet<>()).add(token);
     }
 

@@ -48,7 +48,7 @@ class SpreadTest extends RegionFixture {
     assertThat(neighbour.requests()).hasSize(neighbours + 2);
 
     get(client, ReadLevel.STRONG);
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(owner.requests()).hasSize(owners + 2);
     assertThat(neighbour.requests()).hasSize(neighbours + 2);
   }
@@ -83,12 +83,12 @@ class SpreadTest extends RegionFixture {
   }
 
   private WeirClient connect(long lot) throws IOException {
-    owner.tell(table(1, owner, neighbour));
+    owner.publish(table(1, owner, neighbour));
     WeirClient client =
         closing(
             WeirClient.on(
                 config(owner),
-                new MachineGround(System::nanoTime, InstantSource.system(), () -> lot)));
+                new SystemPlatform(System::nanoTime, InstantSource.system(), () -> lot)));
     client.awaitFirstWelcome();
     return client;
   }

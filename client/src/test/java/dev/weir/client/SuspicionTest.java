@@ -35,16 +35,16 @@ class SuspicionTest extends RegionFixture {
     owner.freeze();
 
     long begin = System.nanoTime();
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
     assertThat(flagsOf(standby, 7)).containsExactly(true);
 
-    answer(ask(client, 8));
+    answer(send(client, 8));
     assertThat(flagsOf(standby, 8)).containsExactly(true);
 
     owner.thaw();
     untilServedBy(owner, client);
-    answer(ask(client, 9));
+    answer(send(client, 9));
     assertThat(flagsOf(owner, 9)).containsExactly(false);
     assertThat(owner.peers()).hasSize(1);
     assertThat(client.inFlight()).isZero();
@@ -52,36 +52,36 @@ class SuspicionTest extends RegionFixture {
 
   @Test
   void frozenNode_whileNobodyElseIsConnected_theStandbyIsDialledForIt() throws Exception {
-    owner.tell(table(1, owner, standby));
+    owner.publish(table(1, owner, standby));
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner));
-    answer(ask(client, 6));
+    answer(send(client, 6));
     assertThat(standby.peers()).isEmpty();
     owner.freeze();
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(flagsOf(standby, 7)).containsExactly(true);
   }
 
   @Test
   void frozenContact_withoutAnyTable_theNextContactServes() throws Exception {
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, standby));
-    answer(ask(client, 6));
+    answer(send(client, 6));
     owner.freeze();
-    answer(ask(client, 7));
+    answer(send(client, 7));
     assertThat(flagsOf(standby, 7)).containsExactly(false);
-    answer(ask(client, 8));
+    answer(send(client, 8));
     assertThat(flagsOf(standby, 8)).containsExactly(false);
   }
 
   @Test
   void oneNodeAlone_isWaitedFor() throws Exception {
-    owner.tell(table(1, owner));
+    owner.publish(table(1, owner));
     WeirClient client = connect(impatient(Duration.ofMillis(10), owner));
-    answer(ask(client, 6));
+    answer(send(client, 6));
     owner.freeze();
-    CompletableFuture<Acknowledged> before = ask(client, 7);
+    CompletableFuture<Acknowledged> before = send(client, 7);
     // The node is suspect before this deadline. The next request waits too.
-    assertFails(ask(client, append(1), Duration.ofMillis(500)), ErrorCode.DEADLINE_EXCEEDED);
-    CompletableFuture<Acknowledged> after = ask(client, 8);
+    assertFails(send(client, append(1), Duration.ofMillis(500)), ErrorCode.DEADLINE_EXCEEDED);
+    CompletableFuture<Acknowledged> after = send(client, 8);
 
     owner.thaw();
 
@@ -98,14 +98,14 @@ class SuspicionTest extends RegionFixture {
     WeirClient client = connectedToBoth(SUSPECT_AFTER);
     standby.script((peer, frame) -> held.add(frame));
     owner.freeze();
-    CompletableFuture<Acknowledged> answer = ask(client, 7);
+    CompletableFuture<Acknowledged> answer = send(client, 7);
     await().until(() -> held.size() == 1);
 
     owner.thaw();
 
     answer(answer);
     standby.lastPeer().answer(held.get(0).id(), new Acknowledged());
-    answer(ask(client, 8));
+    answer(send(client, 8));
     assertThat(client.inFlight()).isZero();
     assertThat(standby.lastPeer().hasEnded()).isFalse();
   }
@@ -118,12 +118,12 @@ class SuspicionTest extends RegionFixture {
     owner.script((peer, frame) ->
         peer.reply(frame.id(), new Reply.Refused(ErrorCode.UNAVAILABLE, "frozen", Duration.ZERO)));
     owner.freeze();
-    CompletableFuture<Acknowledged> answer = ask(client, 7);
+    CompletableFuture<Acknowledged> answer = send(client, 7);
     await().until(() -> held.size() == 1);
 
     owner.thaw();
     await().until(() -> owner.requests().stream().anyMatch(frame -> isBy(frame, 7)));
-    assertFails(ask(client, 8), ErrorCode.UNAVAILABLE);
+    assertFails(send(client, 8), ErrorCode.UNAVAILABLE);
 
     standby.lastPeer().answer(held.get(0).id(), new Acknowledged());
     answer(answer);
@@ -136,8 +136,8 @@ class SuspicionTest extends RegionFixture {
         peer.reply(frame.id(), new Reply.Refused(ErrorCode.OVERLOADED, "busy", Duration.ZERO)));
     owner.freeze();
     // The frozen node may still apply the write.
-    assertFails(ask(client, 7), ErrorCode.OUTCOME_UNKNOWN);
-    assertFails(ask(client, new Get(CHANNEL, ID), SOON), ErrorCode.OVERLOADED);
+    assertFails(send(client, 7), ErrorCode.OUTCOME_UNKNOWN);
+    assertFails(send(client, new Get(CHANNEL, ID), SOON), ErrorCode.OVERLOADED);
     assertThat(client.inFlight()).isZero();
   }
 
@@ -147,7 +147,7 @@ class SuspicionTest extends RegionFixture {
     WeirClient client = connectedToBoth(SUSPECT_AFTER);
     standby.script((peer, frame) -> held.add(frame));
     owner.freeze();
-    CompletableFuture<Acknowledged> answer = ask(client, 7);
+    CompletableFuture<Acknowledged> answer = send(client, 7);
     await().until(() -> held.size() == 1);
 
     owner.lastPeer().reset();
@@ -155,7 +155,7 @@ class SuspicionTest extends RegionFixture {
     // A reconnect shows that the client has noticed the closed connection.
     await()
         .until(() -> {
-          ask(client, 8);
+          send(client, 8);
           return owner.peers().size() == 2;
         });
     standby.lastPeer().answer(held.get(0).id(), new Acknowledged());
@@ -168,7 +168,7 @@ class SuspicionTest extends RegionFixture {
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     WeirClient client = connectedToBoth(Duration.ofSeconds(1));
     owner.script((peer, frame) -> held.add(frame));
-    CompletableFuture<Acknowledged> answer = ask(client, 7);
+    CompletableFuture<Acknowledged> answer = send(client, 7);
     long before = owner.pings();
     await().atMost(SOON).until(() -> owner.pings() >= before + 3);
 
@@ -184,7 +184,7 @@ class SuspicionTest extends RegionFixture {
     owner.onHello(owner.welcoming(2));
     int port = portOfNobody();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
-    answer(ask(client, 6));
+    answer(send(client, 6));
     owner.freeze();
     List<CompletableFuture<Acknowledged>> asked = askTen(client);
     awaitSuspicion(client);
@@ -201,7 +201,7 @@ class SuspicionTest extends RegionFixture {
   void whatANodeHadThatDrainsAndFallsSilent_goesToTheNodeThatComes() throws Exception {
     int port = portOfNobody();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
-    answer(ask(client, 6));
+    answer(send(client, 6));
     owner.script(FakeNode.SILENCE);
     List<CompletableFuture<Acknowledged>> asked = askTen(client);
     await().until(() -> owner.requests().size() == 11);
@@ -219,12 +219,12 @@ class SuspicionTest extends RegionFixture {
   }
 
   private static List<CompletableFuture<Acknowledged>> askTen(WeirClient client) {
-    return IntStream.range(0, 10).mapToObj(i -> ask(client, i)).toList();
+    return IntStream.range(0, 10).mapToObj(i -> send(client, i)).toList();
   }
 
   /** Waits for three times the suspicion timeout. */
   private static void awaitSuspicion(WeirClient client) {
-    assertThat(failure(ask(client, append(1), SUSPECT_AFTER.multipliedBy(3))).code())
+    assertThat(failure(send(client, append(1), SUSPECT_AFTER.multipliedBy(3))).code())
         .isIn(ErrorCode.DEADLINE_EXCEEDED, ErrorCode.NOT_CONNECTED);
   }
 
@@ -245,7 +245,7 @@ class SuspicionTest extends RegionFixture {
 
   /** A client that contacts the standby and discovers the owner. */
   private WeirClient connectedToBoth(Duration suspectAfter) throws Exception {
-    standby.tell(table(1, owner, standby));
+    standby.publish(table(1, owner, standby));
     WeirClient client = connect(impatient(suspectAfter, standby));
     untilServedBy(owner, client);
     return client;

@@ -130,7 +130,7 @@ class TlsSocketTest extends ClientFixture {
       node.script(FakeNode.ACKNOWLEDGE);
       peer.reset();
     });
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(node.peers()).hasSize(2);
   }
 
@@ -143,7 +143,7 @@ class TlsSocketTest extends ClientFixture {
         ForkJoinPool.commonPool().execute(() -> awaitEnd(over));
       }
       WeirClient client = connect(trusting(encrypted(FakeNode.ACKNOWLEDGE)));
-      answer(ask(client, 1));
+      answer(send(client, 1));
     } finally {
       over.countDown();
     }
@@ -198,7 +198,7 @@ class TlsSocketTest extends ClientFixture {
           @Override
           public void writable() {}
         };
-    Ground.Driver driver = MachineGround.usual().driver(new IdleTurns());
+    Ground.Driver driver = SystemPlatform.usual().driver(new IdleTurns());
     try (TlsSocket socket =
         new TlsSocket(
             Tls.trusting(authority),

@@ -37,7 +37,7 @@ final class VirtualTime {
   }
 
   /** Advances the clock and runs the due tasks. */
-  void pass(Duration time) {
+  void advance(Duration time) {
     long endNanos = nowNanos + time.toNanos();
     while (!events.isEmpty() && events.peek().atNanos <= endNanos) {
       Event next = events.remove();
@@ -48,7 +48,7 @@ final class VirtualTime {
   }
 
   void passMillis(long millis) {
-    pass(Duration.ofMillis(millis));
+    advance(Duration.ofMillis(millis));
   }
 
   /** Adds a timestamped entry to the trace. */

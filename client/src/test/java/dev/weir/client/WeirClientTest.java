@@ -105,7 +105,7 @@ class WeirClientTest extends ClientFixture {
     long bestNanos = Long.MAX_VALUE;
     for (int i = 0; i < 5; i++) {
       long begin = System.nanoTime();
-      assertFails(ask(client, append(i), timeout), ErrorCode.DEADLINE_EXCEEDED);
+      assertFails(send(client, append(i), timeout), ErrorCode.DEADLINE_EXCEEDED);
       long tookNanos = System.nanoTime() - begin;
       assertThat(tookNanos).isGreaterThanOrEqualTo(timeout.toNanos());
       bestNanos = Math.min(bestNanos, tookNanos);
@@ -119,7 +119,7 @@ class WeirClientTest extends ClientFixture {
   void deadlineThatHasPassed_isNotEvenSent() {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(node);
-    assertFails(ask(client, append(1), Duration.ZERO), ErrorCode.DEADLINE_EXCEEDED);
+    assertFails(send(client, append(1), Duration.ZERO), ErrorCode.DEADLINE_EXCEEDED);
     assertThat(node.requests()).isEmpty();
   }
 
@@ -128,14 +128,14 @@ class WeirClientTest extends ClientFixture {
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     FakeNode node = node((peer, frame) -> held.add(frame));
     WeirClient client = connect(node);
-    assertFails(ask(client, append(1), Duration.ofMillis(20)), ErrorCode.DEADLINE_EXCEEDED);
+    assertFails(send(client, append(1), Duration.ofMillis(20)), ErrorCode.DEADLINE_EXCEEDED);
 
     node.script((peer, frame) -> {
       peer.answer(held.get(0).id(), new Acknowledged());
       peer.answer(frame.id(), new Acknowledged());
     });
 
-    assertThat(answer(ask(client, 2))).isEqualTo(new Acknowledged());
+    assertThat(answer(send(client, 2))).isEqualTo(new Acknowledged());
     assertThat(node.peers()).hasSize(1);
   }
 
@@ -145,9 +145,9 @@ class WeirClientTest extends ClientFixture {
     FakeNode node = node((peer, frame) -> held.add(frame));
     WeirClient client = connect(config(node).withLimits(new ClientConfig.Limits(3, 2 << 20, 3)));
     List<CompletableFuture<Acknowledged>> answers =
-        List.of(ask(client, 0), ask(client, 1), ask(client, 2));
+        List.of(send(client, 0), send(client, 1), send(client, 2));
 
-    CompletableFuture<Acknowledged> refused = ask(client, 3);
+    CompletableFuture<Acknowledged> refused = send(client, 3);
 
     assertThat(refused).isCompletedExceptionally();
     assertFails(refused, ErrorCode.TOO_MANY_REQUESTS);
@@ -159,7 +159,7 @@ class WeirClientTest extends ClientFixture {
       answer(each);
     }
     node.script(FakeNode.ACKNOWLEDGE);
-    answer(ask(client, 4));
+    answer(send(client, 4));
     assertThat(client.inFlight()).isZero();
   }
 
@@ -169,9 +169,9 @@ class WeirClientTest extends ClientFixture {
     WeirClient client = connect(config(node).withLimits(new ClientConfig.Limits(100, 2 << 20, 3)));
     Append large = new Append(CHANNEL, ID, 1, Body.of("x".repeat(510_000)));
     for (int i = 0; i < 4; i++) {
-      ask(client, large, SOON);
+      send(client, large, SOON);
     }
-    CompletableFuture<Acknowledged> refused = ask(client, large, SOON);
+    CompletableFuture<Acknowledged> refused = send(client, large, SOON);
     assertThat(refused).isCompletedExceptionally();
     assertFails(refused, ErrorCode.TOO_MANY_REQUESTS);
   }
@@ -185,7 +185,7 @@ class WeirClientTest extends ClientFixture {
     WeirClient client = connect(node);
     List<CompletableFuture<Acknowledged>> answers = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
-      answers.add(ask(client, i));
+      answers.add(send(client, i));
     }
 
     int answered = 0;
@@ -212,7 +212,7 @@ class WeirClientTest extends ClientFixture {
       FakeNode node =
           node((peer, frame) ->
               peer.reply(frame.id(), new Reply.Refused(code, "because", Duration.ofMillis(30))));
-      WeirException failure = failure(ask(connect(node), 1));
+      WeirException failure = failure(send(connect(node), 1));
       assertThat(failure.code()).isEqualTo(code);
       assertThat(failure).hasMessage("because");
       assertThat(failure.retryAfter()).isEqualTo(Duration.ofMillis(30));
@@ -224,9 +224,9 @@ class WeirClientTest extends ClientFixture {
   void whatTheWireCannotHold_failsInTheStage() {
     WeirClient client = connect(node(FakeNode.ACKNOWLEDGE));
     Append lone = new Append(CHANNEL, ID, 1, Body.of("\uD800"));
-    assertFails(ask(client, lone, SOON), ErrorCode.INVALID_ARGUMENT);
+    assertFails(send(client, lone, SOON), ErrorCode.INVALID_ARGUMENT);
     Append huge = new Append(CHANNEL, ID, 1, Body.of("x".repeat(2 << 20)));
-    assertFails(ask(client, huge, SOON), ErrorCode.FRAME_TOO_LARGE);
+    assertFails(send(client, huge, SOON), ErrorCode.FRAME_TOO_LARGE);
     assertThat(client.inFlight()).isZero();
   }
 
@@ -236,7 +236,7 @@ class WeirClientTest extends ClientFixture {
     WeirClient client = connect(node);
     long ahead = client.nextMicros() + Duration.ofSeconds(50).toSeconds() * 1_000_000;
     node.clockMicros(ahead);
-    answer(ask(client, 1));
+    answer(send(client, 1));
     assertThat(client.nextMicros()).isGreaterThan(ahead);
   }
 
@@ -253,11 +253,11 @@ class WeirClientTest extends ClientFixture {
     node.leasing(0, 1, Duration.ofMinutes(5));
     WeirClient client = WorkerLeaseTest.leased(connect(node));
 
-    answer(ask(client, new Get(CHANNEL, read), SOON));
+    answer(send(client, new Get(CHANNEL, read), SOON));
     assertThat(answer(client.nameMessage().toCompletableFuture())).isGreaterThan(read);
 
     message.set(0, new Message(read, 1, Body.of(""), Optional.of(edited)));
-    answer(ask(client, new Get(CHANNEL, read), SOON));
+    answer(send(client, new Get(CHANNEL, read), SOON));
     assertThat(client.nextMicros()).isGreaterThan((nowMillis + 900) * 1_000);
   }
 
@@ -274,7 +274,7 @@ class WeirClientTest extends ClientFixture {
         node((peer, frame) ->
             peer.answer(frame.id(), new Page(wrong, Optional.empty(), Optional.empty(), false)));
     WeirClient client = connect(node);
-    assertThat(answer(ask(client, new History(CHANNEL, Slice.newest(), 5), SOON)).messages())
+    assertThat(answer(send(client, new History(CHANNEL, Slice.newest(), 5), SOON)).messages())
         .isEqualTo(wrong);
     assertThat(client.nextMicros()).isLessThan(2_999_999_999_999_999L);
     assertThat(node.peers()).hasSize(1);
@@ -303,7 +303,7 @@ class WeirClientTest extends ClientFixture {
     WeirClient client = connect(node);
     for (int i = 0; i < 100; i++) {
       Thread.currentThread().interrupt();
-      CompletableFuture<Acknowledged> interrupted = ask(client, i);
+      CompletableFuture<Acknowledged> interrupted = send(client, i);
       assertThat(Thread.interrupted()).isTrue();
       answer(interrupted);
     }
@@ -321,7 +321,7 @@ class WeirClientTest extends ClientFixture {
     WeirClient client =
         connect(config(node).withCallbacks(task -> new Thread(task, "my-own").start()));
     CompletableFuture<String> thread =
-        ask(client, 1).thenApply(acknowledged -> Thread.currentThread().getName());
+        send(client, 1).thenApply(acknowledged -> Thread.currentThread().getName());
     attached.countDown();
     assertThat(answer(thread)).isEqualTo("my-own");
   }
@@ -336,7 +336,7 @@ class WeirClientTest extends ClientFixture {
                   shut.set(true);
                   throw new RejectedExecutionException();
                 }));
-    assertThat(answer(ask(client, 1))).isEqualTo(new Acknowledged());
+    assertThat(answer(send(client, 1))).isEqualTo(new Acknowledged());
     assertThat(shut).isTrue();
   }
 
@@ -357,9 +357,9 @@ class WeirClientTest extends ClientFixture {
     Append large = new Append(CHANNEL, ID, 1, Body.of("y".repeat(Body.MAX_BYTES)));
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      answers.add(ask(client, i));
-      answers.add(ask(client, large, SOON));
-      answers.add(ask(client, new History(CHANNEL, Slice.newest(), 3), SOON));
+      answers.add(send(client, i));
+      answers.add(send(client, large, SOON));
+      answers.add(send(client, new History(CHANNEL, Slice.newest(), 3), SOON));
     }
     for (CompletableFuture<?> each : answers) {
       answer(each);

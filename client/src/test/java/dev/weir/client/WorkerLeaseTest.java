@@ -27,7 +27,7 @@ class WorkerLeaseTest extends ClientFixture {
 
   /** Requests ids until the client asks for its own lease. */
   private static WeirClient writing(WeirClient client) throws Exception {
-    for (int i = 0; i < MessageNames.NAMES_BEFORE_LEASE; i++) {
+    for (int i = 0; i < MessageIdSource.IDS_BEFORE_LEASE; i++) {
       name(client);
     }
     return client;
@@ -70,7 +70,7 @@ class WorkerLeaseTest extends ClientFixture {
   void nodeWithoutANumber_anotherOneIsAsked() throws Exception {
     FakeNode first = node(FakeNode.ACKNOWLEDGE).withoutNumber();
     FakeNode second = closing(new FakeNode("eu-2", FakeNode.ACKNOWLEDGE, 0));
-    first.tell(RegionFixture.table(1, first, second));
+    first.publish(RegionFixture.table(1, first, second));
     WeirClient client = connect(first);
     await().until(() -> !first.follows().isEmpty());
     assertThat(name(client).worker()).isEqualTo(1);
@@ -94,7 +94,7 @@ class WorkerLeaseTest extends ClientFixture {
     assertThat(id.region()).isEqualTo(3);
     assertThat(id.worker()).isEqualTo(17);
     assertThat(id.unixMicros()).isGreaterThanOrEqualTo(3_000_000_000_000_000L);
-    assertThat(node.requests()).hasSize(MessageNames.NAMES_BEFORE_LEASE);
+    assertThat(node.requests()).hasSize(MessageIdSource.IDS_BEFORE_LEASE);
   }
 
   /** The granting node's clock is far behind, so the lease is already over. */
@@ -103,7 +103,7 @@ class WorkerLeaseTest extends ClientFixture {
     FakeNode node = node(FakeNode.ACKNOWLEDGE).leasing(3, 17, LONG);
     WeirClient client = leased(connect(node));
     assertThat(name(client).worker()).isEqualTo(1);
-    assertThat(node.requests()).hasSize(MessageNames.NAMES_BEFORE_LEASE + 1);
+    assertThat(node.requests()).hasSize(MessageIdSource.IDS_BEFORE_LEASE + 1);
   }
 
   @Test
@@ -130,7 +130,7 @@ class WorkerLeaseTest extends ClientFixture {
         closing(
             WeirClient.on(
                 config(first, second),
-                new MachineGround(
+                new SystemPlatform(
                     () -> System.nanoTime() + ticks.get(),
                     () -> Instant.ofEpochMilli(1),
                     new SplittableRandom(1))));
@@ -140,7 +140,7 @@ class WorkerLeaseTest extends ClientFixture {
 
     // Advance to the renewal time, and wake the event loop with a request.
     ticks.set(LONG.toNanos() / 2);
-    answer(ask(client, 1));
+    answer(send(client, 1));
 
     await().until(() -> !second.leases().isEmpty());
     assertThat(second.leases())

@@ -49,11 +49,11 @@ class SteadyNamesTest {
       };
 
   private final HybridClock nodeClock = new HybridClock(wall);
-  private final Naming naming = naming();
+  private final Naming idService = idService();
   private long mostAheadMillis = Long.MIN_VALUE;
   private long named;
 
-  private Naming naming() {
+  private Naming idService() {
     HybridClock names = new HybridClock(wall);
     MessageNamer namer = new MessageNamer(names, () -> nowNanos);
     Naming ofNode = new Naming(names, namer, Duration.ofSeconds(60));
@@ -67,12 +67,12 @@ class SteadyNamesTest {
 
   /** A client, with or without a worker lease. */
   private final class Writer {
-    private final CorrectedWall corrected = new CorrectedWall(wall, () -> nowNanos);
+    private final CorrectedWallClock corrected = new CorrectedWallClock(wall, () -> nowNanos);
     private final HybridClock clock = new HybridClock(corrected);
-    private final SeenClock seen = new SeenClock(clock, corrected, () -> nowNanos);
+    private final ObservedClock seen = new ObservedClock(clock, corrected, () -> nowNanos);
     private final MessageNamer namer = new MessageNamer(clock, () -> nowNanos);
-    private final MessageNames names =
-        new MessageNames(namer, seen, (query, deadline, callbacks) -> ask(query), () -> {});
+    private final MessageIdSource names =
+        new MessageIdSource(namer, seen, (query, deadline, callbacks) -> ask(query), () -> {});
 
     Writer(int number) {
       if (number % 2 == 1) {
@@ -81,13 +81,16 @@ class SteadyNamesTest {
     }
 
     private CompletableFuture<Reply> ask(Query query) {
-      Reply reply = new Reply.Named(naming.apply(((Query.NameMessage) query).seenMicros()));
+      Reply reply = new Reply.Named(idService.apply(((Query.NameMessage) query).seenMicros()));
       seen.observe(new ResponseFrame(1, nodeClock.latestMicros(), reply));
       return CompletableFuture.completedFuture(reply);
     }
 
     void name() {
-      MessageId name = names.own().orElseGet(() -> names.ofNode(NEVER, Runnable::run).join());
+      MessageId name =
+          names
+              .generateLocally()
+              .orElseGet(() -> names.generateAtNode(NEVER, Runnable::run).join());
       mostAheadMillis = Math.max(mostAheadMillis, name.unixMillis() - wall.millis());
       named++;
     }

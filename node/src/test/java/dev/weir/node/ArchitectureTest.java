@@ -137,7 +137,7 @@ class ArchitectureTest {
         .that()
         .resideInAnyPackage("dev.weir.client..", "dev.weir.messages..", "dev.weir.topology..")
         .and()
-        .haveSimpleNameNotStartingWith("Machine")
+        .haveSimpleNameNotStartingWith("System")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(

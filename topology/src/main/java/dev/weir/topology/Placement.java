@@ -57,9 +57,9 @@ public final class Placement {
       owners[range] = base.isPresent() ? place(places, base.get().ownerIndex(range)) : -1;
       standbys[range] = base.isPresent() ? place(places, base.get().standbyIndex(range)) : -1;
     }
-    Shares shares = new Shares(sorted, owners);
-    new Owners(shares, owners, standbys).settle(maxMoves);
-    new Standbys(shares, owners, standbys).settle();
+    RangeQuotas quotas = new RangeQuotas(sorted, owners);
+    new OwnerAssignment(quotas, owners, standbys).assign(maxMoves);
+    new StandbyAssignment(quotas, owners, standbys).assign();
     return RangeTable.of(
         region, epoch, sorted.stream().map(Candidate::member).toList(), owners, standbys);
   }

@@ -68,7 +68,7 @@ public final class Codec {
    *     connection stays usable
    */
   public static int sizeOf(RequestFrame frame) {
-    SizeSink size = new SizeSink();
+    CountingSink size = new CountingSink();
     Object body = bodyOf(frame.query());
     write(RequestLayouts.TABLE.of(body), body, size, frame.id());
     int header = REQUEST_HEADER_BYTES + RequestExtensions.sizeOf(frame.query());
@@ -97,7 +97,7 @@ public final class Codec {
    *     if a value cannot be encoded; the connection stays usable
    */
   public static int bodySizeOf(Reply reply) {
-    SizeSink size = new SizeSink();
+    CountingSink size = new CountingSink();
     Object body = bodyOf(reply);
     write(ReplyLayouts.TABLE.of(body), body, size, 0);
     int header = RESPONSE_HEADER_BYTES + ResponseExtensions.MAX_BYTES;
@@ -114,7 +114,7 @@ public final class Codec {
    */
   public static void encode(RequestFrame frame, ByteBuffer target) {
     Object body = bodyOf(frame.query());
-    Layout<?> layout = RequestLayouts.TABLE.of(body);
+    BodyLayout<?> layout = RequestLayouts.TABLE.of(body);
     ByteBuffer out = target.duplicate();
     BufferSink sink = new BufferSink(out);
     sink.u32(0);
@@ -217,7 +217,7 @@ public final class Codec {
     Duration left = Duration.ofMillis(source.u32());
     int flags = source.u8();
     RequestExtensions extensions = readExtensions(source);
-    Layout<?> layout = RequestLayouts.TABLE.of(type).orElseThrow(() -> unknown(source, type));
+    BodyLayout<?> layout = RequestLayouts.TABLE.of(type).orElseThrow(() -> unknown(source, type));
     try {
       Object body = layout.reader().apply(source);
       source.end();
@@ -254,7 +254,7 @@ public final class Codec {
     } catch (WeirException | IllegalArgumentException e) {
       throw source.malformed(String.valueOf(e.getMessage()));
     }
-    Layout<?> layout = ReplyLayouts.TABLE.of(type).orElseThrow(() -> unknown(source, type));
+    BodyLayout<?> layout = ReplyLayouts.TABLE.of(type).orElseThrow(() -> unknown(source, type));
     try {
       Object body = layout.reader().apply(source);
       source.end();
@@ -293,7 +293,7 @@ public final class Codec {
     return type;
   }
 
-  private static void write(Layout<?> layout, Object body, FieldSink sink, long id) {
+  private static void write(BodyLayout<?> layout, Object body, FieldSink sink, long id) {
     try {
       layout.write(sink, body);
     } catch (WeirException e) {

@@ -3,7 +3,7 @@ package dev.weir.client.protocol;
 import dev.weir.messages.Payload;
 
 /**
- * Receives a frame's fields in order. The same layout code feeds {@link SizeSink} and {@link
+ * Receives a frame's fields in order. The same layout code feeds {@link CountingSink} and {@link
  * BufferSink}, so computed sizes are always exact.
  */
 interface FieldSink {

@@ -58,7 +58,7 @@ public final class Handshake {
    */
   public static Set<Feature> featuresOf(ByteBuffer frame) {
     BitSet numbers = new BitSet();
-    Extensions.read(
+    HeaderExtensions.read(
         extensionsOf(frame),
         (tag, length, source) -> {
           if (tag != FEATURES) {
@@ -94,7 +94,7 @@ public final class Handshake {
     int lengthAt = headerBytes - BLOCK_LENGTH_BYTES;
     int blockBytes = frame.getShort(lengthAt);
     int blockEnd = headerBytes + blockBytes;
-    int entryBytes = Extensions.ENTRY_BYTES + features.size();
+    int entryBytes = HeaderExtensions.ENTRY_BYTES + features.size();
     ByteBuffer longer = ByteBuffer.allocate(frame.limit() + entryBytes);
     longer.put(frame.slice(0, blockEnd));
     longer.put((byte) FEATURES).putShort((short) features.size());

@@ -23,34 +23,38 @@ import java.util.Optional;
 /** The body layouts of all replies, as listed in {@code docs/protocol.md}. */
 final class ReplyLayouts {
 
-  static final Layout.Table TABLE =
-      new Layout.Table(
+  static final BodyLayout.Table TABLE =
+      new BodyLayout.Table(
           List.of(
-              new Layout<>(129, Reply.Welcome.class, ReplyLayouts::welcome, ReplyLayouts::welcome),
-              new Layout<>(130, Reply.Pong.class, (sink, pong) -> {}, source -> new Reply.Pong()),
-              new Layout<>(
+              new BodyLayout<>(
+                  129, Reply.Welcome.class, ReplyLayouts::welcome, ReplyLayouts::welcome),
+              new BodyLayout<>(
+                  130, Reply.Pong.class, (sink, pong) -> {}, source -> new Reply.Pong()),
+              new BodyLayout<>(
                   131,
                   Reply.Named.class,
                   (sink, named) -> sink.i64(named.id().value()),
                   source -> new Reply.Named(MessageFields.readId(source))),
-              new Layout<>(132, Reply.Refused.class, ReplyLayouts::refused, ReplyLayouts::refused),
-              new Layout<>(
+              new BodyLayout<>(
+                  132, Reply.Refused.class, ReplyLayouts::refused, ReplyLayouts::refused),
+              new BodyLayout<>(
                   133,
                   Reply.Table.class,
-                  (sink, reply) -> TableFields.write(sink, reply.table()),
-                  source -> new Reply.Table(TableFields.read(source))),
-              new Layout<>(134, Reply.Leased.class, ReplyLayouts::leased, ReplyLayouts::leased),
-              new Layout<>(135, Reply.Ditto.class, ReplyLayouts::ditto, ReplyLayouts::ditto),
-              new Layout<>(144, Page.class, ReplyLayouts::page, ReplyLayouts::page),
-              new Layout<>(145, Found.class, ReplyLayouts::found, ReplyLayouts::found),
-              new Layout<>(
+                  (sink, reply) -> RangeTableFields.write(sink, reply.table()),
+                  source -> new Reply.Table(RangeTableFields.read(source))),
+              new BodyLayout<>(134, Reply.Leased.class, ReplyLayouts::leased, ReplyLayouts::leased),
+              new BodyLayout<>(135, Reply.Ditto.class, ReplyLayouts::ditto, ReplyLayouts::ditto),
+              new BodyLayout<>(144, Page.class, ReplyLayouts::page, ReplyLayouts::page),
+              new BodyLayout<>(145, Found.class, ReplyLayouts::found, ReplyLayouts::found),
+              new BodyLayout<>(
                   146, Acknowledged.class, (sink, done) -> {}, source -> new Acknowledged()),
-              new Layout<>(147, BulkProgress.class, ReplyLayouts::progress, ReplyLayouts::progress),
-              new Layout<>(
+              new BodyLayout<>(
+                  147, BulkProgress.class, ReplyLayouts::progress, ReplyLayouts::progress),
+              new BodyLayout<>(
                   148, ChannelPage.class, ReplyLayouts::channelPage, ReplyLayouts::channelPage),
-              new Layout<>(
+              new BodyLayout<>(
                   149, ImportDeletions.class, ReplyLayouts::deletions, ReplyLayouts::deletions),
-              new Layout<>(
+              new BodyLayout<>(
                   150,
                   ChannelNames.class,
                   (sink, answer) -> ChannelFields.writeNames(sink, answer.names()),

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** The extensions of a request header: session tokens and durability. */
-final class RequestExtensions implements Extensions.Reader {
+final class RequestExtensions implements HeaderExtensions.Reader {
 
   /** Must be understood: skipping it would break the session's guarantees. */
-  private static final int TOKENS = Extensions.FIRST_MUST_UNDERSTAND;
+  private static final int TOKENS = HeaderExtensions.FIRST_MUST_UNDERSTAND;
 
   /** Must be understood: skipping it could weaken the write. */
-  private static final int DURABILITY = Extensions.FIRST_MUST_UNDERSTAND + 1;
+  private static final int DURABILITY = HeaderExtensions.FIRST_MUST_UNDERSTAND + 1;
 
   static final int TOKEN_BYTES = 1 + 8 + 8;
 
@@ -27,11 +27,13 @@ final class RequestExtensions implements Extensions.Reader {
   /** The block's size in bytes, excluding its length prefix. */
   static int sizeOf(Query query) {
     return sizeOf(tokensOf(query))
-        + (durabilityOf(query).isPresent() ? Extensions.ENTRY_BYTES + 1 : 0);
+        + (durabilityOf(query).isPresent() ? HeaderExtensions.ENTRY_BYTES + 1 : 0);
   }
 
   private static int sizeOf(Tokens tokens) {
-    return tokens.isEmpty() ? 0 : Extensions.ENTRY_BYTES + 1 + TOKEN_BYTES * tokens.listed().size();
+    return tokens.isEmpty()
+        ? 0
+        : HeaderExtensions.ENTRY_BYTES + 1 + TOKEN_BYTES * tokens.listed().size();
   }
 
   /** Writes the block with its length prefix. */
@@ -40,7 +42,7 @@ final class RequestExtensions implements Extensions.Reader {
     Tokens tokens = tokensOf(query);
     if (!tokens.isEmpty()) {
       sink.u8(TOKENS);
-      sink.u16(sizeOf(tokens) - Extensions.ENTRY_BYTES);
+      sink.u16(sizeOf(tokens) - HeaderExtensions.ENTRY_BYTES);
       sink.flag(tokens.more());
       tokens.listed().forEach(token -> writeToken(sink, token));
     }
@@ -54,7 +56,7 @@ final class RequestExtensions implements Extensions.Reader {
 
   static RequestExtensions read(FieldSource source) {
     RequestExtensions block = new RequestExtensions();
-    Extensions.read(source, block);
+    HeaderExtensions.read(source, block);
     return block;
   }
 
@@ -67,7 +69,7 @@ final class RequestExtensions implements Extensions.Reader {
   }
 
   @Override
-  public boolean take(int tag, int length, FieldSource source) {
+  public boolean readEntry(int tag, int length, FieldSource source) {
     switch (tag) {
       case TOKENS -> tokens = readTokens(length, source);
       case DURABILITY -> durability = Optional.of(readDurability(length, source));

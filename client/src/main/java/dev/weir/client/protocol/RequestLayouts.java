@@ -27,58 +27,63 @@ final class RequestLayouts {
 
   static final int HELLO = 1;
 
-  static final Layout.Table TABLE =
-      new Layout.Table(
+  static final BodyLayout.Table TABLE =
+      new BodyLayout.Table(
           List.of(
-              new Layout<>(HELLO, Query.Hello.class, RequestLayouts::hello, RequestLayouts::hello),
-              new Layout<>(2, Query.Ping.class, (sink, ping) -> {}, source -> new Query.Ping()),
-              new Layout<>(
+              new BodyLayout<>(
+                  HELLO, Query.Hello.class, RequestLayouts::hello, RequestLayouts::hello),
+              new BodyLayout<>(2, Query.Ping.class, (sink, ping) -> {}, source -> new Query.Ping()),
+              new BodyLayout<>(
                   3,
                   Query.NameMessage.class,
                   (sink, name) -> sink.i64(name.seenMicros()),
                   source -> new Query.NameMessage(source.i64())),
-              new Layout<>(
+              new BodyLayout<>(
                   4, Query.FollowTable.class, RequestLayouts::follow, RequestLayouts::follow),
-              new Layout<>(
+              new BodyLayout<>(
                   5, Query.LeaseWorker.class, RequestLayouts::lease, RequestLayouts::lease),
-              new Layout<>(
+              new BodyLayout<>(
                   6,
                   Query.Authenticate.class,
                   (sink, authenticate) -> sink.bytes(authenticate.credentials()),
                   source -> new Query.Authenticate(source.bytes())),
-              new Layout<>(
-                  7, Query.ReturnWorker.class, RequestLayouts::giveBack, RequestLayouts::giveBack),
-              new Layout<>(16, History.class, RequestLayouts::history, RequestLayouts::history),
-              new Layout<>(17, Get.class, RequestLayouts::get, RequestLayouts::get),
-              new Layout<>(18, Append.class, RequestLayouts::append, RequestLayouts::append),
-              new Layout<>(
+              new BodyLayout<>(
+                  7,
+                  Query.ReturnWorker.class,
+                  RequestLayouts::returnWorker,
+                  RequestLayouts::returnWorker),
+              new BodyLayout<>(16, History.class, RequestLayouts::history, RequestLayouts::history),
+              new BodyLayout<>(17, Get.class, RequestLayouts::get, RequestLayouts::get),
+              new BodyLayout<>(18, Append.class, RequestLayouts::append, RequestLayouts::append),
+              new BodyLayout<>(
                   19, AppendAll.class, RequestLayouts::appendAll, RequestLayouts::appendAll),
-              new Layout<>(20, Edit.class, RequestLayouts::edit, RequestLayouts::edit),
-              new Layout<>(21, Delete.class, RequestLayouts::delete, RequestLayouts::delete),
-              new Layout<>(
+              new BodyLayout<>(20, Edit.class, RequestLayouts::edit, RequestLayouts::edit),
+              new BodyLayout<>(21, Delete.class, RequestLayouts::delete, RequestLayouts::delete),
+              new BodyLayout<>(
                   22,
                   DeleteBulk.class,
                   MessageFields::writeDeleteBulk,
                   MessageFields::readDeleteBulk),
-              new Layout<>(23, Channels.class, RequestLayouts::channels, RequestLayouts::channels),
-              new Layout<>(
+              new BodyLayout<>(
+                  23, Channels.class, RequestLayouts::channels, RequestLayouts::channels),
+              new BodyLayout<>(
                   24, ImportInto.class, RequestLayouts::importInto, RequestLayouts::importInto),
-              new Layout<>(
+              new BodyLayout<>(
                   25,
                   ImportProgress.class,
                   RequestLayouts::importProgress,
                   RequestLayouts::importProgress),
-              new Layout<>(
+              new BodyLayout<>(
                   26,
                   ImportChannels.class,
                   RequestLayouts::importChannels,
                   RequestLayouts::importChannels),
-              new Layout<>(
+              new BodyLayout<>(
                   27,
                   NameChannels.class,
                   (sink, request) -> ChannelFields.writeNames(sink, request.names()),
                   source -> new NameChannels(ChannelFields.readNames(source))),
-              new Layout<>(
+              new BodyLayout<>(
                   28,
                   GetChannelNames.class,
                   (sink, request) -> ChannelFields.writeList(sink, request.channels()),
@@ -107,12 +112,12 @@ final class RequestLayouts {
 
   private static void follow(FieldSink sink, Query.FollowTable follow) {
     sink.flag(follow.known().isPresent());
-    follow.known().ifPresent(known -> TableFields.writeEpoch(sink, known));
+    follow.known().ifPresent(known -> RangeTableFields.writeEpoch(sink, known));
   }
 
   private static Query.FollowTable follow(FieldSource source) {
     return new Query.FollowTable(
-        source.flag() ? Optional.of(TableFields.readEpoch(source)) : Optional.empty());
+        source.flag() ? Optional.of(RangeTableFields.readEpoch(source)) : Optional.empty());
   }
 
   private static void lease(FieldSink sink, Query.LeaseWorker lease) {
@@ -127,13 +132,13 @@ final class RequestLayouts {
         holder, source.flag() ? OptionalInt.of(source.u16()) : OptionalInt.empty());
   }
 
-  private static void giveBack(FieldSink sink, Query.ReturnWorker back) {
+  private static void returnWorker(FieldSink sink, Query.ReturnWorker back) {
     sink.i64(back.holder().getMostSignificantBits());
     sink.i64(back.holder().getLeastSignificantBits());
     MessageFields.writeLease(sink, back.rest());
   }
 
-  private static Query.ReturnWorker giveBack(FieldSource source) {
+  private static Query.ReturnWorker returnWorker(FieldSource source) {
     return new Query.ReturnWorker(
         new UUID(source.i64(), source.i64()), MessageFields.readLease(source));
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The extensions of a response header: routing advice and the answer's receipt. */
-final class ResponseExtensions implements Extensions.Reader {
+final class ResponseExtensions implements HeaderExtensions.Reader {
 
   /** The maximum size of a block that this version writes. */
   static final int MAX_BYTES = 1 << 10;
@@ -39,18 +39,18 @@ final class ResponseExtensions implements Extensions.Reader {
   /** The block's size in bytes, excluding its length prefix. */
   static int sizeOf(ResponseFrame frame) {
     Receipt receipt = receiptOf(frame);
-    int size = frame.spread().isPresent() ? Extensions.ENTRY_BYTES + SPREAD_BYTES : 0;
+    int size = frame.spread().isPresent() ? HeaderExtensions.ENTRY_BYTES + SPREAD_BYTES : 0;
     if (receipt.token().isPresent()) {
-      size += Extensions.ENTRY_BYTES + RequestExtensions.TOKEN_BYTES;
+      size += HeaderExtensions.ENTRY_BYTES + RequestExtensions.TOKEN_BYTES;
     }
     if (receipt.degraded().isPresent()) {
-      size += Extensions.ENTRY_BYTES + DEGRADED_BYTES;
+      size += HeaderExtensions.ENTRY_BYTES + DEGRADED_BYTES;
     }
     if (receipt.explanation().isPresent()) {
-      size += Extensions.ENTRY_BYTES + sizeOf(receipt.explanation().get());
+      size += HeaderExtensions.ENTRY_BYTES + sizeOf(receipt.explanation().get());
     }
     if (frame.away().isPresent()) {
-      size += Extensions.ENTRY_BYTES + AWAY_BYTES;
+      size += HeaderExtensions.ENTRY_BYTES + AWAY_BYTES;
     }
     return size;
   }
@@ -96,7 +96,7 @@ final class ResponseExtensions implements Extensions.Reader {
 
   static ResponseExtensions read(FieldSource source) {
     ResponseExtensions block = new ResponseExtensions();
-    Extensions.read(source, block);
+    HeaderExtensions.read(source, block);
     return block;
   }
 
@@ -115,7 +115,7 @@ final class ResponseExtensions implements Extensions.Reader {
   }
 
   @Override
-  public boolean take(int tag, int length, FieldSource source) {
+  public boolean readEntry(int tag, int length, FieldSource source) {
     if (tag == SPREAD && length == SPREAD_BYTES) {
       spread = Optional.of(new Spread(source.u8(), Duration.ofMillis(source.u32())));
       return true;
@@ -163,7 +163,7 @@ final class ResponseExtensions implements Extensions.Reader {
   }
 
   private static int sizeOf(Explanation explanation) {
-    SizeSink size = new SizeSink();
+    CountingSink size = new CountingSink();
     write(size, explanation);
     return (int) size.size();
   }
@@ -175,7 +175,7 @@ final class ResponseExtensions implements Extensions.Reader {
       sink.flag(step.owner().isPresent());
       step.owner().ifPresent(owner -> sink.text(owner.name()));
       sink.flag(step.epoch().isPresent());
-      step.epoch().ifPresent(epoch -> TableFields.writeEpoch(sink, epoch));
+      step.epoch().ifPresent(epoch -> RangeTableFields.writeEpoch(sink, epoch));
       sink.u8(step.role().number());
       sink.u32(Math.max(0, Math.min(step.ageMicros(), 0xFFFF_FFFFL)));
       sink.u32(step.waiters());
@@ -193,7 +193,7 @@ final class ResponseExtensions implements Extensions.Reader {
     Optional<NodeId> owner =
         source.flag() ? Optional.of(new NodeId(source.text())) : Optional.empty();
     Optional<Epoch> epoch =
-        source.flag() ? Optional.of(TableFields.readEpoch(source)) : Optional.<Epoch>empty();
+        source.flag() ? Optional.of(RangeTableFields.readEpoch(source)) : Optional.<Epoch>empty();
     int number = source.u8();
     Explanation.Role role =
         Explanation.Role.of(number)

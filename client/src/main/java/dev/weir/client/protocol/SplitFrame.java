@@ -26,7 +26,7 @@ public final class SplitFrame {
 
   /** Returns a message's encoded size in bytes. */
   public static int sizeOf(Message message) {
-    SizeSink size = new SizeSink();
+    CountingSink size = new CountingSink();
     MessageFields.writeMessage(size, message);
     return Math.toIntExact(size.size());
   }
@@ -50,7 +50,7 @@ public final class SplitFrame {
    * @param frame as for {@link #encodeHead}
    */
   public static int headSizeOf(ResponseFrame frame) {
-    SizeSink size = new SizeSink();
+    CountingSink size = new CountingSink();
     writeHead(size, answerOf(frame), 0);
     return Codec.headerSizeOf(frame) + (int) size.size();
   }

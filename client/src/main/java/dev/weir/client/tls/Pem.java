@@ -41,7 +41,7 @@ public final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
-  private interface Making<T> {
+  private interface KeyParser<T> {
     T of(KeyFactory factory) throws GeneralSecurityException;
   }
 
@@ -72,7 +72,7 @@ public final class Pem {
    * @throws WeirException FILE_UNREADABLE, also if there is none or it is encrypted
    */
   public static PrivateKey privateKey(Path file) {
-    Block first = blocks(file, PRIVATE_KEY, OlderKeys.RSA, OlderKeys.EC).get(0);
+    Block first = blocks(file, PRIVATE_KEY, LegacyKeyFormats.RSA, LegacyKeyFormats.EC).get(0);
     PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(inPkcs8(file, first));
     return key(file, factory -> factory.generatePrivate(encoded));
   }
@@ -80,8 +80,8 @@ public final class Pem {
   private static byte[] inPkcs8(Path file, Block key) {
     try {
       return switch (key.kind) {
-        case OlderKeys.RSA -> OlderKeys.ofRsa(key.body);
-        case OlderKeys.EC -> OlderKeys.ofEc(key.body);
+        case LegacyKeyFormats.RSA -> LegacyKeyFormats.ofRsa(key.body);
+        case LegacyKeyFormats.EC -> LegacyKeyFormats.ofEc(key.body);
         default -> key.body;
       };
     } catch (IllegalArgumentException | BufferUnderflowException e) {
@@ -104,10 +104,10 @@ public final class Pem {
   }
 
   /** Tries each algorithm, because only the matching factory can parse the key. */
-  private static <T> T key(Path file, Making<T> making) {
+  private static <T> T key(Path file, KeyParser<T> parser) {
     for (String algorithm : ALGORITHMS) {
       try {
-        return making.of(KeyFactory.getInstance(algorithm));
+        return parser.of(KeyFactory.getInstance(algorithm));
       } catch (GeneralSecurityException e) {
         // Try the next algorithm.
       }

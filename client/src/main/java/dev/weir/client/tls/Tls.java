@@ -30,14 +30,15 @@ public final class Tls {
   private static final int SESSION_SECONDS = 60;
 
   /** The loaded material, with the files' attributes from just before loading. */
-  private record Known(List<Object> stamps, Managers managers, SSLContext context) {}
+  private record Loaded(List<Object> stamps, TlsMaterial material, SSLContext context) {}
 
   private final Optional<Path> authorities;
-  private final Optional<Identity> identity;
+  private final Optional<KeyPairFiles> identity;
   private final Optional<SSLContext> given;
-  private volatile Optional<Known> known = Optional.empty();
+  private volatile Optional<Loaded> loaded = Optional.empty();
 
-  private Tls(Optional<Path> authorities, Optional<Identity> identity, Optional<SSLContext> given) {
+  private Tls(
+      Optional<Path> authorities, Optional<KeyPairFiles> identity, Optional<SSLContext> given) {
     this.authorities = authorities;
     this.identity = identity;
     this.given = given;
@@ -69,7 +70,7 @@ public final class Tls {
    * @param key PEM file with the unencrypted private key; restrict its permissions
    */
   public Tls withCertificate(Path certificates, Path key) {
-    return new Tls(authorities, Optional.of(new Identity(certificates, key)), Optional.empty());
+    return new Tls(authorities, Optional.of(new KeyPairFiles(certificates, key)), Optional.empty());
   }
 
   /** Whether custom authorities replace the JDK's defaults. */
@@ -87,14 +88,14 @@ public final class Tls {
     if (given.isPresent()) {
       return false;
     }
-    Optional<Known> before = known;
+    Optional<Loaded> before = loaded;
     List<Object> stamps = stamps();
     if (before.isPresent() && before.get().stamps().equals(stamps)) {
       return false;
     }
-    Managers managers = Managers.of(authorities, identity);
+    TlsMaterial material = TlsMaterial.of(authorities, identity);
     // A new context drops cached sessions, whose certificates may have lost their trust.
-    known = Optional.of(new Known(stamps, managers, managers.context()));
+    loaded = Optional.of(new Loaded(stamps, material, material.context()));
     return true;
   }
 
@@ -108,7 +109,7 @@ public final class Tls {
     try {
       refresh();
     } catch (WeirException e) {
-      if (known.isEmpty()) {
+      if (loaded.isEmpty()) {
         // There is no previous material to fall back on.
         throw e;
       }
@@ -139,7 +140,7 @@ public final class Tls {
 
   /** The earliest expiry in the local certificate chain; empty without a certificate. */
   public Optional<Instant> expiry() {
-    return known.flatMap(some -> some.managers().expiry());
+    return loaded.flatMap(some -> some.material().expiry());
   }
 
   /**
@@ -147,7 +148,7 @@ public final class Tls {
    * connections.
    */
   public SSLContext context() {
-    return given.orElseGet(() -> known().context());
+    return given.orElseGet(() -> loaded().context());
   }
 
   /**
@@ -159,17 +160,17 @@ public final class Tls {
       return given.get();
     }
     SSLContext context =
-        new Managers(
-                new LatestKeys(() -> known().managers().keys()),
-                new LatestTrust(() -> known().managers().trust()),
+        new TlsMaterial(
+                new ReloadingKeyManager(() -> loaded().material().keys()),
+                new ReloadingTrustManager(() -> loaded().material().trust()),
                 Optional.empty())
             .context();
     context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
     return context;
   }
 
-  private Known known() {
-    return known.orElseThrow(
+  private Loaded loaded() {
+    return loaded.orElseThrow(
         () -> new WeirException(ErrorCode.FILE_UNREADABLE, "no certificates were read yet"));
   }
 

@@ -85,9 +85,9 @@ class GoldenFramesTest {
   void eachTypeOfFrame_hasALine() {
     Set<Integer> types =
         Stream.of(RequestLayouts.TABLE, ReplyLayouts.TABLE)
-            .map(Layout.Table::layouts)
+            .map(BodyLayout.Table::layouts)
             .flatMap(Collection::stream)
-            .map(Layout::type)
+            .map(BodyLayout::type)
             .collect(Collectors.toSet());
     assertThat(hexByName().values())
         .extracting(hex -> HexFormat.fromHexDigits(hex, 10, 12))

@@ -20,7 +20,7 @@ class HandshakeTest {
   @Test
   void unknownFeatures_areIgnored() {
     ByteBuffer hello = Handshake.encode(hello(0), Set.of(Feature.DITTO));
-    hello.put(Codec.REQUEST_HEADER_BYTES + Extensions.ENTRY_BYTES, (byte) 255);
+    hello.put(Codec.REQUEST_HEADER_BYTES + HeaderExtensions.ENTRY_BYTES, (byte) 255);
     assertThat(FrameWithFeatures.decoded(hello))
         .isEqualTo(new FrameWithFeatures(hello(0), Set.of()));
   }

@@ -104,7 +104,7 @@ class ProtocolDocumentTest {
     Map<String, Integer> limits = new LinkedHashMap<>();
     limits.put("bytes that follow a length", Codec.MAX_FRAME);
     limits.put("the same for HELLO", Codec.MAX_HELLO);
-    limits.put("bytes of an extension block", Extensions.MAX_BYTES);
+    limits.put("bytes of an extension block", HeaderExtensions.MAX_BYTES);
     limits.put("characters of a client's name", Query.Hello.MAX_NAME);
     limits.put("bytes of one body", Body.MAX_BYTES);
     limits.put("bytes of bodies on a page", Page.MAX_BYTES);
@@ -159,9 +159,9 @@ class ProtocolDocumentTest {
         .collect(Collectors.toMap(row -> Integer.valueOf(row.get(0)), row -> row.get(1)));
   }
 
-  private static Map<Integer, String> typesOf(Layout.Table table) {
+  private static Map<Integer, String> typesOf(BodyLayout.Table table) {
     return table.layouts().stream()
-        .collect(Collectors.toMap(Layout::type, layout -> layout.subject().getSimpleName()));
+        .collect(Collectors.toMap(BodyLayout::type, layout -> layout.subject().getSimpleName()));
   }
 
   /** The cells of a section's table rows, with headers and without separators. */

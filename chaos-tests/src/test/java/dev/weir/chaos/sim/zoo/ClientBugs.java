@@ -42,7 +42,7 @@ final class ClientBugs {
                 "I5",
                 "I9",
                 "I20")
-            .in(CLIENT + "SeenTokens", "answered", returns(Value.none())),
+            .in(CLIENT + "SessionTokenStore", "update", returns(Value.none())),
         Bug.of(
                 "overtaken-answer-forgets",
                 "An answer's token takes the place of all others, also of those that its request"
@@ -50,7 +50,7 @@ final class ClientBugs {
                 "I4",
                 "I5",
                 "I9")
-            .in(CLIENT + "Sightings", "without", callGives("Tokens.covers", Value.of(true))));
+            .in(CLIENT + "TimedTokens", "without", callGives("Tokens.covers", Value.of(true))));
   }
 
   private static List<Bug> outcomes() {
@@ -61,16 +61,16 @@ final class ClientBugs {
                 "I6",
                 "I7")
             .in(
-                CLIENT + "Connection",
-                "answer",
-                callGoesTo("Window.sent", Saboteur.class, "oldest")),
+                CLIENT + "NodeConnection",
+                "handleResponse",
+                callGoesTo("RequestWindow.sent", Saboteur.class, "oldest")),
         Bug.of("deadline-ignored", "A client goes on waiting after the deadline.", "I13")
-            .in(CLIENT + "Dispatcher", "expire", returns(Value.none())),
+            .in(CLIENT + "RequestDispatcher", "expire", returns(Value.none())),
         Bug.of(
                 "failure-never-told",
                 "A request that failed is dropped, and nobody hears of it.",
                 "I13")
-            .in(CLIENT + "Errand", "fail", returns(Value.none())),
+            .in(CLIENT + "PendingRequest", "fail", returns(Value.none())),
         Bug.of("answered-twice", "A request is answered twice.", "I13")
             .in(
                 NODE + "server.Requests",
@@ -105,7 +105,7 @@ final class ClientBugs {
             .in(
                 CLIENT + "WeirClient",
                 "session(String)",
-                callGives("SeenClock.goOnFrom", Value.none())),
+                callGives("ObservedClock.resumeFrom", Value.none())),
         Bug.of(
                 "number-shared",
                 "A worker's number is taken though its lease is not over: two processes name"

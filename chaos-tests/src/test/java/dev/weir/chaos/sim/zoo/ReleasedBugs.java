@@ -31,13 +31,13 @@ final class ReleasedBugs {
                     + " everybody's messages.",
                 "I21")
             .in(ADMISSION, "pass", bodyIs(FormerWays.class, "passAndFollow"))
-            .in(CLIENT + "CorrectedWall", "heard", returns(Value.none())),
+            .in(CLIENT + "CorrectedWallClock", "update", returns(Value.none())),
         Bug.of(
                 "carried-tokens-stay-young",
                 "A session that is carried in a cookie takes its tokens for new each time: after"
                     + " many starts of nodes its reads share nothing.",
                 "I22")
-            .in(CLIENT + "Sightings", "ageNanos", returns(Value.of(0))),
+            .in(CLIENT + "TimedTokens", "ageNanos", returns(Value.of(0))),
         Bug.of(
                 "pagers-starve-followers",
                 "Followers who gather wait for all flights of the channel, also for later ones:"
@@ -50,13 +50,13 @@ final class ReleasedBugs {
                 "late-messages-missed",
                 "A follower never reads below its cursor, where slow appends arrive.",
                 "I1")
-            .in(CLIENT + "Sweep", "isDue", returns(Value.of(false))),
+            .in(CLIENT + "Rescan", "isDue", returns(Value.of(false))),
         Bug.of("imports-share-a-channel", "An import gets a channel that another one has.", "I11")
             .in("dev.weir.node.store.ClaimProtocol", "requireNone", returns(Value.none())),
         Bug.of(
                 "now-is-too-late",
                 "A deletion of everything before now is dated now, and refused.",
                 "I23")
-            .in(CLIENT + "Channel", "justAfter", bodyIs(FormerWays.class, "now")));
+            .in(CLIENT + "Channel", "deletionTime", bodyIs(FormerWays.class, "now")));
   }
 }

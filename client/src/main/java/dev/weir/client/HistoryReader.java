@@ -1,0 +1,179 @@
+package dev.weir.client;
+
+import dev.weir.client.CursorState.NextPage;
+import dev.weir.client.CursorState.RescanResult;
+import dev.weir.client.Rescan.SendTime;
+import dev.weir.client.protocol.Query;
+import dev.weir.client.protocol.Reply;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.History;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.Receipt;
+import dev.weir.messages.Slice;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Reads pages so that an application following {@link Page#newer} misses no message. The race:
+ *
+ * <pre>
+ *  1. m1 gets its id, but its append is slow
+ *  2. m2 gets a higher id, and is stored
+ *  3. the application reads m2 and the cursor "after m2"
+ *  4. m1 is stored, below the cursor
+ * </pre>
+ *
+ * <p>Each returned cursor has a {@link CursorState}. With the next page, the client rescans the
+ * recent part of the channel and adds undelivered messages. A {@link Slice.After} that the
+ * application built from an id yields only the messages above that id.
+ *
+ * <p>Thread-safe and non-blocking.
+ */
+final class HistoryReader {
+
+  /** How long a page waits for its rescans. A failed rescan is repeated later. */
+  private static final Duration RESCAN_TIMEOUT = Duration.ofSeconds(1);
+
+  /** Sends a query to the best node. */
+  @FunctionalInterface
+  interface Sender {
+    CompletableFuture<Reply> submit(Query query, Deadline deadline, Executor callbacks);
+  }
+
+  private final Sender pages;
+  private final Sender rescans;
+  private final Ticker ticker;
+  private final LongUnaryOperator nodeMillis;
+  private final CursorRegistry cursors = new CursorRegistry();
+
+  /**
+   * Creates a reader.
+   *
+   * @param rescans sends rescans, which are exempt from the application's in-flight limit
+   * @param nodeMillis converts ticker time to node time
+   */
+  HistoryReader(Sender pages, Sender rescans, Ticker ticker, LongUnaryOperator nodeMillis) {
+    this.pages = pages;
+    this.rescans = rescans;
+    this.ticker = ticker;
+    this.nodeMillis = nodeMillis;
+  }
+
+  /**
+   * Reads a page.
+   *
+   * @param callbacks completes the outcome
+   * @param receipts receives the session tokens of rescans
+   */
+  CompletableFuture<Reply> readPage(
+      History request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
+    long now = ticker.nanos();
+    Optional<CursorState> known = progress(request);
+    CompletableFuture<Reply> page =
+        pages.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
+    List<Rescan> due = known.map(state -> state.due(now)).orElse(List.of());
+    CompletableFuture<Reply> outcome = new CompletableFuture<>();
+    if (due.isEmpty()) {
+      completeUnwrapped(
+          page.thenApply(reply -> trackCursor(request, reply, known, List.of(), now)), outcome);
+      return outcome;
+    }
+    CompletableFuture<Reply> unused =
+        page.whenComplete((reply, failure) -> {
+          if (failure != null) {
+            outcome.completeExceptionally(WeirException.of(failure));
+          }
+        });
+    CompletableFuture<List<RescanResult>> results = CompletableFuture.completedFuture(List.of());
+    for (Rescan rescan : due) {
+      results =
+          results.thenCombine(
+              runRescan(rescan, request.channel(), call, callbacks), HistoryReader::and);
+    }
+    completeUnwrapped(
+        page.thenCombine(
+            results,
+            (reply, all) -> {
+              all.forEach(one -> receipts.accept(tokenOf(one)));
+              return trackCursor(request, reply, known, all, now);
+            }),
+        outcome);
+    return outcome;
+  }
+
+  private static void completeUnwrapped(
+      CompletableFuture<Reply> stage, CompletableFuture<Reply> outcome) {
+    CompletableFuture<Reply> unused =
+        stage.whenComplete((reply, failure) -> {
+          if (failure == null) {
+            outcome.complete(reply);
+          } else {
+            outcome.completeExceptionally(WeirException.of(failure));
+          }
+        });
+  }
+
+  private Optional<CursorState> progress(History request) {
+    return request.slice() instanceof Slice.After cursor
+        ? cursors.find(cursor).filter(state -> state.channel().equals(request.channel()))
+        : Optional.empty();
+  }
+
+  /** Completes with an empty result if the read fails. */
+  private CompletableFuture<Optional<RescanResult>> runRescan(
+      Rescan rescan, ChannelId channel, Call call, Executor callbacks) {
+    Deadline rescanDeadline = Deadline.in(RESCAN_TIMEOUT, ticker);
+    Deadline deadline =
+        rescanDeadline.atNanos() - call.deadline().atNanos() < 0 ? rescanDeadline : call.deadline();
+    History again =
+        new History(channel, new Slice.After(new MessageId(rescan.from())), History.MAX_LIMIT);
+    return rescans
+        .submit(Query.Ask.of(again, call.within(deadline)), deadline, callbacks)
+        .handle((reply, failure) ->
+            failure == null
+                    && reply instanceof Reply.Answered answered
+                    && answered.answer() instanceof Page page
+                ? Optional.of(new RescanResult(rescan, page, answered.receipt()))
+                : Optional.empty());
+  }
+
+  private static List<RescanResult> and(List<RescanResult> some, Optional<RescanResult> another) {
+    return Stream.concat(some.stream(), another.stream()).toList();
+  }
+
+  /** Keeps only the session token. The page's own receipt reports degradation. */
+  private static Receipt tokenOf(RescanResult results) {
+    return new Receipt(results.receipt().token(), Optional.empty(), Optional.empty());
+  }
+
+  private Reply trackCursor(
+      History request,
+      Reply reply,
+      Optional<CursorState> known,
+      List<RescanResult> results,
+      long sentNanos) {
+    if (!(reply instanceof Reply.Answered answered && answered.answer() instanceof Page page)) {
+      return reply;
+    }
+    SendTime sent = new SendTime(nodeMillis.applyAsLong(sentNanos), sentNanos);
+    NextPage step =
+        known
+            .map(state -> state.next(request, page, results, sent))
+            .orElseGet(() -> CursorState.begin(request, page, sent));
+    if (step.state().isPresent()) {
+      cursors.put(step.page().newer().orElseThrow(), step.state().get());
+    }
+    return new Reply.Answered(step.page(), answered.receipt());
+  }
+}

@@ -1,0 +1,288 @@
+package dev.weir.client;
+
+import dev.weir.client.protocol.Codec;
+import dev.weir.client.protocol.Query;
+import dev.weir.client.protocol.Reply;
+import dev.weir.client.protocol.RequestFrame;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Get;
+import dev.weir.messages.History;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/**
+ * A request in progress: encoded once, sent again when connections break or stall, and completed
+ * once. The calling thread creates it. After that, everything but {@link #outcome} is confined to
+ * the event loop.
+ */
+final class PendingRequest {
+
+  private final long id;
+  private final Query query;
+  private final Deadline deadline;
+  private final Optional<NodeId> pinnedNode;
+  private final int size;
+  private final Executor callbacks;
+  private final Executor fallback;
+  private final CompletableFuture<Reply> outcome = new CompletableFuture<>();
+  private ByteBuffer frame;
+  private List<NodeConnection> connections = List.of();
+  private List<NodeAddress> failedAt = List.of();
+  private int tries;
+  private long sentNanos;
+  private boolean done;
+  private boolean released;
+  private boolean limited;
+  private boolean failedBefore;
+  private boolean mayBeApplied;
+  private Runnable completion = () -> {};
+
+  /**
+   * Encodes a request. The remaining time is filled in when the frame is sent.
+   *
+   * @param pinnedNode the node that must serve it; empty for any node
+   * @param callbacks completes the outcome
+   * @param fallback completes the outcome if {@code callbacks} rejects the task
+   * @throws WeirException INVALID_ARGUMENT or FRAME_TOO_LARGE
+   */
+  PendingRequest(
+      long id,
+      Query query,
+      Deadline deadline,
+      Optional<NodeId> pinnedNode,
+      Executor callbacks,
+      Executor fallback) {
+    this.id = id;
+    this.query = query;
+    this.deadline = deadline;
+    this.pinnedNode = pinnedNode;
+    this.callbacks = callbacks;
+    this.fallback = fallback;
+    RequestFrame whole = new RequestFrame(id, Duration.ZERO, query);
+    size = Codec.sizeOf(whole);
+    frame = ByteBuffer.allocate(size);
+    Codec.encode(whole, frame);
+    frame.flip();
+  }
+
+  long id() {
+    return id;
+  }
+
+  Query query() {
+    return query;
+  }
+
+  Deadline deadline() {
+    return deadline;
+  }
+
+  Optional<NodeId> pinnedNode() {
+    return pinnedNode;
+  }
+
+  /** The channel whose owner should serve the request; empty for any node. */
+  Optional<ChannelId> routingKey() {
+    return query instanceof Query.Ask ask ? ask.request().routingKey() : Optional.empty();
+  }
+
+  /** Whether the receiving node must serve the request itself. */
+  boolean isForwarded() {
+    return query instanceof Query.Ask ask && ask.forwarded();
+  }
+
+  /** Whether the request may go to any node that a hot channel is spread over. */
+  boolean isSpreadable() {
+    return query instanceof Query.Ask ask
+        && !ask.forwarded()
+        && ask.level() != ReadLevel.STRONG
+        && (ask.request() instanceof History || ask.request() instanceof Get);
+  }
+
+  boolean isWrite() {
+    return query instanceof Query.Ask ask && ask.request().isWrite();
+  }
+
+  /** Whether the reply's type matches the request. */
+  boolean isAnsweredBy(Reply reply) {
+    if (reply instanceof Reply.Answered answered) {
+      return query instanceof Query.Ask ask
+          && ask.request().answerType().isInstance(answered.answer());
+    }
+    return reply instanceof Reply.Refused
+        || (reply instanceof Reply.Named && query instanceof Query.NameMessage)
+        || (reply instanceof Reply.Pong && query instanceof Query.ReturnWorker)
+        || (reply instanceof Reply.Leased
+            && (query instanceof Query.LeaseWorker || query instanceof Query.LeaseForNode));
+  }
+
+  /** The frame's size in bytes. */
+  int size() {
+    return size;
+  }
+
+  /** Completes with the node's reply or a {@link WeirException}. */
+  CompletableFuture<Reply> outcome() {
+    return outcome;
+  }
+
+  int tries() {
+    return tries;
+  }
+
+  /** The ticker time of the last attempt. */
+  long sentNanos() {
+    return sentNanos;
+  }
+
+  /**
+   * The connections that hold the request: none while it waits, several if the first one stalled.
+   */
+  List<NodeConnection> connections() {
+    return connections;
+  }
+
+  boolean hasOnlySuspectConnections() {
+    return connections.stream().allMatch(NodeConnection::isSuspect);
+  }
+
+  void attach(NodeConnection connection) {
+    connections = Stream.concat(connections.stream(), Stream.of(connection)).toList();
+  }
+
+  void sent(long nowNanos) {
+    sentNanos = nowNanos;
+    tries++;
+  }
+
+  void detach(NodeConnection connection) {
+    connections = connections.stream().filter(other -> other != connection).toList();
+  }
+
+  /** Detaches all connections. Their nodes may have served the request. */
+  void detachAll() {
+    mayBeApplied |= tries > 0;
+    connections = List.of();
+  }
+
+  /** Records that the event loop failed on this request; returns whether it had failed before. */
+  boolean recordLoopFailure() {
+    boolean again = failedBefore;
+    failedBefore = true;
+    return again;
+  }
+
+  /** Counts the request against the in-flight limit. Call before submitting it. */
+  void markLimited() {
+    limited = true;
+  }
+
+  boolean isLimited() {
+    return limited;
+  }
+
+  /** Marks the request as released; returns true only the first time. */
+  boolean release() {
+    boolean first = !released;
+    released = true;
+    return first;
+  }
+
+  /** Records a failed node, so that routing prefers others. */
+  void failedAt(NodeAddress address) {
+    if (!failedAt.contains(address)) {
+      failedAt = Stream.concat(failedAt.stream(), Stream.of(address)).toList();
+    }
+  }
+
+  /** Records that a node may have served the request without responding. */
+  void markOutcomeUnknown() {
+    mayBeApplied = true;
+  }
+
+  /** Whether any attempt has an unknown outcome. */
+  boolean mayBeApplied() {
+    return mayBeApplied || !connections.isEmpty();
+  }
+
+  boolean hasFailedAt(NodeAddress address) {
+    return failedAt.contains(address);
+  }
+
+  /** Whether the node could not generate an id because it has no worker lease. */
+  boolean isIdRefusal(Reply.Refused refused) {
+    return query instanceof Query.NameMessage && refused.code() == ErrorCode.UNAVAILABLE;
+  }
+
+  /**
+   * Explains why the deadline passed.
+   *
+   * @param anyReady whether any node accepts requests
+   * @param lost the error to use if none does
+   */
+  WeirException deadlineError(boolean anyReady, WeirException lost) {
+    if (tries == 0 && !anyReady) {
+      return lost;
+    }
+    String why = "after it was sent, " + lost.getMessage();
+    if (tries > 0 && !connections.isEmpty()) {
+      why = "node %s did not answer in time".formatted(connections.get(0).address());
+    } else if (anyReady) {
+      why = "all that a node takes at once was under way until the deadline";
+    }
+    return new WeirException(ErrorCode.DEADLINE_EXCEEDED, why);
+  }
+
+  /** Returns the frame, stamped with the remaining time. */
+  ByteBuffer frame(long nowNanos, boolean forwarded) {
+    if (done) {
+      return FrameOutput.Outgoing.NOTHING;
+    }
+    // Another connection may be partway through the shared bytes, with a different flag.
+    ByteBuffer bytes =
+        connections.size() > 1 ? ByteBuffer.allocate(size).put(frame.duplicate()).flip() : frame;
+    Codec.restamp(bytes, Duration.ofNanos(deadline.leftNanos(() -> nowNanos)), forwarded);
+    return bytes.duplicate();
+  }
+
+  void succeed(Reply reply) {
+    finish(() -> outcome.complete(reply));
+  }
+
+  void fail(WeirException failure) {
+    finish(() -> outcome.completeExceptionally(failure));
+  }
+
+  private void finish(Runnable completion) {
+    this.completion = completion;
+    done = true;
+    frame = FrameOutput.Outgoing.NOTHING;
+    notifyCaller();
+  }
+
+  /** Whether the outcome is decided. A failed turn may have left the caller unnotified. */
+  boolean isDone() {
+    return done;
+  }
+
+  /** Completes the outcome. Idempotent. */
+  void notifyCaller() {
+    try {
+      callbacks.execute(completion);
+    } catch (RuntimeException | Error e) {
+      // The executor is shut down or broken, but the caller must still be notified.
+      fallback.execute(completion);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package dev.weir.client;
+
+import dev.weir.messages.Token;
+import dev.weir.messages.Tokens;
+import dev.weir.messages.WeirException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/**
+ * A session in portable form. The string is unpadded base64url of: version u8, {@code more} flag
+ * u8, clock i64, then region u8, incarnation i64 and sequence i64 per token.
+ *
+ * <p>The last token may be a pseudo token whose sequence is {@code moreMicros}. Its incarnation is
+ * the masked clock, so it is valid only in the string that it was written for. Older clients read
+ * it as the token of an unknown node, which has the same effect as the {@code more} flag.
+ *
+ * @param clockMicros the client's hybrid clock, 0 or more
+ * @param moreMicros when a token was last dropped for lack of space; {@code clockMicros} if unknown
+ */
+record SerializedSession(Tokens tokens, long clockMicros, long moreMicros) {
+
+  private static final byte VERSION = 2;
+  private static final int HEADER = 2 + Long.BYTES;
+  private static final int TOKEN = 1 + 2 * Long.BYTES;
+  private static final int MAX_SHOWN = 40;
+
+  /** Marks the pseudo token's incarnation. Part of the format. */
+  private static final long DATE_MASK = 0x7765_6972_6d6f_7265L;
+
+  SerializedSession(Tokens tokens, long clockMicros) {
+    this(tokens, clockMicros, clockMicros);
+  }
+
+  @Override
+  public String toString() {
+    List<Token> written = new ArrayList<>(tokens.listed());
+    // A full list has no space for the pseudo token. Its tokens are recent, so the flag is too.
+    if (tokens.more()
+        && moreMicros < clockMicros
+        && !written.isEmpty()
+        && written.size() < Tokens.MAX) {
+      written.add(new Token(written.get(0).region(), clockMicros ^ DATE_MASK, moreMicros));
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(HEADER + written.size() * TOKEN);
+    bytes.put(VERSION).put((byte) (tokens.more() ? 1 : 0)).putLong(clockMicros);
+    for (Token token : written) {
+      bytes.put((byte) token.region()).putLong(token.incarnation()).putLong(token.sequence());
+    }
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.array());
+  }
+
+  /**
+   * Parses the result of {@link #toString}.
+   *
+   * @throws WeirException INVALID_ARGUMENT for any other text
+   */
+  static SerializedSession parse(String text) {
+    ByteBuffer bytes = bytesOf(text);
+    if (bytes.remaining() < HEADER) {
+      throw invalid(text, "it is too short");
+    }
+    byte version = bytes.get();
+    if (version != VERSION) {
+      throw invalid(text, "it is of version %d, this client knows %d".formatted(version, VERSION));
+    }
+    byte more = bytes.get();
+    long clockMicros = bytes.getLong();
+    int count = bytes.remaining() / TOKEN;
+    boolean isWhole = count <= Tokens.MAX && bytes.remaining() % TOKEN == 0;
+    if (!isWhole || more < 0 || more > 1 || clockMicros < 0) {
+      throw invalid(text, "it was cut or changed");
+    }
+    List<Token> listed = new ArrayList<>(count);
+    while (bytes.hasRemaining()) {
+      listed.add(new Token(bytes.get(), bytes.getLong(), bytes.getLong()));
+    }
+    long moreMicros = clockMicros;
+    if (more == 1
+        && !listed.isEmpty()
+        && listed.get(count - 1).incarnation() == (clockMicros ^ DATE_MASK)) {
+      moreMicros = listed.remove(count - 1).sequence();
+    }
+    return new SerializedSession(new Tokens(listed, more == 1), clockMicros, moreMicros);
+  }
+
+  private static ByteBuffer bytesOf(String text) {
+    try {
+      return ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
+    } catch (IllegalArgumentException e) {
+      throw invalid(text, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static WeirException invalid(String text, String why) {
+    String shown = text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
+    return WeirException.invalid(
+        "'%s' is no session's token: %s; pass on what Session.token() gave, as it is"
+            .formatted(shown, why));
+  }
+}

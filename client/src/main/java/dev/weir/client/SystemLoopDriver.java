@@ -1,0 +1,186 @@
+package dev.weir.client;
+
+import dev.weir.messages.Ticker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Runs the event loop on a selector thread. While that thread sleeps, the caller of {@link #wake}
+ * runs the turn itself, because waking a thread costs more than writing a request. The idea is flat
+ * combining (Hendler, Incze, Shavit and Tzafrir, 2010).
+ *
+ * <p>No wake-up is lost. A caller sets {@code turnRequested} before it checks whether another
+ * thread is active. Every thread checks the flag after its turn.
+ */
+final class SystemLoopDriver implements Ground.Driver {
+
+  private static final long LONGEST_SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /** The delay after a failed turn. */
+  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final Ground.Turns turns;
+  private final Ticker ticker;
+  private final Selector selector;
+  private final Thread thread;
+
+  /** Held while running a turn or notifying watchers. */
+  private final ReentrantLock turn = new ReentrantLock();
+
+  private volatile boolean turnRequested;
+  private volatile boolean asleep;
+  private volatile boolean stopping;
+
+  /** When the selector thread wakes up by itself. */
+  private long wakesAtNanos;
+
+  private boolean ended;
+
+  SystemLoopDriver(Ground.Turns turns, Ticker ticker) {
+    this.turns = turns;
+    this.ticker = ticker;
+    this.wakesAtNanos = ticker.nanos();
+    try {
+      selector = Selector.open();
+    } catch (IOException e) {
+      throw new UncheckedIOException("no selector to be had", e);
+    }
+    thread = new Thread(this::run, "weir-client-io");
+    thread.setDaemon(true);
+  }
+
+  @Override
+  public void start() {
+    thread.start();
+  }
+
+  @Override
+  public void wake() {
+    turnRequested = true;
+    if (!asleep || turn.isHeldByCurrentThread() || !turn.tryLock()) {
+      return;
+    }
+    try {
+      if (!ended && runTurn() - wakesAtNanos < 0) {
+        selector.wakeup();
+      }
+    } catch (RuntimeException | Error e) {
+      // The caller's stack may be exhausted, so the selector thread repeats the turn.
+      turnRequested = true;
+      EventLoop.report(e);
+    } finally {
+      turn.unlock();
+      if (turnRequested || stopping) {
+        selector.wakeup();
+      }
+    }
+  }
+
+  @Override
+  public void stop() {
+    stopping = true;
+    selector.wakeup();
+    if (mustNotWait()) {
+      return;
+    }
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public boolean mustNotWait() {
+    return turn.isHeldByCurrentThread();
+  }
+
+  @Override
+  public Ground.Socket socket(Ground.Watcher watcher) throws IOException {
+    return new SystemSocket(selector, watcher, this::onInterestChanged);
+  }
+
+  /** A blocked selector does not notice changed interest sets. */
+  private void onInterestChanged() {
+    if (asleep) {
+      selector.wakeup();
+    }
+  }
+
+  private void run() {
+    try {
+      while (!stopping) {
+        try {
+          sleep();
+          notifyAndRunTurn();
+        } catch (RuntimeException | Error e) {
+          // Ending the thread would fail every future request.
+          EventLoop.report(e);
+          LockSupport.parkNanos(PAUSE_NANOS);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the selector failed", e);
+    } finally {
+      end();
+    }
+  }
+
+  private void notifyAndRunTurn() {
+    turn.lock();
+    try {
+      notifySelected();
+      wakesAtNanos = runTurn();
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private void sleep() throws IOException {
+    asleep = true;
+    long left = wakesAtNanos - ticker.nanos();
+    if (turnRequested || left <= 0) {
+      selector.selectNow();
+    } else {
+      selector.select(1 + TimeUnit.NANOSECONDS.toMillis(left));
+    }
+    asleep = false;
+  }
+
+  /** Returns the ticker time at which the next turn is due. */
+  private long runTurn() {
+    turnRequested = false;
+    turns.turn();
+    return ticker.nanos() + Math.min(turns.leftNanos(), LONGEST_SLEEP_NANOS);
+  }
+
+  private void notifySelected() {
+    try {
+      for (SelectionKey key : selector.selectedKeys()) {
+        if (key.isValid() && key.attachment() instanceof SystemSocket socket) {
+          socket.selected(key);
+        }
+      }
+    } finally {
+      selector.selectedKeys().clear();
+    }
+  }
+
+  private void end() {
+    turn.lock();
+    try {
+      ended = true;
+      turns.end();
+      selector.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the selector does not close", e);
+    } finally {
+      turn.unlock();
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package dev.weir.client;
+
+import dev.weir.messages.Token;
+import dev.weir.messages.Tokens;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The latest session token of each node incarnation, with arrival times. Immutable and bounded: an
+ * excess token is dropped and sets {@code more}. The highest sequence of each region always stays.
+ * Sequences are timestamps, so a remote region can still report up to when writes may be missing.
+ *
+ * @param listed at most {@value Tokens#MAX}, one per incarnation
+ * @param more whether tokens were dropped before they expired
+ * @param moreNanos ticker time at which the latest dropped token arrived
+ */
+record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
+
+  /**
+   * No joinable flight is older. A node lets reads join for at most 30 s, and that flight may have
+   * joined another node's. The second minute covers clock skew.
+   */
+  static final Duration MEMORY = Duration.ofMinutes(2);
+
+  private static final Duration FORGOTTEN = MEMORY.plusSeconds(1);
+
+  static final TimedTokens NONE = new TimedTokens(List.of(), false, 0);
+
+  TimedTokens {
+    listed = List.copyOf(listed);
+  }
+
+  static TimedTokens of(Tokens tokens, long nowNanos) {
+    return new TimedTokens(
+        tokens.listed().stream().map(token -> new TimedToken(token, nowNanos)).toList(),
+        tokens.more(),
+        nowNanos);
+  }
+
+  /**
+   * Restores a resumed session's tokens with their real age. A session that is resumed for every
+   * request would otherwise never expire them.
+   *
+   * @param nowMicros the nodes' time or earlier; an earlier time only keeps tokens longer
+   */
+  static TimedTokens of(SerializedSession carried, long nowMicros, long nowNanos) {
+    Tokens tokens = carried.tokens();
+    return new TimedTokens(
+        tokens.listed().stream()
+            .map(token -> new TimedToken(token, nowNanos - ageNanos(token.sequence(), nowMicros)))
+            .toList(),
+        tokens.more(),
+        nowNanos - ageNanos(carried.moreMicros(), nowMicros));
+  }
+
+  /** Clamped between 0 and slightly more than {@link #MEMORY}. */
+  private static long ageNanos(long sinceMicros, long nowMicros) {
+    long micros = Math.min(nowMicros - sinceMicros, FORGOTTEN.toNanos() / 1_000);
+    return TimeUnit.MICROSECONDS.toNanos(Math.max(0, micros));
+  }
+
+  boolean isEmpty() {
+    return listed.isEmpty() && !more;
+  }
+
+  Tokens tokens() {
+    return isEmpty()
+        ? Tokens.NONE
+        : new Tokens(listed.stream().map(TimedToken::token).toList(), more);
+  }
+
+  /** Adds a token. Within an incarnation the higher sequence wins. */
+  TimedTokens and(TimedToken timed) {
+    List<TimedToken> next = new ArrayList<>(listed);
+    for (int i = 0; i < next.size(); i++) {
+      Token known = next.get(i).token();
+      if (known.incarnation() == timed.token().incarnation()) {
+        if (known.sequence() >= timed.token().sequence()) {
+          return this;
+        }
+        next.set(i, timed);
+        return new TimedTokens(next, more, moreNanos);
+      }
+    }
+    next.add(timed);
+    if (next.size() <= Tokens.MAX) {
+      return new TimedTokens(next, more, moreNanos);
+    }
+    TimedToken forgotten = next.remove(leastNeeded(next));
+    return new TimedTokens(next, true, latestMore(true, forgotten.atNanos()));
+  }
+
+  TimedTokens and(TimedTokens others) {
+    if (others.isEmpty()) {
+      return this;
+    }
+    if (isEmpty()) {
+      return others;
+    }
+    TimedTokens all = this;
+    for (TimedToken other : others.listed) {
+      all = all.and(other);
+    }
+    return new TimedTokens(
+        all.listed, all.more || others.more, all.latestMore(others.more, others.moreNanos));
+  }
+
+  /** Removes a region's tokens that a request knew, because its response supersedes them. */
+  TimedTokens without(int region, Tokens known) {
+    List<TimedToken> left = new ArrayList<>(listed.size());
+    for (TimedToken each : listed) {
+      Token token = each.token();
+      if (token.region() != region || !known.covers(Tokens.of(token))) {
+        left.add(each);
+      }
+    }
+    return left.size() == listed.size() ? this : new TimedTokens(left, more, moreNanos);
+  }
+
+  /**
+   * Removes tokens older than {@link #MEMORY}, except the highest of each region. No flight is that
+   * old, but replication to a remote region can lag that much.
+   */
+  TimedTokens recent(long nowNanos) {
+    boolean stillMore = more && isRecent(moreNanos, nowNanos);
+    List<TimedToken> left = new ArrayList<>(listed.size());
+    for (int i = 0; i < listed.size(); i++) {
+      TimedToken each = listed.get(i);
+      if (isRecent(each.atNanos(), nowNanos) || isGreatestOfItsRegion(listed, i)) {
+        left.add(each);
+      }
+    }
+    return left.size() == listed.size() && stillMore == more
+        ? this
+        : new TimedTokens(left, stillMore, moreNanos);
+  }
+
+  private static boolean isRecent(long atNanos, long nowNanos) {
+    return nowNanos - atNanos <= MEMORY.toNanos();
+  }
+
+  private long latestMore(boolean otherMore, long otherNanos) {
+    if (!otherMore) {
+      return moreNanos;
+    }
+    return more && moreNanos - otherNanos > 0 ? moreNanos : otherNanos;
+  }
+
+  /** The lowest sequence that is not its region's highest. One exists: tokens outnumber regions. */
+  private static int leastNeeded(List<TimedToken> timeds) {
+    int least = -1;
+    for (int i = 0; i < timeds.size(); i++) {
+      boolean isLess =
+          least < 0 || timeds.get(i).token().sequence() < timeds.get(least).token().sequence();
+      if (isLess && !isGreatestOfItsRegion(timeds, i)) {
+        least = i;
+      }
+    }
+    return least;
+  }
+
+  /** The first of equal sequences counts as the highest. */
+  private static boolean isGreatestOfItsRegion(List<TimedToken> timeds, int at) {
+    Token token = timeds.get(at).token();
+    for (int i = 0; i < timeds.size(); i++) {
+      Token other = timeds.get(i).token();
+      boolean isGreater =
+          other.sequence() > token.sequence() || (other.sequence() == token.sequence() && i < at);
+      if (other.region() == token.region() && isGreater) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

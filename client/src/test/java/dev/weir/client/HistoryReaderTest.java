@@ -1,0 +1,279 @@
+package dev.weir.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.client.protocol.Query;
+import dev.weir.client.protocol.Reply;
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.History;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.Receipt;
+import dev.weir.messages.Slice;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+/** Followers receive messages that are stored after higher ids were read. */
+class HistoryReaderTest {
+
+  private static final long START = 1_800_000_000_000L;
+  private static final ChannelId CHANNEL = new ChannelId(42);
+
+  private final TreeSet<MessageId> kept = new TreeSet<>();
+  private final List<History> sweeps = new ArrayList<>();
+  private long nowMillis = START;
+  private boolean sweepsFail;
+  private boolean sweepsHang;
+  private boolean pagesFail;
+
+  private final HistoryReader late =
+      new HistoryReader(
+          this::first, this::sweep, () -> nowMillis * 1_000_000, nanos -> nanos / 1_000_000);
+
+  private CompletableFuture<Reply> first(Query query, Deadline deadline, Executor callbacks) {
+    return pagesFail
+        ? CompletableFuture.failedFuture(new WeirException(ErrorCode.OVERLOADED, "not now"))
+        : page(query, deadline, callbacks);
+  }
+
+  private CompletableFuture<Reply> sweep(Query query, Deadline deadline, Executor callbacks) {
+    sweeps.add((History) ((Query.Ask) query).request());
+    if (sweepsHang) {
+      return new CompletableFuture<>();
+    }
+    return sweepsFail
+        ? CompletableFuture.failedFuture(new WeirException(ErrorCode.OVERLOADED, "not now"))
+        : page(query, deadline, callbacks);
+  }
+
+  /** Answers as a node does. */
+  private CompletableFuture<Reply> page(Query query, Deadline deadline, Executor callbacks) {
+    History asked = (History) ((Query.Ask) query).request();
+    boolean isAfter = asked.slice() instanceof Slice.After;
+    MessageId place = asked.slice() instanceof Slice.After after ? after.id() : MessageId.MIN;
+    Iterator<MessageId> next =
+        isAfter ? kept.tailSet(place, false).iterator() : kept.descendingIterator();
+    List<MessageId> ids = new ArrayList<>();
+    while (next.hasNext() && ids.size() < asked.limit()) {
+      ids.add(next.next());
+    }
+    if (isAfter) {
+      Collections.reverse(ids);
+    }
+    MessageId newest = ids.isEmpty() ? place : ids.get(0);
+    MessageId oldest = ids.isEmpty() ? place : ids.get(ids.size() - 1);
+    Page page =
+        new Page(
+            ids.stream().map(id -> Message.created(id, 7, Body.of("x"))).toList(),
+            Optional.of(new Slice.Before(oldest)),
+            Optional.of(new Slice.After(newest)),
+            false);
+    return CompletableFuture.completedFuture(new Reply.Answered(page, Receipt.NONE));
+  }
+
+  private MessageId keep(Duration age) {
+    MessageId id = MessageId.of(nowMillis - age.toMillis(), 0, kept.size() % 500, 0);
+    kept.add(id);
+    return id;
+  }
+
+  private void pass(Duration time) {
+    nowMillis += time.toMillis();
+  }
+
+  private Page readPage(Slice slice, int limit) {
+    Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
+    Reply reply =
+        late.readPage(new History(CHANNEL, slice, limit), call, Runnable::run, receipt -> {})
+            .join();
+    return (Page) ((Reply.Answered) reply).answer();
+  }
+
+  private Page next(Page page) {
+    return readPage(page.newer().orElseThrow(), 10);
+  }
+
+  private static List<MessageId> ids(Page page) {
+    return page.messages().stream().map(Message::id).toList();
+  }
+
+  private void assertNothingMore(Page last, Duration during) {
+    Page page = last;
+    for (int second = 0; second < during.toSeconds(); second++) {
+      pass(Duration.ofSeconds(1));
+      page = next(page);
+      assertThat(ids(page)).isEmpty();
+    }
+  }
+
+  @Test
+  void messageKeptLate_comesOnce() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.newest(), 10);
+    MessageId news = keep(Duration.ZERO);
+    pass(Duration.ofSeconds(1));
+    page = next(page);
+    assertThat(ids(page)).containsExactly(news);
+    MessageId late = keep(Duration.ofMillis(1_200));
+    pass(Duration.ofSeconds(1));
+    MessageId newest = keep(Duration.ZERO);
+    page = next(page);
+    assertThat(ids(page)).containsExactly(newest, late);
+    assertNothingMore(page, Duration.ofMinutes(5));
+  }
+
+  @Test
+  void messageKeptTwoMinutesLate_comes() {
+    keep(Duration.ofMinutes(3));
+    Page page = readPage(Slice.newest(), 10);
+    keep(Duration.ZERO);
+    for (int second = 0; second < 118; second++) {
+      pass(Duration.ofSeconds(1));
+      page = next(page);
+    }
+    MessageId late = keep(Duration.ofSeconds(119));
+    List<MessageId> had = new ArrayList<>();
+    for (int second = 0; second < 60; second++) {
+      pass(Duration.ofSeconds(1));
+      page = next(page);
+      had.addAll(ids(page));
+    }
+    assertThat(had).containsExactly(late);
+  }
+
+  /** Messages older than the first page do not count as late. */
+  @Test
+  void messageBelowTheFirstPage_doesNotCome() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.newest(), 1);
+    keep(Duration.ofMillis(700));
+    assertNothingMore(page, Duration.ofMinutes(3));
+  }
+
+  /** Both cursors have the same id, but only one follower has received the late message. */
+  @Test
+  void followersOfTheSamePlace_eachGetWhatTheyHaveNotHad() {
+    keep(Duration.ofMillis(500));
+    Page before = readPage(Slice.after(MessageId.MIN), 10);
+    MessageId late = keep(Duration.ofMillis(600));
+    Page after = readPage(Slice.after(MessageId.MIN), 10);
+    assertThat(before.newer()).isEqualTo(after.newer());
+    pass(Duration.ofSeconds(1));
+    assertThat(ids(next(before))).containsExactly(late);
+    assertThat(ids(next(before))).as("asked again").containsExactly(late);
+    assertNothingMore(after, Duration.ofMinutes(3));
+  }
+
+  @Test
+  void cursorMadeOfAnId_meansTheMessagesAboveIt() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.after(MessageId.MIN), 10);
+    keep(Duration.ofMillis(600));
+    pass(Duration.ofSeconds(1));
+    assertThat(ids(readPage(Slice.after(page.newer().orElseThrow().id()), 10))).isEmpty();
+    assertThat(sweeps).isEmpty();
+  }
+
+  @Test
+  void fullPage_leavesTheRestForTheNext() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.after(MessageId.MIN), 10);
+    List<MessageId> missing = new ArrayList<>();
+    missing.add(keep(Duration.ofMillis(700)));
+    missing.add(keep(Duration.ofMillis(600)));
+    missing.add(keep(Duration.ZERO));
+    pass(Duration.ofSeconds(1));
+    missing.add(keep(Duration.ZERO));
+    List<MessageId> had = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      page = readPage(page.newer().orElseThrow(), 1);
+      assertThat(page.messages()).hasSizeLessThanOrEqualTo(1);
+      had.addAll(ids(page));
+    }
+    assertThat(had).isEqualTo(missing);
+  }
+
+  @Test
+  void failedSweep_holdsNothingUp_andIsRepeated() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.after(MessageId.MIN), 10);
+    MessageId late = keep(Duration.ofMillis(600));
+    pass(Duration.ofSeconds(1));
+    MessageId news = keep(Duration.ZERO);
+    sweepsFail = true;
+    page = next(page);
+    assertThat(ids(page)).containsExactly(news);
+    int tried = sweeps.size();
+    page = next(page);
+    assertThat(sweeps).as("soon after").hasSize(tried);
+    sweepsFail = false;
+    pass(Duration.ofSeconds(1));
+    assertThat(ids(next(page))).containsExactly(late);
+  }
+
+  @Test
+  void failedPage_doesNotWaitForSweeps() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.after(MessageId.MIN), 10);
+    pass(Duration.ofSeconds(1));
+    sweepsHang = true;
+    pagesFail = true;
+    Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
+    History next = new History(CHANNEL, page.newer().orElseThrow(), 10);
+    assertThat(late.readPage(next, call, Runnable::run, receipt -> {})).isCompletedExceptionally();
+  }
+
+  @Test
+  void quietChannel_isNotReadTwice() {
+    keep(Duration.ofMillis(500));
+    Page page = readPage(Slice.newest(), 10);
+    for (int second = 0; second < 200; second++) {
+      pass(Duration.ofSeconds(1));
+      page = next(page);
+    }
+    assertThat(sweeps).hasSizeLessThan(15);
+    sweeps.clear();
+    assertNothingMore(page, Duration.ofMinutes(5));
+    assertThat(sweeps).isEmpty();
+  }
+
+  /** More messages in two minutes than one read returns. */
+  @Test
+  void busyChannel_isReadInParts() {
+    List<MessageId> written = new ArrayList<>();
+    List<MessageId> had = new ArrayList<>();
+    Page page = readPage(Slice.after(MessageId.MIN), 1_000);
+    for (int tenth = 0; tenth < 2_000; tenth++) {
+      pass(Duration.ofMillis(100));
+      for (int i = 0; i < 5; i++) {
+        written.add(keep(Duration.ofMillis(i)));
+      }
+      if (tenth % 100 == 50) {
+        written.add(keep(Duration.ofMillis(tenth * 30L)));
+      }
+      page = readPage(page.newer().orElseThrow(), 1_000);
+      had.addAll(ids(page));
+    }
+    for (int second = 0; second < 180; second++) {
+      pass(Duration.ofSeconds(1));
+      page = readPage(page.newer().orElseThrow(), 1_000);
+      had.addAll(ids(page));
+    }
+    assertThat(had).hasSameSizeAs(written);
+    assertThat(new TreeSet<>(had)).isEqualTo(new TreeSet<>(written));
+  }
+}
