@@ -26,16 +26,16 @@ import java.util.Optional;
 public final class ConfigWarnings {
 
   private static final List<Key<String>> CHAINS =
-      List.of(SecurityKeys.CERTIFICATE, DatabaseKeys.TLS_CERTIFICATE);
+      List.of(SecurityConfigKeys.CERTIFICATE, DatabaseConfigKeys.TLS_CERTIFICATE);
   private static final List<Key<String>> AUTHORITIES =
-      List.of(SecurityKeys.AUTHORITIES, DatabaseKeys.TLS_AUTHORITIES);
+      List.of(SecurityConfigKeys.AUTHORITIES, DatabaseConfigKeys.TLS_AUTHORITIES);
   private static final List<Key<String>> SECRETS =
       List.of(
-          SecurityKeys.KEY,
-          DatabaseKeys.TLS_KEY,
-          DatabaseKeys.PASSWORD_FILE,
-          ClusterKeys.KEYSTORE,
-          ClusterKeys.PASSWORD_FILE);
+          SecurityConfigKeys.KEY,
+          DatabaseConfigKeys.TLS_KEY,
+          DatabaseConfigKeys.PASSWORD_FILE,
+          ClusterConfigKeys.KEYSTORE,
+          ClusterConfigKeys.PASSWORD_FILE);
 
   private interface FileCheck {
     Optional<String> problem(Path file) throws IOException, GeneralSecurityException;
@@ -53,20 +53,20 @@ public final class ConfigWarnings {
   /** Returns one line per warning. Blocks while it reads the files. */
   public static List<String> of(ConfigFile file, Map<String, String> environment, Instant now) {
     return new ConfigWarnings(
-            Settings.of(NodeKeys.all(), Optional.of(file), environment, Map.of()), now)
+            Settings.of(NodeConfigKeys.all(), Optional.of(file), environment, Map.of()), now)
         .find();
   }
 
   private List<String> find() {
     CHAINS.forEach(key -> check(key, file -> firstInvalid(Pem.certificates(file))));
     AUTHORITIES.forEach(key -> check(key, this::authorities));
-    check(ClusterKeys.KEYSTORE, this::keyStore);
+    check(ClusterConfigKeys.KEYSTORE, this::keyStore);
     SECRETS.forEach(key -> check(key, ConfigWarnings::exposed));
     return List.copyOf(warnings);
   }
 
   private void check(Key<String> key, FileCheck check) {
-    SecurityKeys.path(settings, key)
+    SecurityConfigKeys.path(settings, key)
         .ifPresent(file -> {
           try {
             check
@@ -89,7 +89,7 @@ public final class ConfigWarnings {
 
   private Optional<String> keyStore(Path file) throws IOException, GeneralSecurityException {
     String password =
-        Files.readString(Path.of(settings.get(ClusterKeys.PASSWORD_FILE)))
+        Files.readString(Path.of(settings.get(ClusterConfigKeys.PASSWORD_FILE)))
             .lines()
             .findFirst()
             .orElse("");

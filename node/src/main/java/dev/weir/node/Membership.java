@@ -10,17 +10,17 @@ import dev.weir.messages.Room;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.node.budget.RetryBudget;
-import dev.weir.node.failover.Probe;
+import dev.weir.node.failover.HealthProbe;
+import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.ownership.Ownership;
 import dev.weir.node.ownership.OwnershipStatus;
-import dev.weir.node.ownership.Phase;
-import dev.weir.node.route.Heat;
-import dev.weir.node.route.HotSettings;
-import dev.weir.node.route.Route;
-import dev.weir.node.route.Spreading;
+import dev.weir.node.route.HotChannelSettings;
+import dev.weir.node.route.HotChannelSpreading;
+import dev.weir.node.route.OwnerRouting;
+import dev.weir.node.route.ReadCounting;
+import dev.weir.node.route.RouteOutcome;
 import dev.weir.node.route.StandbyRetry;
 import dev.weir.node.route.TopChannels;
-import dev.weir.node.route.Way;
 import dev.weir.node.server.Door;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Member;
@@ -53,66 +53,66 @@ final class Membership implements AutoCloseable {
   private final Peers peers;
   private final TopChannels clientReads;
   private final TopChannels databaseReads;
-  private final Spreading spreading;
-  private final HotSettings hot;
+  private final HotChannelSpreading spreading;
+  private final HotChannelSettings hot;
 
   /** Reads per second that may fail over from remote regions; 0 without a bridge. */
-  private volatile ToLongFunction<ChannelId> awaited = channel -> 0;
+  private volatile ToLongFunction<ChannelId> expectedReads = channel -> 0;
 
   /** Whether this node cannot use the database although its peers can. */
   private boolean cutOff;
 
   /** Guarded by this, as is {@code clockIsWrong}. */
-  private boolean drainIsAsked;
+  private boolean drainRequested;
 
   private boolean clockIsWrong;
 
   private final MeterRegistry registry;
-  private final Map<Way, Counter> ways = new EnumMap<>(Way.class);
+  private final Map<RouteOutcome, Counter> outcomes = new EnumMap<>(RouteOutcome.class);
 
-  private Membership(NodeConfig config, Ownership ownership, Footing footing) {
-    Ticker ticker = footing.ticker();
+  private Membership(NodeConfig config, Ownership ownership, NodePlatform nodePlatform) {
+    Ticker ticker = nodePlatform.ticker();
     this.self = config.identity().node();
     this.ownership = ownership;
     this.hot = config.hot();
-    this.registry = footing.registry();
-    this.peers = Peers.on(PeersConfig.of(self).withCallbacks(Runnable::run), footing.ground());
+    this.registry = nodePlatform.registry();
+    this.peers = Peers.on(PeersConfig.of(self).withCallbacks(Runnable::run), nodePlatform.ground());
     this.clientReads = new TopChannels(ticker);
     this.databaseReads = new TopChannels(ticker);
     this.spreading =
-        new Spreading(
+        new HotChannelSpreading(
             hot,
             clientReads,
-            channel -> awaited.applyAsLong(channel),
+            channel -> expectedReads.applyAsLong(channel),
             self,
             ownership::table,
             ticker);
-    for (Way way : Way.values()) {
-      ways.put(
-          way,
+    for (RouteOutcome outcome : RouteOutcome.values()) {
+      outcomes.put(
+          outcome,
           Counter.builder("weir.route.requests")
               .description("Requests by the way that they took at this node")
-              .tag("way", way.name().toLowerCase(Locale.ROOT))
+              .tag("way", outcome.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
   }
 
   /** Joins the region. */
-  static Membership on(NodeConfig config, Footing footing) {
+  static Membership on(NodeConfig config, NodePlatform nodePlatform) {
     Ownership ownership =
         Ownership.on(
             config.ownership().settings(),
             config.identity().region(),
             config.identity().node(),
-            new Ownership.Surroundings(
-                footing.map(),
-                footing.thread("weir-ownership"),
-                footing.thread("weir-ownership-table"),
-                footing.thread("weir-ownership-card"),
-                footing.ticker(),
-                footing.wall(),
-                footing.registry()));
-    return new Membership(config, ownership, footing);
+            new Ownership.Dependencies(
+                nodePlatform.map(),
+                nodePlatform.thread("weir-ownership"),
+                nodePlatform.thread("weir-ownership-table"),
+                nodePlatform.thread("weir-ownership-card"),
+                nodePlatform.ticker(),
+                nodePlatform.wall(),
+                nodePlatform.registry()));
+    return new Membership(config, ownership, nodePlatform);
   }
 
   /**
@@ -123,24 +123,25 @@ final class Membership implements AutoCloseable {
    * @param budget limits the retries
    */
   Room route(Room here, Supplier<Room> door, RetryBudget budget) {
-    Route route = new Route(self, here, door, this::ask, ownership::table, this::took);
-    return new StandbyRetry(route, self, this::ask, ownership::table, budget);
+    OwnerRouting ownerRouting =
+        new OwnerRouting(self, here, door, this::sendToPeer, ownership::table, this::took);
+    return new StandbyRetry(ownerRouting, self, this::sendToPeer, ownership::table, budget);
   }
 
   /** Returns a handler that counts the reads from clients. */
   Room countClients(Room next) {
-    return new Heat(
+    return new ReadCounting(
         next, count("clients", clientReads), (read, call) -> !call.forwarded() && !isProbe(read));
   }
 
   /** Returns a handler that counts the reads sent to the database. */
   Room countDatabase(Room next) {
-    return new Heat(next, count("database", databaseReads), (read, _) -> !isProbe(read));
+    return new ReadCounting(next, count("database", databaseReads), (read, _) -> !isProbe(read));
   }
 
   /** Probes of other nodes would otherwise count as reads of channel 0. */
   private static boolean isProbe(Request<?> read) {
-    return Probe.NOTHING.equals(read);
+    return HealthProbe.NOTHING.equals(read);
   }
 
   private Consumer<ChannelId> count(String at, TopChannels top) {
@@ -157,17 +158,18 @@ final class Membership implements AutoCloseable {
   }
 
   /** Call every few milliseconds. Does not block. */
-  void keepTime() {
-    clientReads.keepTime();
-    databaseReads.keepTime();
+  void tick() {
+    clientReads.tick();
+    databaseReads.tick();
   }
 
-  <A extends Answer> CompletionStage<Served<A>> ask(NodeId node, Request<A> request, Call call) {
+  <A extends Answer> CompletionStage<Served<A>> sendToPeer(
+      NodeId node, Request<A> request, Call call) {
     return peers.ask(node, request, call);
   }
 
-  private void took(Way way) {
-    Counter counter = ways.get(way);
+  private void took(RouteOutcome outcome) {
+    Counter counter = outcomes.get(outcome);
     if (counter != null) {
       counter.increment();
     }
@@ -184,32 +186,32 @@ final class Membership implements AutoCloseable {
    *
    * @param perSecond a channel's expected reads per second; called for every answer
    */
-  void await(ToLongFunction<ChannelId> perSecond) {
-    awaited = perSecond;
+  void expectReads(ToLongFunction<ChannelId> perSecond) {
+    expectedReads = perSecond;
   }
 
   /** Announces that this node serves, and passes each new range table to the server. */
-  void announce(NodeAddress address, NodeAddress admin, Door door) {
+  void announce(NodeAddress address, NodeAddress admin, Door acceptor) {
     ownership.announce(
         new Member(self, address),
         admin,
         table -> {
           peers.learn(table);
-          door.serveBy(table);
+          acceptor.serveBy(table);
         });
   }
 
   /** Starts or undoes a drain that an operator requested. */
   synchronized void drain(boolean away) {
-    drainIsAsked = away;
-    ownership.drain(drainIsAsked || clockIsWrong);
+    drainRequested = away;
+    ownership.drain(drainRequested || clockIsWrong);
   }
 
   /** Gives this node's ranges away while its clock is wrong. */
-  synchronized void clock(boolean wrong) {
+  synchronized void setClockWrong(boolean wrong) {
     if (clockIsWrong != wrong) {
       clockIsWrong = wrong;
-      ownership.drain(drainIsAsked || clockIsWrong);
+      ownership.drain(drainRequested || clockIsWrong);
     }
   }
 
@@ -226,10 +228,10 @@ final class Membership implements AutoCloseable {
   }
 
   /** Picks a serving peer, if there is one. Consecutive numbers pick consecutive peers. */
-  Optional<NodeId> another(int number) {
+  Optional<NodeId> servingPeer(int number) {
     List<NodeId> others =
         status().members().stream()
-            .filter(member -> member.present() && member.phase() == Phase.SERVING)
+            .filter(member -> member.present() && member.phase() == MemberPhase.SERVING)
             .map(member -> member.member().node())
             .filter(node -> !node.equals(self))
             .toList();
@@ -256,8 +258,8 @@ final class Membership implements AutoCloseable {
   /** Whether this node is draining or drained. */
   boolean isDraining() {
     return status().members().stream()
-        .anyMatch(
-            member -> member.member().node().equals(self) && member.phase() == Phase.DRAINING);
+        .anyMatch(member ->
+            member.member().node().equals(self) && member.phase() == MemberPhase.DRAINING);
   }
 
   /** Returns the channels that clients read most. */

@@ -7,8 +7,8 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.Check;
 import dev.weir.node.admin.RecentRequests;
-import dev.weir.node.bridge.Bridge;
 import dev.weir.node.bridge.DatabaseHealth;
+import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.eventloops.Loops;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.FailoverStatus;
@@ -61,12 +61,12 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Node.class);
-  private static final Duration BETWEEN_TRIES = Duration.ofMillis(250);
-  private static final Duration RESTART_SAID = Duration.ofSeconds(2);
-  private static final Duration LEASE_ENDED = Duration.ofMillis(500);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+  private static final Duration RESTART_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
   /** Errors of a database that is still starting or being restored. */
-  private static final Set<ErrorCode> MAY_PASS =
+  private static final Set<ErrorCode> TRANSIENT_ERRORS =
       Set.of(ErrorCode.DATABASE_UNREACHABLE, ErrorCode.UNAVAILABLE);
 
   /** An event loop that is unresponsive for this long makes the node not ready. */
@@ -119,32 +119,33 @@ public final class Node implements AutoCloseable {
     measureMachine();
     // The admin port comes first, so that liveness probes succeed during a long start.
     AdminServer admin =
-        keep(
+        closeOnStop(
             AdminServer.start(
                 config.adminListen(), config.security().tls(), registry, ground.wall()));
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
     admin.starting("waiting for the database");
-    keep(database.get());
-    Loops loops = keep(Loops.start("weir-server"));
-    CqlStore store = keep(openStore(loops));
+    closeOnStop(database.get());
+    Loops loops = closeOnStop(Loops.start("weir-server"));
+    CqlStore store = closeOnStop(openStore(loops));
     admin.starting("joining the region's nodes");
-    NodeCore core = keep(NodeCore.start(config, footing(store)));
-    keep(() -> endLease(core));
-    WeirServer server = keep(new WeirServer(core.door(), core.doors().tls(), loops.lent()));
+    NodeCore core = closeOnStop(NodeCore.start(config, footing(store)));
+    closeOnStop(() -> endLease(core));
+    WeirServer server =
+        closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
     server.bindTo(registry);
     admin.starting("waiting for a worker's number");
     awaitLease(core);
     address = server.start();
-    keep(() -> server.drain(config.drainTimeout()));
+    closeOnStop(() -> server.drain(config.drainTimeout()));
     Supplier<List<Check>> checks = () -> checks(core, store, server);
-    Optional<Bridge> bridge = bridge(core, checks);
-    RegionDesk regions =
-        new RegionDesk(
+    Optional<RegionBridge> bridge = bridge(core, checks);
+    RegionOperations regions =
+        new RegionOperations(
             config.identity(),
             config.workerRegion(),
             bridge,
-            core.orders(),
-            () -> Optional.of(FailoverViews.of(core.failover())),
+            core.overrides(),
+            () -> Optional.of(FailoverViewMapper.of(core.failover())),
             ground.wall());
     admin.serve(
         new NodeOperations(
@@ -154,11 +155,11 @@ public final class Node implements AutoCloseable {
             checks,
             monitor(core, store),
             ground.ticker()),
-        core.doors().guard());
+        core.security().guard());
     new WarmUp(core.room(), loops, ground.ticker()).read(config.warmUp());
     core.announce(config.advertise().orElse(address), adminAddress);
-    keep(ClockRounds.start(core, store, ground));
-    keep(() -> sayRestart(core));
+    closeOnStop(ClockComparisonTask.start(core, store, ground));
+    closeOnStop(() -> announceRestart(core));
     log.info(
         "node {} of region {} serves clients at {}, operators at {}",
         config.identity().node(),
@@ -173,8 +174,8 @@ public final class Node implements AutoCloseable {
   }
 
   /** Joins the region's cluster and returns the production platform. */
-  private Footing footing(CqlStore store) {
-    return new Footing(
+  private NodePlatform footing(CqlStore store) {
+    return new NodePlatform(
         ground,
         name ->
             Executors.newSingleThreadScheduledExecutor(
@@ -206,7 +207,9 @@ public final class Node implements AutoCloseable {
   /** Best effort: the worker number is free anyway when its lease expires. */
   private static void endLease(NodeCore core) {
     try {
-      core.endLease().toCompletableFuture().get(LEASE_ENDED.toMillis(), TimeUnit.MILLISECONDS);
+      core.endLease()
+          .toCompletableFuture()
+          .get(LEASE_RETURN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       log.info("the node's worker number was not given back", e);
     } catch (InterruptedException e) {
@@ -214,9 +217,11 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private static void sayRestart(NodeCore core) {
+  private static void announceRestart(NodeCore core) {
     try {
-      core.restart().toCompletableFuture().get(RESTART_SAID.toMillis(), TimeUnit.MILLISECONDS);
+      core.restart()
+          .toCompletableFuture()
+          .get(RESTART_ANNOUNCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
       log.warn("the region may not know that this node is about to restart", e);
     } catch (InterruptedException e) {
@@ -225,34 +230,34 @@ public final class Node implements AutoCloseable {
   }
 
   /** Starts the bridge, if one is configured. */
-  private Optional<Bridge> bridge(NodeCore core, Supplier<List<Check>> checks) {
+  private Optional<RegionBridge> bridge(NodeCore core, Supplier<List<Check>> checks) {
     if (config.bridge().isEmpty()) {
       return Optional.empty();
     }
-    HomeView home =
-        new HomeView(
+    LocalNodeReporter home =
+        new LocalNodeReporter(
             config.identity().node(),
             config.advertise().orElse(address),
             core.membership(),
-            core.pace(),
+            core.rateMeter(),
             () -> checks.get().stream().allMatch(Check::ok),
             () -> health(core.failover()));
-    Bridge bridge =
-        keep(
-            Bridge.start(
+    RegionBridge bridge =
+        closeOnStop(
+            RegionBridge.start(
                 config.bridge().get(),
                 config.identity().node(),
                 home,
-                core.orders(),
-                new Bridge.Clocks(ground.ticker(), ground.wall()),
+                core.overrides(),
+                new RegionBridge.Clocks(ground.ticker(), ground.wall()),
                 registry));
-    core.await(bridge::awaited);
+    core.expectReads(bridge::expectedReads);
     return Optional.of(bridge);
   }
 
-  private NodeMonitor monitor(NodeCore core, CqlStore store) {
+  private NodeStatusSampler monitor(NodeCore core, CqlStore store) {
     RecentRequests requests = new RecentRequests(registry, ground.ticker());
-    return keep(new NodeMonitor(store, () -> health(core.failover()), requests));
+    return closeOnStop(new NodeStatusSampler(store, () -> health(core.failover()), requests));
   }
 
   private static DatabaseHealth health(FailoverStatus failover) {
@@ -260,34 +265,34 @@ public final class Node implements AutoCloseable {
     boolean well = home.state() == BreakerState.CLOSED && home.reachable();
     return new DatabaseHealth(
         well,
-        well ? "breaker closed" : FailoverViews.word(home.state()) + ": " + home.lastReason());
+        well ? "breaker closed" : FailoverViewMapper.word(home.state()) + ": " + home.lastReason());
   }
 
   /** Opens the store. Retries transient errors for up to {@code database.wait}. */
   private CqlStore openStore(Loops loops) {
     Ticker ticker = ground.ticker();
-    long patienceEnds = ticker.nanos() + config.databaseWait().toNanos();
+    long deadlineNanos = ticker.nanos() + config.databaseWait().toNanos();
     while (true) {
       try {
         return CqlStore.open(
             config.store(),
             ground.wall(),
             ticker,
-            new StoreMeter(registry),
+            new StoreMetrics(registry),
             loops.lent(),
             registry);
       } catch (WeirException e) {
-        if (!MAY_PASS.contains(e.code()) || ticker.nanos() >= patienceEnds) {
+        if (!TRANSIENT_ERRORS.contains(e.code()) || ticker.nanos() >= deadlineNanos) {
           throw e;
         }
         log.info("waiting for the database: {}", e.getMessage());
-        LockSupport.parkNanos(BETWEEN_TRIES.toNanos());
+        LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
     }
   }
 
   private void measureMachine() {
-    JvmGcMetrics collections = keep(new JvmGcMetrics());
+    JvmGcMetrics collections = closeOnStop(new JvmGcMetrics());
     for (MeterBinder binder :
         List.of(
             collections,
@@ -310,13 +315,13 @@ public final class Node implements AutoCloseable {
   }
 
   private static Check serverCheck(NodeCore core, Duration silence) {
-    if (core.door().isDraining() || core.membership().isDraining()) {
+    if (core.acceptor().isDraining() || core.membership().isDraining()) {
       return new Check("server", false, "draining");
     }
     if (silence.compareTo(BLOCKED) > 0) {
       return new Check("server", false, "a thread blocked for %d ms".formatted(silence.toMillis()));
     }
-    return new Check("server", true, core.door().connections() + " connections");
+    return new Check("server", true, core.acceptor().connections() + " connections");
   }
 
   /** The node stays ready while a remote region can serve its requests. */
@@ -355,7 +360,7 @@ public final class Node implements AutoCloseable {
         .orElse("no range table yet");
   }
 
-  private <T extends AutoCloseable> T keep(T part) {
+  private <T extends AutoCloseable> T closeOnStop(T part) {
     started.addFirst(part);
     return part;
   }

@@ -11,7 +11,7 @@ import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.ownership.OwnershipConfig;
-import dev.weir.node.route.HotSettings;
+import dev.weir.node.route.HotChannelSettings;
 import dev.weir.node.server.Identity;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.node.store.ReadLimits;
@@ -55,10 +55,10 @@ public record NodeConfig(
     StoreSettings store,
     OwnershipConfig ownership,
     Optional<BridgeConfig> bridge,
-    HotSettings hot,
+    HotChannelSettings hot,
     FlightSettings flights,
     FailoverSettings failover,
-    List<PeerRegion> regions,
+    List<RemoteRegionConfig> regions,
     Duration databaseWait,
     Duration drainTimeout,
     Duration warmUp,
@@ -74,39 +74,40 @@ public record NodeConfig(
    */
   public static NodeConfig read(
       Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {
-    Settings settings = Settings.of(NodeKeys.all(), file, environment, flags);
-    Identity identity = new Identity(settings.get(NodeKeys.ID), settings.get(NodeKeys.REGION));
+    Settings settings = Settings.of(NodeConfigKeys.all(), file, environment, flags);
+    Identity identity =
+        new Identity(settings.get(NodeConfigKeys.ID), settings.get(NodeConfigKeys.REGION));
     ServerConfig server = server(settings);
-    int region = settings.get(NodeKeys.IDS_REGION);
+    int region = settings.get(NodeConfigKeys.IDS_REGION);
     AdmissionLimits limits = limits(settings);
     StoreSettings store = store(settings, identity);
-    SecurityConfig security = SecurityKeys.read(settings);
-    OwnershipConfig ownership = ClusterKeys.read(settings, security);
+    SecurityConfig security = SecurityConfigKeys.read(settings);
+    OwnershipConfig ownership = ClusterConfigKeys.read(settings, security);
     NodeConfig config =
         new NodeConfig(
             identity,
             region,
             server,
-            settings.get(NodeKeys.ADVERTISE),
-            settings.get(NodeKeys.ADMIN_LISTEN),
+            settings.get(NodeConfigKeys.ADVERTISE),
+            settings.get(NodeConfigKeys.ADMIN_LISTEN),
             limits,
             store,
             ownership,
-            BridgeKeys.read(settings, identity, region, ownership.cluster()),
-            HotKeys.read(settings),
-            FlightKeys.read(settings),
-            FailoverKeys.read(settings),
-            RegionKeys.read(settings, identity.region(), region, server.listen().port()),
-            settings.get(DatabaseKeys.WAIT),
-            settings.get(NodeKeys.DRAIN_TIMEOUT),
-            settings.get(NodeKeys.WARM_UP),
-            settings.get(NodeKeys.INSECURE),
+            BridgeConfigKeys.read(settings, identity, region, ownership.cluster()),
+            HotChannelConfigKeys.read(settings),
+            FlightConfigKeys.read(settings),
+            FailoverConfigKeys.read(settings),
+            RegionConfigKeys.read(settings, identity.region(), region, server.listen().port()),
+            settings.get(DatabaseConfigKeys.WAIT),
+            settings.get(NodeConfigKeys.DRAIN_TIMEOUT),
+            settings.get(NodeConfigKeys.WARM_UP),
+            settings.get(NodeConfigKeys.INSECURE),
             security,
-            settings.get(NodeKeys.LOG_FORMAT),
-            settings.get(NodeKeys.LOG_LEVEL));
-    Exposure.check(settings, config);
-    Announced.check(settings, config);
-    OwnPorts.check(settings, config);
+            settings.get(NodeConfigKeys.LOG_FORMAT),
+            settings.get(NodeConfigKeys.LOG_LEVEL));
+    ExposureCheck.check(settings, config);
+    AdvertisedAddressCheck.check(settings, config);
+    PortCollisionCheck.check(settings, config);
     settings.check();
     return config;
   }
@@ -118,15 +119,15 @@ public record NodeConfig(
 
   /** Whether everything is encrypted, and whoever comes must prove who he is. */
   public boolean isProtected() {
-    return security.isWhole();
+    return security.isProtected();
   }
 
   private static ServerConfig server(Settings settings) {
-    ServerConfig defaults = ServerConfig.at(settings.get(NodeKeys.LISTEN));
+    ServerConfig defaults = ServerConfig.at(settings.get(NodeConfigKeys.LISTEN));
     return new ServerConfig(
         defaults.listen(),
-        settings.get(NodeKeys.LIMITS_CONNECTIONS),
-        settings.get(NodeKeys.LIMITS_CONNECTION_IN_FLIGHT),
+        settings.get(NodeConfigKeys.LIMITS_CONNECTIONS),
+        settings.get(NodeConfigKeys.LIMITS_CONNECTION_IN_FLIGHT),
         defaults.helloTimeout(),
         defaults.frameTimeout(),
         defaults.idleTimeout(),
@@ -134,20 +135,20 @@ public record NodeConfig(
   }
 
   private static AdmissionLimits limits(Settings settings) {
-    int content = settings.get(NodeKeys.LIMITS_CONTENT_BYTES);
-    int payload = settings.get(NodeKeys.LIMITS_PAYLOAD_BYTES);
+    int content = settings.get(NodeConfigKeys.LIMITS_CONTENT_BYTES);
+    int payload = settings.get(NodeConfigKeys.LIMITS_PAYLOAD_BYTES);
     if (content + payload > Body.MAX_BYTES) {
       settings.reject(
-          NodeKeys.LIMITS_CONTENT_BYTES,
+          NodeConfigKeys.LIMITS_CONTENT_BYTES,
           "with limits.payload-bytes %d it must not exceed %d".formatted(payload, Body.MAX_BYTES));
       return AdmissionLimits.DEFAULT;
     }
-    int most = settings.get(NodeKeys.LIMITS_IN_FLIGHT);
-    boolean adaptive = settings.get(NodeKeys.LIMITS_ADAPTIVE);
-    int least = settings.get(NodeKeys.LIMITS_LEAST_IN_FLIGHT);
+    int most = settings.get(NodeConfigKeys.LIMITS_IN_FLIGHT);
+    boolean adaptive = settings.get(NodeConfigKeys.LIMITS_ADAPTIVE);
+    int least = settings.get(NodeConfigKeys.LIMITS_LEAST_IN_FLIGHT);
     if (adaptive && least > most) {
       settings.reject(
-          NodeKeys.LIMITS_LEAST_IN_FLIGHT,
+          NodeConfigKeys.LIMITS_LEAST_IN_FLIGHT,
           "with limits.in-flight %d it must not exceed %d".formatted(most, most));
       return AdmissionLimits.DEFAULT;
     }
@@ -155,53 +156,53 @@ public record NodeConfig(
   }
 
   private static StoreSettings store(Settings settings, Identity identity) {
-    String datacenter = settings.get(DatabaseKeys.LOCAL_DATACENTER);
-    Duration timeout = settings.get(DatabaseKeys.REQUEST_TIMEOUT);
-    Duration drift = settings.get(NodeKeys.LIMITS_CLOCK_DRIFT);
+    String datacenter = settings.get(DatabaseConfigKeys.LOCAL_DATACENTER);
+    Duration timeout = settings.get(DatabaseConfigKeys.REQUEST_TIMEOUT);
+    Duration drift = settings.get(NodeConfigKeys.LIMITS_CLOCK_DRIFT);
     if (drift.compareTo(timeout) <= 0) {
       settings.reject(
-          NodeKeys.LIMITS_CLOCK_DRIFT,
+          NodeConfigKeys.LIMITS_CLOCK_DRIFT,
           "it must be longer than database.request-timeout, %d ms".formatted(timeout.toMillis()));
       drift = StoreSettings.DEFAULT_CLOCK_DRIFT;
     }
     return new StoreSettings(
         new StoreConnection(
-            settings.get(DatabaseKeys.CONTACT_POINTS),
+            settings.get(DatabaseConfigKeys.CONTACT_POINTS),
             datacenter.isEmpty() ? identity.region().name() : datacenter,
-            settings.get(DatabaseKeys.KEYSPACE),
-            settings.get(DatabaseKeys.CREATE_REPLICATION),
+            settings.get(DatabaseConfigKeys.KEYSPACE),
+            settings.get(DatabaseConfigKeys.CREATE_REPLICATION),
             timeout,
             login(settings),
-            DatabaseKeys.tls(settings)),
+            DatabaseConfigKeys.tls(settings)),
         new ReadLimits(
-            settings.get(DatabaseKeys.MAX_BUCKET_READS),
-            settings.get(DatabaseKeys.READ_CONCURRENCY),
-            settings.get(DatabaseKeys.ROW_BUDGET),
-            settings.get(DatabaseKeys.FETCH_ROWS),
-            settings.get(DatabaseKeys.SCRUBS)),
+            settings.get(DatabaseConfigKeys.MAX_BUCKET_READS),
+            settings.get(DatabaseConfigKeys.READ_CONCURRENCY),
+            settings.get(DatabaseConfigKeys.ROW_BUDGET),
+            settings.get(DatabaseConfigKeys.FETCH_ROWS),
+            settings.get(DatabaseConfigKeys.SCRUBS)),
         new WriteLimits(
-            settings.get(DatabaseKeys.BATCH_ROWS),
-            settings.get(DatabaseKeys.BATCH_BYTES),
-            settings.get(DatabaseKeys.WRITE_CONCURRENCY),
-            settings.get(DatabaseKeys.BULK_BUCKETS),
-            settings.get(DatabaseKeys.KNOWN_BUCKETS)),
+            settings.get(DatabaseConfigKeys.BATCH_ROWS),
+            settings.get(DatabaseConfigKeys.BATCH_BYTES),
+            settings.get(DatabaseConfigKeys.WRITE_CONCURRENCY),
+            settings.get(DatabaseConfigKeys.BULK_BUCKETS),
+            settings.get(DatabaseConfigKeys.KNOWN_BUCKETS)),
         drift,
-        settings.get(DatabaseKeys.SCRUB_AFTER),
-        settings.get(DatabaseKeys.DURABILITY));
+        settings.get(DatabaseConfigKeys.SCRUB_AFTER),
+        settings.get(DatabaseConfigKeys.DURABILITY));
   }
 
   private static Optional<StoreConnection.Login> login(Settings settings) {
-    String username = settings.get(DatabaseKeys.USERNAME);
+    String username = settings.get(DatabaseConfigKeys.USERNAME);
     if (username.isEmpty()) {
       return Optional.empty();
     }
-    String file = settings.get(DatabaseKeys.PASSWORD_FILE);
+    String file = settings.get(DatabaseConfigKeys.PASSWORD_FILE);
     try {
       String password = Files.readAllLines(Path.of(file)).getFirst();
       return Optional.of(new StoreConnection.Login(username, password));
     } catch (IOException | NoSuchElementException e) {
       settings.reject(
-          DatabaseKeys.PASSWORD_FILE,
+          DatabaseConfigKeys.PASSWORD_FILE,
           "name a file with the password of %s on its first line".formatted(username));
       return Optional.empty();
     }

@@ -10,7 +10,7 @@ import dev.weir.node.admin.RequestTimes;
 import dev.weir.node.auth.Protection;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.FailoverStatus;
-import dev.weir.node.overrides.OrderBook;
+import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.Door;
 import dev.weir.node.server.Services;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The logic of a node: request pipeline, membership and connection handling. All threads, sockets,
- * clocks and randomness come from the {@link Footing}, so the simulator can run it.
+ * clocks and randomness come from the {@link NodePlatform}, so the simulator can run it.
  *
  * <pre>
  *   start:  membership ─► region clients ─► overrides ─► pipeline ─► lease request ─► acceptor
@@ -50,64 +50,72 @@ public final class NodeCore implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeCore.class);
 
   private final NodeConfig config;
-  private final Footing footing;
+  private final NodePlatform nodePlatform;
 
   /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-  private final ClockWatch clocks;
+  private final ClockSkewDetector clocks;
   private final Membership membership;
-  private final Links links;
-  private final OrderBook orders;
-  private final Rooms rooms;
+  private final RegionClients regionClients;
+  private final RegionOverrides overrides;
+  private final RequestPipeline requestPipeline;
   private final RequestTimes times;
-  private final Protection protection;
-  private final Door door;
-  private final NodeNames names;
+  private final Protection serverSecurity;
+  private final Door acceptor;
+  private final ServerSideMessageIds idGenerator;
 
-  private NodeCore(NodeConfig config, Footing footing) {
+  private NodeCore(NodeConfig config, NodePlatform nodePlatform) {
     this.config = config;
-    this.footing = footing;
+    this.nodePlatform = nodePlatform;
     try {
-      HybridClock clock = new HybridClock(footing.wall());
-      this.clocks = new ClockWatch(config.store().clockDrift());
-      this.membership = keep(Membership.on(config, footing));
-      this.links = keep(Links.start(config.regions(), footing.ground()));
-      this.orders =
-          keep(
-              OrderBook.open(
+      HybridClock clock = new HybridClock(nodePlatform.wall());
+      this.clocks = new ClockSkewDetector(config.store().clockDrift());
+      this.membership = closeOnStop(Membership.on(config, nodePlatform));
+      this.regionClients =
+          closeOnStop(RegionClients.start(config.regions(), nodePlatform.ground()));
+      this.overrides =
+          closeOnStop(
+              RegionOverrides.open(
                   config.identity().region(),
-                  footing.orders(),
-                  footing.wall(),
-                  footing.thread("weir-orders")));
-      this.rooms = keep(Rooms.of(config, new Parts(footing, membership, links, orders, clock)));
-      this.times = new RequestTimes(footing.registry());
-      this.protection = protection();
-      ScheduledExecutorService scheduler = footing.thread("weir-lease");
-      keep(scheduler::shutdownNow);
+                  nodePlatform.orders(),
+                  nodePlatform.wall(),
+                  nodePlatform.thread("weir-orders")));
+      this.requestPipeline =
+          closeOnStop(
+              RequestPipeline.of(
+                  config,
+                  new PipelineDependencies(
+                      nodePlatform, membership, regionClients, overrides, clock)));
+      this.times = new RequestTimes(nodePlatform.registry());
+      this.serverSecurity = serverSecurity();
+      ScheduledExecutorService scheduler = nodePlatform.thread("weir-lease");
+      closeOnStop(scheduler::shutdownNow);
       WorkerLeases numbers = numbers();
-      Leases leases = new Leases(numbers, scheduler, footing.ticker(), footing.registry());
-      this.names =
-          new NodeNames(
-              footing,
-              new OwnNumber(numbers, links, leases),
+      WorkerLeaseService leases =
+          new WorkerLeaseService(
+              numbers, scheduler, nodePlatform.ticker(), nodePlatform.registry());
+      this.idGenerator =
+          new ServerSideMessageIds(
+              nodePlatform,
+              new OwnLeaseSource(numbers, regionClients, leases),
               scheduler,
               config.store().clockDrift());
-      this.door =
+      this.acceptor =
           new Door(
               config.server(),
               config.identity(),
               new Services(
-                  rooms.door(),
-                  clocks.naming(names),
-                  clocks.leasing(leases),
+                  requestPipeline.door(),
+                  clocks.guardIds(idGenerator),
+                  clocks.guardLeases(leases),
                   membership::spread,
-                  orders::awayShare,
+                  overrides::awayShare,
                   times::add),
-              protection.guard(),
+              serverSecurity.guard(),
               clock,
-              footing.ticker());
-      door.bindTo(footing.registry());
+              nodePlatform.ticker());
+      acceptor.bindTo(nodePlatform.registry());
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -115,48 +123,50 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Starts the core. It serves connections at once, but owns no range until {@link #announce}. */
-  public static NodeCore start(NodeConfig config, Footing footing) {
-    return new NodeCore(config, footing);
+  public static NodeCore start(NodeConfig config, NodePlatform nodePlatform) {
+    return new NodeCore(config, nodePlatform);
   }
 
-  private Protection protection() {
-    Protection some = config.security().protection(footing.wall());
+  private Protection serverSecurity() {
+    Protection some = config.security().protection(nodePlatform.wall());
     Optional<DatabaseTls> database = config.store().connection().tls();
     if (some.tls().isPresent() || database.isPresent()) {
-      ScheduledExecutorService thread = footing.thread("weir-keys");
-      keep(thread::shutdownNow);
+      ScheduledExecutorService thread = nodePlatform.thread("weir-keys");
+      closeOnStop(thread::shutdownNow);
       some.tls()
           .ifPresent(tls -> {
-            KeyWatch.start(some, thread);
-            KeyWatch.bindTo(footing.registry(), tls, footing.wall());
+            CertificateReloader.start(some, thread);
+            CertificateReloader.bindTo(nodePlatform.registry(), tls, nodePlatform.wall());
           });
-      database.ifPresent(encryption -> KeyWatch.start(encryption.tls(), thread));
+      database.ifPresent(encryption -> CertificateReloader.start(encryption.tls(), thread));
     }
     return some;
   }
 
   private WorkerLeases numbers() {
     return new WorkerLeases(
-        footing.leases(),
+        nodePlatform.leases(),
         config.workerRegion(),
         WorkerLeases.life(config.store().clockDrift()),
-        footing.wall(),
-        footing.ticker());
+        nodePlatform.wall(),
+        nodePlatform.ticker());
   }
 
   /**
    * Leases this node's own worker number from the local region, or else from a remote one. Only
    * this lease crosses regions, so lease requests cannot loop.
    */
-  private record OwnNumber(WorkerLeases numbers, Links links, Leases leases)
-      implements NodeLease.Source {
+  private record OwnLeaseSource(
+      WorkerLeases numbers, RegionClients regionClients, WorkerLeaseService leases)
+      implements OwnWorkerLease.Source {
 
     @Override
     public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
       return leases.counted(
           numbers
               .leaseForNode(holder, kept, deadline)
-              .exceptionallyCompose(failure -> links.lease(holder, kept, deadline, failure)),
+              .exceptionallyCompose(
+                  failure -> regionClients.lease(holder, kept, deadline, failure)),
           deadline);
     }
 
@@ -166,24 +176,24 @@ public final class NodeCore implements AutoCloseable {
     }
   }
 
-  private <T extends AutoCloseable> T keep(T part) {
+  private <T extends AutoCloseable> T closeOnStop(T part) {
     started.addFirst(part);
     return part;
   }
 
   /** Returns the acceptor of client connections. */
-  public Door door() {
-    return door;
+  public Door acceptor() {
+    return acceptor;
   }
 
   /** Returns the first handler of the pipeline. */
   Room room() {
-    return rooms.door();
+    return requestPipeline.door();
   }
 
   /** Returns the TLS and authentication of the node's ports. */
-  Protection doors() {
-    return protection;
+  Protection security() {
+    return serverSecurity;
   }
 
   /**
@@ -191,12 +201,12 @@ public final class NodeCore implements AutoCloseable {
    * trying.
    */
   public CompletionStage<WorkerLease> leased() {
-    return names.firstLease();
+    return idGenerator.firstLease();
   }
 
   /** Stops generating ids and releases the worker number. Call after the last request. */
   public CompletionStage<Void> endLease() {
-    return names.end();
+    return idGenerator.end();
   }
 
   /**
@@ -206,7 +216,7 @@ public final class NodeCore implements AutoCloseable {
    * @param admin where operators reach it
    */
   public void announce(NodeAddress address, NodeAddress admin) {
-    membership.announce(address, admin, door);
+    membership.announce(address, admin, acceptor);
   }
 
   /** Starts or undoes a drain. */
@@ -224,8 +234,8 @@ public final class NodeCore implements AutoCloseable {
    *
    * @param perSecond a channel's expected reads per second; called for every answer
    */
-  public void await(ToLongFunction<ChannelId> perSecond) {
-    membership.await(perSecond);
+  public void expectReads(ToLongFunction<ChannelId> perSecond) {
+    membership.expectReads(perSecond);
   }
 
   /**
@@ -236,11 +246,11 @@ public final class NodeCore implements AutoCloseable {
    */
   public void compareClocks(Optional<Duration> database) {
     List<Duration> leads = new ArrayList<>(membership.clockLeads());
-    leads.addAll(links.clockLeads());
+    leads.addAll(regionClients.clockLeads());
     database.ifPresent(leads::add);
     clocks.compare(leads);
-    membership.clock(!clocks.check().ok());
-    names.clockCompared(clocks.check().ok());
+    membership.setClockWrong(!clocks.check().ok());
+    idGenerator.clockCompared(clocks.check().ok());
   }
 
   /** Returns the readiness check of the clock. */
@@ -249,8 +259,8 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the operators' overrides that this node knows. */
-  public OrderBook orders() {
-    return orders;
+  public RegionOverrides overrides() {
+    return overrides;
   }
 
   /** Returns the range table in use. */
@@ -265,22 +275,26 @@ public final class NodeCore implements AutoCloseable {
 
   /** Returns which regions serve, and why. */
   public FailoverStatus failover() {
-    return rooms.failover();
+    return requestPipeline.failover();
   }
 
   /** Returns the budget of retries and hedges. */
   public RetryBudget budget() {
-    return rooms.budget();
+    return requestPipeline.budget();
   }
 
   /** Returns a new meter of this node's load. */
-  Pace pace() {
-    return new Pace(times::answered, rooms::atDatabase, rooms::databaseLimit, footing.ticker());
+  RequestRateMeter rateMeter() {
+    return new RequestRateMeter(
+        times::answered,
+        requestPipeline::atDatabase,
+        requestPipeline::databaseLimit,
+        nodePlatform.ticker());
   }
 
   /** Returns the current counts of work in flight. */
-  public UnderWay underWay() {
-    return rooms.underWay(door.connections());
+  public InFlightSnapshot inFlightSnapshot() {
+    return requestPipeline.underWay(acceptor.connections());
   }
 
   Membership membership() {

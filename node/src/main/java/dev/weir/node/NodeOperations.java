@@ -33,25 +33,25 @@ import java.util.stream.Stream;
 /** Implements the admin API on a running node. */
 final class NodeOperations implements Operations {
 
-  private static final Duration DRAIN_SAID = Duration.ofSeconds(2);
-  private static final Duration LOOK = Duration.ofMillis(5);
+  private static final Duration DRAIN_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /** Listen addresses that cannot be connected to. */
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
   private final Identity identity;
   private final Membership membership;
-  private final RegionDesk regions;
+  private final RegionOperations regions;
   private final Supplier<List<Check>> checks;
-  private final NodeMonitor monitor;
+  private final NodeStatusSampler monitor;
   private final Ticker ticker;
 
   NodeOperations(
       Identity identity,
       Membership membership,
-      RegionDesk regions,
+      RegionOperations regions,
       Supplier<List<Check>> checks,
-      NodeMonitor monitor,
+      NodeStatusSampler monitor,
       Ticker ticker) {
     this.identity = identity;
     this.membership = membership;
@@ -176,15 +176,15 @@ final class NodeOperations implements Operations {
 
   @Override
   public OrderedView order(String region, RegionCommand command, String by) {
-    return regions.order(region, command, by);
+    return regions.override(region, command, by);
   }
 
   @Override
   public NodeView drain(boolean away) {
     membership.drain(away);
-    long patienceEnds = ticker.nanos() + DRAIN_SAID.toNanos();
-    while (membership.isDraining() != away && ticker.nanos() - patienceEnds < 0) {
-      LockSupport.parkNanos(LOOK.toNanos());
+    long deadlineNanos = ticker.nanos() + DRAIN_ANNOUNCE_TIMEOUT.toNanos();
+    while (membership.isDraining() != away && ticker.nanos() - deadlineNanos < 0) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     return status();
   }

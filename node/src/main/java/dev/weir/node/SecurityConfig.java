@@ -20,12 +20,12 @@ record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
   static final SecurityConfig NONE = new SecurityConfig(Optional.empty(), Optional.empty());
 
   /** Whether connections are both encrypted and authenticated. */
-  boolean isWhole() {
+  boolean isProtected() {
     return tls.isPresent() && access.isPresent();
   }
 
   /** Returns the TLS context for cluster traffic; empty without {@code server.tls.authorities}. */
-  Optional<SSLContext> amongNodes() {
+  Optional<SSLContext> clusterContext() {
     return tls.filter(Tls::hasAuthorities).map(Tls::lasting);
   }
 

@@ -31,11 +31,11 @@ final class WarmUp {
   private static final Logger log = LoggerFactory.getLogger(WarmUp.class);
 
   private static final int CHANNELS = 100;
-  private static final int AT_ONCE = 8;
+  private static final int CONCURRENCY = 8;
   private static final int PAGE = 50;
 
   /** A slower database is left alone. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final Room room;
   private final Loops loops;
@@ -61,11 +61,11 @@ final class WarmUp {
       return 0;
     }
     CompletableFuture<?>[] readers =
-        IntStream.range(0, AT_ONCE)
+        IntStream.range(0, CONCURRENCY)
             .mapToObj(i -> new Reader(channels, endNanos, loops.loop(i % loops.count())).begin())
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(readers)
-        .completeOnTimeout(null, time.plus(PATIENCE).toNanos(), TimeUnit.NANOSECONDS)
+        .completeOnTimeout(null, time.plus(READ_TIMEOUT).toNanos(), TimeUnit.NANOSECONDS)
         .join();
     log.info("read {} pages of {} channels to warm up", reads, channels.size());
     return reads.get();
@@ -81,7 +81,7 @@ final class WarmUp {
 
   /** Marked as forwarded, so that this node serves it even if a peer owns the channel. */
   private Call call() {
-    return Call.by(Deadline.in(PATIENCE, ticker)).forward();
+    return Call.by(Deadline.in(READ_TIMEOUT, ticker)).forward();
   }
 
   /** Reads pages one at a time on one event loop. */

@@ -3,7 +3,7 @@
  *
  * <p>Start at {@link dev.weir.node.NodeCore}, the node's logic. {@link dev.weir.node.Node} runs it
  * on a real machine. Only this package depends on all others. Code on the request path gets its
- * clocks, randomness and threads from a {@link dev.weir.node.Footing}.
+ * clocks, randomness and threads from a {@link dev.weir.node.NodePlatform}.
  */
 @NullMarked
 package dev.weir.node;

@@ -11,7 +11,7 @@ import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WorkerLease;
-import dev.weir.node.admission.Naming;
+import dev.weir.node.admission.MessageIdService;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -49,14 +49,14 @@ class SteadyNamesTest {
       };
 
   private final HybridClock nodeClock = new HybridClock(wall);
-  private final Naming idService = idService();
+  private final MessageIdService idService = idService();
   private long mostAheadMillis = Long.MIN_VALUE;
   private long named;
 
-  private Naming idService() {
+  private MessageIdService idService() {
     HybridClock names = new HybridClock(wall);
     MessageNamer namer = new MessageNamer(names, () -> nowNanos);
-    Naming ofNode = new Naming(names, namer, Duration.ofSeconds(60));
+    MessageIdService ofNode = new MessageIdService(names, namer, Duration.ofSeconds(60));
     namer.hold(lease(0), NEVER);
     return ofNode;
   }

@@ -23,26 +23,26 @@ class DeleteBeforeNowTest {
   private static final Duration MOMENT = Duration.ofMillis(5);
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final InMemoryStore store = new InMemoryStore(time, time, Duration.ofSeconds(60));
 
   @BeforeEach
   void node() {
     VirtualRegion region = new VirtualRegion();
-    var unused = new VirtualNode(1, time, wires, region, store);
-    time.pass(Duration.ofSeconds(1));
+    var unused = new VirtualNode(1, time, network, region, store);
+    time.advance(Duration.ofSeconds(1));
   }
 
   private Channel channel(Duration ahead) {
     WeirClient client =
         WeirClient.on(
-            ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), wires.ahead(ahead));
-    time.pass(Duration.ofMillis(100));
+            ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), network.ahead(ahead));
+    time.advance(Duration.ofMillis(100));
     return client.channel(42);
   }
 
   private <T> T done(CompletionStage<T> stage) {
-    time.pass(MOMENT);
+    time.advance(MOMENT);
     assertThat(stage.toCompletableFuture()).isCompleted();
     return stage.toCompletableFuture().join();
   }
@@ -68,9 +68,9 @@ class DeleteBeforeNowTest {
     Channel wrong = channel(Duration.ofSeconds(50));
     Channel exact = channel(Duration.ZERO);
     done(exact.appendAsync(7, "old"));
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     done(wrong.deleteBeforeAsync(time.instant().plusSeconds(50)));
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     assertHolds(exact, done(exact.appendAsync(7, "new")));
   }
 

@@ -21,7 +21,7 @@ class FollowersShareReadsTest {
   private static final int ROUNDS = 20;
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final SlowStore store =
       new SlowStore(
           new InMemoryStore(time, time, Duration.ofSeconds(60)), time, Duration.ofMillis(5));
@@ -48,18 +48,18 @@ class FollowersShareReadsTest {
 
   private WeirClient client() {
     WeirClient client =
-        WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), wires);
-    time.pass(Duration.ofMillis(100));
+        WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), network);
+    time.advance(Duration.ofMillis(100));
     return client;
   }
 
   @Test
   void followersOfDifferentPlaces_costLessThanTwoQueriesEachTime() {
-    var unused = new VirtualNode(1, time, wires, new VirtualRegion(), store);
-    time.pass(Duration.ofSeconds(1));
+    var unused = new VirtualNode(1, time, network, new VirtualRegion(), store);
+    time.advance(Duration.ofSeconds(1));
     Channel writer = client().channel(1);
     writer.appendAsync(7, "first");
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     List<Follower> followers = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
       WeirClient client = client();
@@ -68,20 +68,20 @@ class FollowersShareReadsTest {
       }
     }
     followers.forEach(Follower::poll);
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     int before = store.pages();
     for (int round = 0; round < ROUNDS; round++) {
       // A third of them polls between two messages, so that the cursors differ.
       writer.appendAsync(7, "x");
-      time.pass(Duration.ofMillis(100));
+      time.advance(Duration.ofMillis(100));
       for (int i = round % 3; i < FOLLOWERS; i += 3) {
         followers.get(i).poll();
       }
-      time.pass(Duration.ofMillis(200));
+      time.advance(Duration.ofMillis(200));
       writer.appendAsync(7, "x");
-      time.pass(Duration.ofMillis(100));
+      time.advance(Duration.ofMillis(100));
       followers.forEach(Follower::poll);
-      time.pass(Duration.ofMillis(200));
+      time.advance(Duration.ofMillis(200));
     }
     assertThat(followers).allMatch(follower -> follower.had == 2 * ROUNDS + 1);
     assertThat(store.pages() - before).isLessThan(2 * 2 * ROUNDS);

@@ -35,7 +35,7 @@ final class FollowersTrial {
   private static final Duration END = Duration.ofMinutes(3);
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final SplittableRandom random;
   private final Set<MessageId> acknowledged = new HashSet<>();
   private final List<Follower> followers = new ArrayList<>();
@@ -106,17 +106,17 @@ final class FollowersTrial {
             1,
             PATIENT,
             time,
-            wires,
+            network,
             new VirtualRegion(),
             SlowStore.ofWrites(store, time, () -> appendNanos.applyAsLong(chance)));
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
   }
 
   WeirClient client(Duration clockAhead) {
     ClientConfig config =
         ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run).withTimeout(MAX_TIMEOUT);
-    WeirClient client = WeirClient.on(config, wires.ahead(clockAhead));
-    time.pass(Duration.ofMillis(100));
+    WeirClient client = WeirClient.on(config, network.ahead(clockAhead));
+    time.advance(Duration.ofMillis(100));
     return client;
   }
 
@@ -157,9 +157,9 @@ final class FollowersTrial {
     followers.forEach(Follower::poll);
     write(writers, Duration.ofSeconds(1).toNanos() / perSecond);
     while (left > 0) {
-      time.pass(Duration.ofSeconds(1));
+      time.advance(Duration.ofSeconds(1));
     }
-    time.pass(END);
+    time.advance(END);
     return new Result(
         acknowledged.size(),
         followers.stream().mapToLong(Follower::missed).sum(),

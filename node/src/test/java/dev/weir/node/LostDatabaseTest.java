@@ -35,17 +35,21 @@ class LostDatabaseTest {
   private static final Duration SLOW = Duration.ofMillis(500);
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final VirtualRegion region = new VirtualRegion();
   private final InMemoryStore store = new InMemoryStore(time, time, Duration.ofSeconds(60));
   private final VirtualNode one =
       new VirtualNode(
-          1, time, wires, region, reached(() -> this.lost, () -> this.slow, ErrorCode.UNAVAILABLE));
+          1,
+          time,
+          network,
+          region,
+          reached(() -> this.lost, () -> this.slow, ErrorCode.UNAVAILABLE));
   private final VirtualNode two =
       new VirtualNode(
           2,
           time,
-          wires,
+          network,
           region,
           reached(() -> this.allLost, () -> this.allSlow, ErrorCode.OUTCOME_UNKNOWN));
   private boolean lost;
@@ -118,7 +122,7 @@ class LostDatabaseTest {
                   kind.apply(new ChannelId(channel)),
                   Call.by(Deadline.in(Duration.ofSeconds(3), time)))
               .toCompletableFuture();
-      time.pass(Duration.ofMillis(50));
+      time.advance(Duration.ofMillis(50));
       if (answer.isCompletedExceptionally()) {
         codes.add(WeirException.of(answer.exceptionNow()).code());
       }
@@ -129,21 +133,21 @@ class LostDatabaseTest {
 
   @Test
   void requestsGoToTheStandby_andSoonTheRangesToo() {
-    time.pass(Duration.ofSeconds(15));
+    time.advance(Duration.ofSeconds(15));
     assertThat(owned(one, "eu-1")).isEqualTo(32);
     lost = true;
     assertThat(failures(one)).isZero();
     assertThat(failures(two)).isZero();
-    time.pass(Duration.ofSeconds(10));
+    time.advance(Duration.ofSeconds(10));
     assertThat(owned(two, "eu-1")).isZero();
     lost = false;
-    time.pass(Duration.ofSeconds(60));
+    time.advance(Duration.ofSeconds(60));
     assertThat(owned(two, "eu-1")).isEqualTo(32);
   }
 
   @Test
   void readsGoToTheStandby_too() {
-    time.pass(Duration.ofSeconds(15));
+    time.advance(Duration.ofSeconds(15));
     lost = true;
     Function<ChannelId, Request<?>> read = channel -> new History(channel, Slice.newest(), 50);
     assertThat(failures(one, read)).isZero();
@@ -153,7 +157,7 @@ class LostDatabaseTest {
   /** The write failed at the owner, and its outcome at the standby is unknown. */
   @Test
   void writeThatTheStandbyMayHaveKept_isInDoubt() {
-    time.pass(Duration.ofSeconds(15));
+    time.advance(Duration.ofSeconds(15));
     lost = true;
     allLost = true;
     assertThat(failures(one)).isEqualTo(50);
@@ -163,12 +167,12 @@ class LostDatabaseTest {
   /** The nodes notice the slowness at different times, and the database still answers both. */
   @Test
   void databaseThatIsSlowForAllNodes_movesNoRange() {
-    time.pass(Duration.ofSeconds(15));
+    time.advance(Duration.ofSeconds(15));
     slow = true;
-    time.pass(Duration.ofMillis(1_100));
+    time.advance(Duration.ofMillis(1_100));
     allSlow = true;
     for (int second = 0; second < 60; second++) {
-      time.pass(Duration.ofSeconds(1));
+      time.advance(Duration.ofSeconds(1));
       assertThat(owned(two, "eu-1")).isEqualTo(32);
     }
   }
@@ -178,35 +182,35 @@ class LostDatabaseTest {
   void lastNodeThatReachesTheDatabase_getsAllRanges() {
     VirtualNode three =
         new VirtualNode(
-            3, time, wires, region, reached(() -> false, () -> false, ErrorCode.UNAVAILABLE));
-    time.pass(Duration.ofMinutes(5));
+            3, time, network, region, reached(() -> false, () -> false, ErrorCode.UNAVAILABLE));
+    time.advance(Duration.ofMinutes(5));
     lost = true;
     allLost = true;
-    time.pass(Duration.ofSeconds(20));
+    time.advance(Duration.ofSeconds(20));
     assertThat(owned(three, "eu-3")).isEqualTo(64);
   }
 
   @Test
   void afterAnOutage_channelsInUseAreReadFromAllRegions() {
     spansRegions = true;
-    time.pass(Duration.ofSeconds(15));
+    time.advance(Duration.ofSeconds(15));
     lost = true;
     allLost = true;
-    time.pass(Duration.ofSeconds(5));
+    time.advance(Duration.ofSeconds(5));
     failures(one);
     lost = false;
     allLost = false;
-    time.pass(Duration.ofSeconds(30));
+    time.advance(Duration.ofSeconds(30));
     assertThat(repaired).hasSize(50);
   }
 
   @Test
   void databaseThatNoNodeReaches_movesNoRange() {
-    time.pass(Duration.ofSeconds(15));
+    time.advance(Duration.ofSeconds(15));
     lost = true;
     allLost = true;
     assertThat(failures(one)).isEqualTo(50);
-    time.pass(Duration.ofSeconds(20));
+    time.advance(Duration.ofSeconds(20));
     assertThat(owned(two, "eu-1")).isEqualTo(32);
     assertThat(one.core().membership().isDraining()).isFalse();
   }

@@ -45,7 +45,7 @@ class NodeConfigTest {
 
   @Test
   void example_isTheDefaults() {
-    String yaml = String.join("\n", Example.lines(NodeKeys.all()));
+    String yaml = String.join("\n", Example.lines(NodeConfigKeys.all()));
     assertThat(read(yaml, Map.of()))
         .isEqualTo(NodeConfig.read(Optional.empty(), Map.of(), Map.of()));
     assertThat(yaml).contains("  # How long one statement may take.\n");

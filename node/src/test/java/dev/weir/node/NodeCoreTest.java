@@ -31,22 +31,22 @@ import org.junit.jupiter.api.Test;
 class NodeCoreTest {
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final VirtualRegion region = new VirtualRegion();
   private final InMemoryStore store = new InMemoryStore(time, time, Duration.ofSeconds(60));
 
   private VirtualNode node(int number) {
-    return new VirtualNode(number, time, wires, region, store);
+    return new VirtualNode(number, time, network, region, store);
   }
 
   /** Sends the test's frames and records the responses. */
-  private static final class Told implements FarEnd {
+  private static final class RecordingPeer implements FarEnd {
 
     private final HandFedConnection connection;
     private final List<ResponseFrame> answers = new ArrayList<>();
     private boolean closed;
 
-    Told(VirtualNode node) {
+    RecordingPeer(VirtualNode node) {
       connection = node.accept("told", this);
     }
 
@@ -90,20 +90,20 @@ class NodeCoreTest {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     VirtualNode one = node(1);
     VirtualNode two = node(2);
-    time.pass(Duration.ofSeconds(3));
+    time.advance(Duration.ofSeconds(3));
     assertThat(one.core().leased().toCompletableFuture()).isCompleted();
     assertThat(one.core().table()).isPresent().isEqualTo(two.core().table());
     assertThat(one.core().table().orElseThrow().members()).hasSize(2);
 
     ChannelId channel = channelOf(one, "eu-2");
-    Told client = new Told(one);
+    RecordingPeer client = new RecordingPeer(one);
     client.say(1, new Query.Hello(1, 1, Payload.EMPTY, "told"));
     MessageId id = MessageId.of(time.millis(), 0, 9, 1);
     Append append = new Append(channel, id, 7, Body.of("hello"));
     client.say(2, new Query.Ask(append, ReadLevel.SESSION));
-    time.pass(Duration.ofMillis(20));
+    time.advance(Duration.ofMillis(20));
     client.say(3, new Query.Ask(new History(channel, Slice.newest(), 50), ReadLevel.SESSION));
-    time.pass(Duration.ofMillis(20));
+    time.advance(Duration.ofMillis(20));
 
     assertThat(client.answerTo(1)).isInstanceOf(Reply.Welcome.class);
     Reply.Answered answered = (Reply.Answered) client.answerTo(3);
@@ -111,20 +111,20 @@ class NodeCoreTest {
         .extracting(message -> message.id())
         .containsExactly(id);
     assertThat(one.count("sent_on")).isEqualTo(2);
-    assertThat(two.core().underWay().connections()).isPositive();
+    assertThat(two.core().inFlightSnapshot().connections()).isPositive();
     assertThat(Thread.getAllStackTraces().keySet()).isSubsetOf(before);
   }
 
   @Test
   void drain_endsConnectionsInOrder() {
     VirtualNode one = node(1);
-    time.pass(Duration.ofSeconds(1));
-    Told client = new Told(one);
+    time.advance(Duration.ofSeconds(1));
+    RecordingPeer client = new RecordingPeer(one);
     client.say(1, new Query.Hello(1, 1, Payload.EMPTY, "told"));
-    time.pass(Duration.ofMillis(20));
+    time.advance(Duration.ofMillis(20));
     assertThat(client.connection.isOpen()).isTrue();
-    one.core().door().drain();
-    time.pass(Duration.ofMillis(20));
+    one.core().acceptor().drain();
+    time.advance(Duration.ofMillis(20));
     assertThat(client.answerTo(0)).isInstanceOf(Reply.Refused.class);
     assertThat(client.closed).isTrue();
     assertThat(client.connection.isOpen()).isFalse();
@@ -134,33 +134,33 @@ class NodeCoreTest {
   void drainThatOperatorsAskFor_outlastsAWrongClock() {
     VirtualNode one = node(1);
     Membership membership = one.core().membership();
-    time.pass(Duration.ofSeconds(1));
-    membership.clock(true);
+    time.advance(Duration.ofSeconds(1));
+    membership.setClockWrong(true);
     assertThat(isDraining(membership)).isTrue();
     membership.drain(true);
-    membership.clock(false);
+    membership.setClockWrong(false);
     assertThat(isDraining(membership)).isTrue();
     membership.drain(false);
     assertThat(isDraining(membership)).isFalse();
-    membership.clock(true);
+    membership.setClockWrong(true);
     membership.drain(false);
     assertThat(isDraining(membership)).isTrue();
-    membership.clock(false);
+    membership.setClockWrong(false);
     assertThat(isDraining(membership)).isFalse();
   }
 
   private boolean isDraining(Membership membership) {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     return membership.isDraining();
   }
 
   @Test
   void connectionWithoutHello_isCutByTheNodesOwnTime() {
     VirtualNode one = node(1);
-    Told silent = new Told(one);
-    time.pass(Duration.ofMillis(1_900));
+    RecordingPeer silent = new RecordingPeer(one);
+    time.advance(Duration.ofMillis(1_900));
     assertThat(silent.closed).isFalse();
-    time.pass(Duration.ofMillis(200));
+    time.advance(Duration.ofMillis(200));
     assertThat(silent.closed).isTrue();
   }
 }

@@ -17,7 +17,7 @@ class RegionsWithoutNumbersTest {
   private static final Duration HALF_A_LEASE = Duration.ofSeconds(150);
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final VirtualRegion euDatabase = new VirtualRegion();
   private final VirtualRegion usDatabase = new VirtualRegion();
   private final VirtualNode eu = node(1, "eu", 0, "us/1 = 127.0.0.1:7402", euDatabase);
@@ -39,7 +39,7 @@ class RegionsWithoutNumbersTest {
         port,
         settings,
         time,
-        wires,
+        network,
         database,
         new InMemoryStore(time, time, Duration.ofSeconds(60)));
   }
@@ -47,19 +47,19 @@ class RegionsWithoutNumbersTest {
   /** Each region rejects its own request and the other's. */
   @Test
   void bothRefuse_eachAsksTheOtherOnce() {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     euDatabase.refuseLeases();
     usDatabase.refuseLeases();
-    time.pass(HALF_A_LEASE.minusSeconds(1).plusMillis(5));
+    time.advance(HALF_A_LEASE.minusSeconds(1).plusMillis(5));
     assertThat(eu.leases("refused")).isEqualTo(2);
     assertThat(us.leases("refused")).isEqualTo(2);
   }
 
   @Test
   void nodeWhoseRegionRefuses_hasANumberOfTheOther() {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     euDatabase.refuseLeases();
-    time.pass(HALF_A_LEASE);
+    time.advance(HALF_A_LEASE);
     assertThat(us.leases("granted")).isEqualTo(3);
     assertThat(us.leases("refused")).isZero();
   }
@@ -67,10 +67,10 @@ class RegionsWithoutNumbersTest {
   /** An older node's link does not identify itself as a node. */
   @Test
   void requestOfAnOlderLink_isNotPassedOn() {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     euDatabase.refuseLeases();
     OlderClient.lease(eu, new UUID(7, 7));
-    time.pass(Duration.ofMillis(5));
+    time.advance(Duration.ofMillis(5));
     assertThat(eu.leases("refused")).isEqualTo(1);
     assertThat(us.leases("granted")).isEqualTo(1);
   }

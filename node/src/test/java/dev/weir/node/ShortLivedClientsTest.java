@@ -23,21 +23,21 @@ class ShortLivedClientsTest {
   private static final int CLIENTS = 2_000;
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final VirtualRegion region = new VirtualRegion();
   private final InMemoryStore store = new InMemoryStore(time, time, Duration.ofSeconds(60));
-  private final VirtualNode node = new VirtualNode(1, time, wires, region, store);
+  private final VirtualNode node = new VirtualNode(1, time, network, region, store);
 
   private WeirClient client(int node) {
     return WeirClient.on(
-        ClientConfig.of("127.0.0.1:740" + node).withCallbacks(Runnable::run), wires);
+        ClientConfig.of("127.0.0.1:740" + node).withCallbacks(Runnable::run), network);
   }
 
   private void inAMinute(int clients, IntConsumer client) {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     for (int i = 0; i < clients; i++) {
       client.accept(i);
-      time.pass(Duration.ofMinutes(1).dividedBy(clients));
+      time.advance(Duration.ofMinutes(1).dividedBy(clients));
     }
   }
 
@@ -45,7 +45,7 @@ class ShortLivedClientsTest {
   private void live(Function<WeirClient, CompletionStage<?>> life) {
     WeirClient client = client(1);
     CompletableFuture<?> lived = life.apply(client).toCompletableFuture();
-    time.pass(Duration.ofMillis(5));
+    time.advance(Duration.ofMillis(5));
     assertThat(lived).isCompleted();
     client.close();
   }
@@ -53,10 +53,10 @@ class ShortLivedClientsTest {
   /** The old node does not release its number, as in a crash. */
   private void assertThatARestartedNodeAppends() {
     node.core().close();
-    VirtualNode restarted = new VirtualNode(2, time, wires, region, store);
+    VirtualNode restarted = new VirtualNode(2, time, network, region, store);
     assertThat(restarted.leases("granted")).isEqualTo(1);
     CompletionStage<MessageId> appended = client(2).channel(1).appendAsync(7, "x");
-    time.pass(Duration.ofMillis(10));
+    time.advance(Duration.ofMillis(10));
     assertThat(appended.toCompletableFuture()).isCompleted();
   }
 

@@ -17,8 +17,8 @@ class SteppedClockTest {
   private static final Duration AHEAD = Duration.ofMinutes(5);
 
   private final VirtualTime time = new VirtualTime();
-  private final VirtualWires wires = new VirtualWires(time, 1);
-  private final VirtualWires machine = wires.ahead(Duration.ZERO);
+  private final VirtualNetwork network = new VirtualNetwork(time, 1);
+  private final VirtualNetwork machine = network.ahead(Duration.ZERO);
   private final VirtualNode node =
       new VirtualNode(
           1,
@@ -29,14 +29,14 @@ class SteppedClockTest {
 
   private WeirClient client() {
     WeirClient client =
-        WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), wires);
-    time.pass(Duration.ofSeconds(1));
+        WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), network);
+    time.advance(Duration.ofSeconds(1));
     return client;
   }
 
   private CompletableFuture<MessageId> append(WeirClient client) {
     CompletableFuture<MessageId> id = client.channel(1).appendAsync(7, "x").toCompletableFuture();
-    time.pass(Duration.ofSeconds(6));
+    time.advance(Duration.ofSeconds(6));
     return id;
   }
 
@@ -44,12 +44,12 @@ class SteppedClockTest {
   private void setAndCompare(Duration ahead) {
     machine.setClock(ahead);
     node.core().compareClocks(Optional.of(ahead.negated()));
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
   }
 
   @Test
   void untilTheNextComparison_theNodeNamesNothing() {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     machine.setClock(AHEAD);
     assertThat(append(client()).exceptionNow()).hasMessageContaining("clock was just set");
   }
@@ -63,7 +63,7 @@ class SteppedClockTest {
 
   @Test
   void onceTheClockIsRight_namesAndAnswersHaveTheRightTime() {
-    time.pass(Duration.ofSeconds(1));
+    time.advance(Duration.ofSeconds(1));
     setAndCompare(AHEAD);
     assertThat(append(client())).isCompleted();
 

@@ -19,8 +19,9 @@ final class VirtualNode {
   private final HandFedServer server;
   private long plannedNanos = Long.MAX_VALUE;
 
-  VirtualNode(int number, VirtualTime time, VirtualWires wires, VirtualRegion region, Store store) {
-    this(number, Map.of("id", "eu-" + number), time, wires, region, store);
+  VirtualNode(
+      int number, VirtualTime time, VirtualNetwork network, VirtualRegion region, Store store) {
+    this(number, Map.of("id", "eu-" + number), time, network, region, store);
   }
 
   /** Starts a node on port 7400 + {@code number}. */
@@ -28,7 +29,7 @@ final class VirtualNode {
       int number,
       Map<String, String> settings,
       VirtualTime time,
-      VirtualWires wires,
+      VirtualNetwork network,
       VirtualRegion region,
       Store store) {
     this.time = time;
@@ -40,10 +41,10 @@ final class VirtualNode {
     this.core =
         NodeCore.start(
             config,
-            new Footing(
-                wires, name -> time.scheduler(), store, region, region, region.join(), registry));
-    this.server = new HandFedServer(core.door(), time, () -> plan(0));
-    wires.listen(address.port(), server);
+            new NodePlatform(
+                network, name -> time.scheduler(), store, region, region, region.join(), registry));
+    this.server = new HandFedServer(core.acceptor(), time, () -> plan(0));
+    network.listen(address.port(), server);
     core.announce(address, address);
   }
 

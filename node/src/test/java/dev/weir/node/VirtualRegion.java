@@ -3,10 +3,10 @@ package dev.weir.node;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.OrderTable;
-import dev.weir.node.overrides.Orders;
-import dev.weir.node.ownership.NodeCard;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.overrides.RegionOverride;
+import dev.weir.node.ownership.MemberRecord;
 import dev.weir.node.ownership.OwnershipEvent;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.store.LeaseOutcome;
@@ -27,15 +27,15 @@ import java.util.function.Consumer;
 /**
  * A region's shared map, leases and overrides in memory. All nodes see changes at once. One thread.
  */
-final class VirtualRegion implements LeaseTable, OrderTable {
+final class VirtualRegion implements LeaseTable, OverrideStore {
 
   private final Map<Integer, LeaseRow> leases = new TreeMap<>();
-  private final Map<NodeId, NodeCard> cards = new TreeMap<>();
+  private final Map<NodeId, MemberRecord> cards = new TreeMap<>();
   private final List<UUID> members = new ArrayList<>();
   private final List<Consumer<OwnershipEvent.ViewSeen>> listeners = new ArrayList<>();
   private Optional<RangeTable> table = Optional.empty();
   private long plannedMicros;
-  private Orders orders = Orders.NONE;
+  private OverrideSet overrides = OverrideSet.NONE;
   private Optional<CompletionStage<LeaseOutcome>> broken = Optional.empty();
 
   /** Lets a node join. */
@@ -81,7 +81,7 @@ final class VirtualRegion implements LeaseTable, OrderTable {
     }
 
     @Override
-    public void put(NodeCard card) {
+    public void put(MemberRecord card) {
       cards.put(card.member().node(), card);
     }
 
@@ -150,13 +150,13 @@ final class VirtualRegion implements LeaseTable, OrderTable {
   }
 
   @Override
-  public CompletionStage<Orders> read() {
-    return CompletableFuture.completedStage(orders);
+  public CompletionStage<OverrideSet> read() {
+    return CompletableFuture.completedStage(overrides);
   }
 
   @Override
-  public CompletionStage<?> write(Order order) {
-    orders = orders.merge(Orders.of(List.of(order)));
-    return CompletableFuture.completedStage(orders);
+  public CompletionStage<?> write(RegionOverride override) {
+    overrides = overrides.merge(OverrideSet.of(List.of(override)));
+    return CompletableFuture.completedStage(overrides);
   }
 }

@@ -52,7 +52,7 @@ final class VirtualTime implements Ticker, InstantSource {
   }
 
   /** Advances the clock and runs the tasks that become due. */
-  void pass(Duration time) {
+  void advance(Duration time) {
     long untilNanos = nowNanos + time.toNanos();
     while (!tasks.isEmpty() && tasks.peek().atNanos <= untilNanos) {
       Task task = tasks.remove();

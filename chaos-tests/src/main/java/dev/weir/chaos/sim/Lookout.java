@@ -9,9 +9,9 @@ import dev.weir.chaos.evidence.ReadCounts;
 import dev.weir.chaos.evidence.ReadLog;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.node.InFlightSnapshot;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeCore;
-import dev.weir.node.UnderWay;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.RangeTable;
 import java.time.Duration;
@@ -131,7 +131,7 @@ final class Lookout {
   }
 
   private static void measure(NodeCore core, Highest known) {
-    UnderWay now = core.underWay();
+    InFlightSnapshot now = core.inFlightSnapshot();
     known.waiters = Math.max(known.waiters, now.waiters());
     known.requests = Math.max(known.requests, now.requests());
     known.connections = Math.max(known.connections, now.connections());
@@ -143,7 +143,7 @@ final class Lookout {
    * A shrinking limit cancels no running query. So the bound is the highest limit since usage was
    * last below the limit.
    */
-  private static void measureDatabase(UnderWay now, Highest known) {
+  private static void measureDatabase(InFlightSnapshot now, Highest known) {
     boolean within = now.database() < now.databaseLimit();
     known.databaseLimit =
         within ? now.databaseLimit() : Math.max(known.databaseLimit, now.databaseLimit());
@@ -192,12 +192,12 @@ final class Lookout {
     Map<String, Long> queues = new TreeMap<>();
     for (SimNode node : stage.nodes()) {
       node.core()
-          .map(NodeCore::underWay)
+          .map(NodeCore::inFlightSnapshot)
           .ifPresent(now -> {
             queues.merge("waiters", (long) now.waiters(), Long::sum);
             queues.merge("flights", (long) now.flights(), Long::sum);
             queues.merge("requests", (long) now.requests(), Long::sum);
-            queues.merge("journeys", (long) now.journeys(), Long::sum);
+            queues.merge("journeys", (long) now.failoverRequests(), Long::sum);
             queues.merge("database", (long) now.database(), Long::sum);
           });
     }

@@ -20,8 +20,8 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.OrderBook;
+import dev.weir.node.overrides.RegionOverride;
+import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
 import java.time.Duration;
@@ -62,10 +62,10 @@ class OverridesTest {
     Run run = new Run(seed);
     assertThat(run.servingRegions()).containsExactly(0);
 
-    run.override(0, new Order.Evacuate(List.of(25, 100), Duration.ofSeconds(3)));
+    run.override(0, new RegionOverride.Evacuate(List.of(25, 100), Duration.ofSeconds(3)));
     assertThat(run.servingRegions()).isNotEmpty().doesNotContain(0);
 
-    run.override(0, new Order.Serve());
+    run.override(0, new RegionOverride.Serve());
     assertThat(run.servingRegions()).containsExactly(0);
     run.finishAndCheck();
     assertThat(run.load.failed()).as(run.load.failuresByCode()).isZero();
@@ -80,10 +80,10 @@ class OverridesTest {
     run.advance();
     assertThat(run.appendToEveryRegion()).isCompletedExceptionally();
 
-    run.override(1, new Order.Lost());
+    run.override(1, new RegionOverride.Lost());
     assertThat(run.appendToEveryRegion()).isCompleted();
 
-    run.override(1, new Order.Serve());
+    run.override(1, new RegionOverride.Serve());
     assertThat(run.appendToEveryRegion()).isCompletedExceptionally();
 
     database.replicas(1).forEach(database::start);
@@ -132,16 +132,18 @@ class OverridesTest {
     }
 
     /** One node of region 0 takes the override. The others read it from the database. */
-    void override(int number, Order.What state) {
+    void override(int number, RegionOverride.Action state) {
       SimNode node = cluster.nodes(0).getFirst();
-      OrderBook overrides = node.core().orElseThrow().orders();
+      RegionOverrides overrides = node.core().orElseThrow().overrides();
       Region region = cluster.nodes(number).getFirst().config().identity().region();
       Instant now = node.host().wall().instant();
       Optional<Instant> expires =
-          state instanceof Order.Evacuate ? Optional.of(now.plusSeconds(3_600)) : Optional.empty();
+          state instanceof RegionOverride.Evacuate
+              ? Optional.of(now.plusSeconds(3_600))
+              : Optional.empty();
       var _ =
-          overrides.obey(
-              new Order(
+          overrides.apply(
+              new RegionOverride(
                   region, number, state, overrides.nextRevision(region), now, expires, "test"));
       advance();
     }

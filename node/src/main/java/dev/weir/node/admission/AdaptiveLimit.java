@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * <p>Two bounds correct the gradient:
  *
  * <ul>
- *   <li>It applies only above {@value #FIRST} requests, because database throughput grows with
- *       concurrency.
+ *   <li>It applies only above {@value #INITIAL_LIMIT} requests, because database throughput grows
+ *       with concurrency.
  *   <li>The database gets no more requests than it answers in a tenth of the timeout. The
  *       gradient's baseline is an average, which a ten-minute overload drags up. Requests are
  *       better queued in the node, which orders them.
@@ -23,19 +23,19 @@ import java.util.concurrent.TimeUnit;
  * <p>The limit is updated once per window. A window needs both {@value #WINDOW_MILLIS} ms and
  * {@value #SAMPLES} samples, because a slow database yields few samples.
  */
-final class AdaptiveLimit implements WorkLimit {
+final class AdaptiveLimit implements ConcurrencyLimit {
 
   private static final long WINDOW_MILLIS = 100;
   private static final int SAMPLES = 10;
 
   /** At least five minutes. */
-  private static final int COMPARED = 3_000;
+  private static final int BASELINE_WINDOWS = 3_000;
 
   private static final double TOLERANCE = 1.5;
-  private static final int FIRST = 256;
+  private static final int INITIAL_LIMIT = 256;
 
-  private final int least;
-  private final int most;
+  private final int min;
+  private final int max;
   private final Gradient2Limit gradient;
 
   private volatile int limit;
@@ -43,32 +43,32 @@ final class AdaptiveLimit implements WorkLimit {
   /** Guards the fields below. */
   private final Object lock = new Object();
 
-  private final WithinTime within;
+  private final LittlesLawBound latencyBound;
   private boolean begun;
   private long beganNanos;
   private double sumNanos;
   private int samples;
-  private int mostInFlight;
+  private int peakInFlight;
   private double meanNanos;
 
   /**
    * Creates a limit.
    *
-   * @param least lower bound, 1 or more
-   * @param most upper bound
+   * @param min lower bound, 1 or more
+   * @param max upper bound
    * @param timeout the database's request timeout
    */
-  AdaptiveLimit(int least, int most, Duration timeout) {
-    this.least = least;
-    this.most = most;
-    this.within = new WithinTime(least, most, timeout.dividedBy(10));
-    this.limit = within.limit();
+  AdaptiveLimit(int min, int max, Duration timeout) {
+    this.min = min;
+    this.max = max;
+    this.latencyBound = new LittlesLawBound(min, max, timeout.dividedBy(10));
+    this.limit = latencyBound.limit();
     this.gradient =
         Gradient2Limit.newBuilder()
-            .initialLimit(Math.clamp(FIRST, least, most))
-            .minLimit(least)
-            .maxConcurrency(most)
-            .longWindow(COMPARED)
+            .initialLimit(Math.clamp(INITIAL_LIMIT, min, max))
+            .minLimit(min)
+            .maxConcurrency(max)
+            .longWindow(BASELINE_WINDOWS)
             .rttTolerance(TOLERANCE)
             .queueSizeFunction(now -> Math.max(4, (int) Math.sqrt(now)))
             .build();
@@ -103,22 +103,22 @@ final class AdaptiveLimit implements WorkLimit {
     }
     sumNanos += tookNanos;
     samples++;
-    mostInFlight = Math.max(mostInFlight, inFlight);
+    peakInFlight = Math.max(peakInFlight, inFlight);
     if (samples >= SAMPLES
         && nowNanos - beganNanos >= TimeUnit.MILLISECONDS.toNanos(WINDOW_MILLIS)) {
-      learn();
+      updateLimit();
       beganNanos = nowNanos;
       sumNanos = 0;
       samples = 0;
-      mostInFlight = 0;
+      peakInFlight = 0;
     }
   }
 
-  private void learn() {
+  private void updateLimit() {
     meanNanos = Math.max(1, sumNanos / samples);
-    gradient.onSample(0, (long) meanNanos, mostInFlight, false);
-    within.learn(meanNanos, mostInFlight);
-    int wanted = Math.max(FIRST, gradient.getLimit());
-    limit = Math.clamp(Math.min(wanted, within.limit()), least, most);
+    gradient.onSample(0, (long) meanNanos, peakInFlight, false);
+    latencyBound.update(meanNanos, peakInFlight);
+    int wanted = Math.max(INITIAL_LIMIT, gradient.getLimit());
+    limit = Math.clamp(Math.min(wanted, latencyBound.limit()), min, max);
   }
 }

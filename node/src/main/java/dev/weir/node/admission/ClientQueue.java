@@ -5,7 +5,7 @@ import java.util.Deque;
 
 /**
  * One client's queued requests of one priority, and its in-flight count. Guarded by the lock of
- * {@link DatabaseWork}.
+ * {@link AdmissionControl}.
  */
 final class ClientQueue {
 
@@ -15,7 +15,7 @@ final class ClientQueue {
   /** The assumed size until the client's first answer. */
   private static final double FIRST_BYTES = 2 * BYTES_PER_REQUEST;
 
-  private static final double LATEST = 0.2;
+  private static final double SMOOTHING = 0.2;
 
   final Object client;
 
@@ -25,20 +25,20 @@ final class ClientQueue {
   final Deque<QueuedRequest<?>> waiting = new ArrayDeque<>();
 
   /** The service received so far. The client with the lowest value goes next. */
-  double had;
+  double virtualTime;
 
-  private int underWay;
+  private int inFlight;
   private double meanBytes = FIRST_BYTES;
   private boolean known;
 
-  ClientQueue(Object client, long number, double had) {
+  ClientQueue(Object client, long number, double virtualTime) {
     this.client = client;
     this.number = number;
-    this.had = had;
+    this.virtualTime = virtualTime;
   }
 
   boolean isIdle() {
-    return waiting.isEmpty() && underWay == 0;
+    return waiting.isEmpty() && inFlight == 0;
   }
 
   /**
@@ -48,21 +48,21 @@ final class ClientQueue {
    */
   boolean mayBegin(int limit) {
     return !waiting.isEmpty()
-        && (underWay == 0 || (underWay + 1) * meanBytes <= limit * BYTES_PER_REQUEST);
+        && (inFlight == 0 || (inFlight + 1) * meanBytes <= limit * BYTES_PER_REQUEST);
   }
 
   /** Dequeues the next request and charges the client for it. */
   QueuedRequest<?> begin() {
-    underWay++;
-    had += 1 + meanBytes / BYTES_PER_REQUEST;
+    inFlight++;
+    virtualTime += 1 + meanBytes / BYTES_PER_REQUEST;
     return waiting.removeFirst();
   }
 
   /** Records a finished request; {@code bytes} includes the answer and is 0 if unknown. */
   void ended(long bytes) {
-    underWay--;
+    inFlight--;
     if (bytes > 0) {
-      meanBytes += (known ? LATEST : 1) * (bytes - meanBytes);
+      meanBytes += (known ? SMOOTHING : 1) * (bytes - meanBytes);
       known = true;
     }
   }

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
  *       expected wait must be within one second and a quarter of the request's remaining time.
  * </ul>
  *
- * <p>Guarded by the lock of {@link DatabaseWork}.
+ * <p>Guarded by the lock of {@link AdmissionControl}.
  */
 final class ControlledDelay {
 
-  private static final long UNKNOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int UNKNOWN_TURNS = 1_000;
+  private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int WARM_UP_DEQUEUES = 1_000;
   private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** A queue must stay empty this long to end a burst or overload. */
@@ -34,75 +34,76 @@ final class ControlledDelay {
   private static final double MEMORY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Weight of the latest sample in the mean database latency. */
-  private static final double LATEST = 0.05;
+  private static final double SMOOTHING = 0.05;
 
   private boolean known;
-  private boolean stands;
+  private boolean nonEmpty;
   private long sinceNanos;
   private long emptiedNanos;
 
-  private long turnNanos;
+  private long lastDequeueNanos;
 
   /** Dequeues since the burst began. */
   private long count;
 
   /** Decaying count of recent dequeues. */
-  private double turns;
+  private double dequeues;
 
-  private double turnsTookNanos;
+  private double dequeuesTookNanos;
   private double databaseNanos;
 
   /** Records the current queue length. */
   void waiting(long nowNanos, int requests) {
     if (requests == 0) {
-      if (stands) {
-        stands = false;
+      if (nonEmpty) {
+        nonEmpty = false;
         emptiedNanos = nowNanos;
       }
-    } else if (!stands) {
-      stands = true;
-      turnNanos = nowNanos;
+    } else if (!nonEmpty) {
+      nonEmpty = true;
+      lastDequeueNanos = nowNanos;
       if (!known || nowNanos - emptiedNanos > CALM_NANOS) {
         known = true;
         sinceNanos = nowNanos;
         count = 0;
-        turns = 0;
-        turnsTookNanos = 0;
+        dequeues = 0;
+        dequeuesTookNanos = 0;
       }
     }
   }
 
-  void turn(long nowNanos) {
-    if (stands) {
-      double kept = Math.exp((turnNanos - nowNanos) / MEMORY_NANOS);
+  void dequeued(long nowNanos) {
+    if (nonEmpty) {
+      double kept = Math.exp((lastDequeueNanos - nowNanos) / MEMORY_NANOS);
       count++;
-      turns = turns * kept + 1;
-      turnsTookNanos = turnsTookNanos * kept + (nowNanos - turnNanos);
-      turnNanos = nowNanos;
+      dequeues = dequeues * kept + 1;
+      dequeuesTookNanos = dequeuesTookNanos * kept + (nowNanos - lastDequeueNanos);
+      lastDequeueNanos = nowNanos;
     }
   }
 
   /** Records a database latency. */
   void answered(long tookNanos) {
-    databaseNanos += LATEST * (tookNanos - databaseNanos);
+    databaseNanos += SMOOTHING * (tookNanos - databaseNanos);
   }
 
   /** Whether a request may queue behind {@code ahead} others. */
   boolean mayWait(long nowNanos, int ahead, long leftNanos) {
-    long standsNanos = stands ? nowNanos - sinceNanos : 0;
-    if (standsNanos <= UNKNOWN_NANOS || standsNanos <= BURST_NANOS && count < UNKNOWN_TURNS) {
+    long nonEmptyNanos = nonEmpty ? nowNanos - sinceNanos : 0;
+    if (nonEmptyNanos <= WARM_UP_NANOS
+        || nonEmptyNanos <= BURST_NANOS && count < WARM_UP_DEQUEUES) {
       return leftNanos > 0;
     }
     long most =
-        standsNanos <= BURST_NANOS
+        nonEmptyNanos <= BURST_NANOS
             ? Math.min(leftNanos * 3 / 4, LONGEST_IN_BURST_NANOS)
             : Math.min(leftNanos / 4, LONGEST_NANOS);
-    double expected = (ahead + 1) * (turnsTookNanos + nowNanos - turnNanos);
-    return expected <= turns * most;
+    double expected = (ahead + 1) * (dequeuesTookNanos + nowNanos - lastDequeueNanos);
+    return expected <= dequeues * most;
   }
 
   /** Whether a dequeued request has enough time left for the database to answer. */
   boolean isInTime(long leftNanos) {
-    return !stands || leftNanos > databaseNanos;
+    return !nonEmpty || leftNanos > databaseNanos;
   }
 }

@@ -12,15 +12,15 @@ import java.util.TreeSet;
  * service, in requests and bytes, goes next. Each client's requests keep their order. A heavy
  * client therefore delays only itself.
  *
- * <p>Guarded by the lock of {@link DatabaseWork}.
+ * <p>Guarded by the lock of {@link AdmissionControl}.
  */
 final class FairQueue {
 
   /** Idle clients whose mean answer size is remembered. */
-  private static final int MOST_IDLE = 1_024;
+  private static final int MAX_IDLE = 1_024;
 
   /** Limit on queued message bytes. Small requests are exempt. */
-  private static final long MOST_BYTES = 32 << 20;
+  private static final long MAX_BYTES = 32 << 20;
 
   private static final long SMALL_BYTES = 16 << 10;
 
@@ -32,25 +32,25 @@ final class FairQueue {
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Object, ClientQueue> eldest) {
-          return size() > MOST_IDLE;
+          return size() > MAX_IDLE;
         }
       };
 
   /** Clients with a request that may start, in service order. */
   private final NavigableSet<ClientQueue> ready =
       new TreeSet<>(
-          Comparator.comparingDouble((ClientQueue client) -> client.had)
+          Comparator.comparingDouble((ClientQueue client) -> client.virtualTime)
               .thenComparingLong(client -> client.number));
 
   /** Virtual time of the client served last. New clients start here. */
-  private double level;
+  private double virtualTime;
 
-  private final WorkLimit limit;
+  private final ConcurrencyLimit limit;
   private long numbers;
   private int size;
   private long bytes;
 
-  FairQueue(WorkLimit limit) {
+  FairQueue(ConcurrencyLimit limit) {
     this.limit = limit;
   }
 
@@ -65,9 +65,9 @@ final class FairQueue {
 
   /** Adds a request and returns an upper bound on the number of requests ahead of it. */
   int add(QueuedRequest<?> request) {
-    ClientQueue client = clients.computeIfAbsent(request.client, this::wake);
+    ClientQueue client = clients.computeIfAbsent(request.client, this::activate);
     if (client.waiting.isEmpty()) {
-      client.had = Math.max(client.had, level);
+      client.virtualTime = Math.max(client.virtualTime, virtualTime);
     }
     client.waiting.addLast(request);
     size++;
@@ -76,13 +76,13 @@ final class FairQueue {
     return Math.min(size - 1, client.waiting.size() * Math.max(1, ready.size()) - 1);
   }
 
-  boolean bears(QueuedRequest<?> added) {
-    return added.bytes <= SMALL_BYTES || bytes <= MOST_BYTES;
+  boolean hasMemoryFor(QueuedRequest<?> added) {
+    return added.bytes <= SMALL_BYTES || bytes <= MAX_BYTES;
   }
 
-  private ClientQueue wake(Object client) {
+  private ClientQueue activate(Object client) {
     ClientQueue known = idle.remove(client);
-    return known == null ? new ClientQueue(client, numbers++, level) : known;
+    return known == null ? new ClientQueue(client, numbers++, virtualTime) : known;
   }
 
   private void offer(ClientQueue client) {
@@ -92,16 +92,16 @@ final class FairQueue {
   }
 
   /** Undoes the latest {@link #add}. */
-  void takeBack(QueuedRequest<?> request) {
+  void withdraw(QueuedRequest<?> request) {
     ClientQueue client = clients.get(request.client);
     if (client != null && client.waiting.removeLastOccurrence(request)) {
       size--;
       bytes -= request.bytes;
-      tidy(client);
+      retireIfIdle(client);
     }
   }
 
-  private void tidy(ClientQueue client) {
+  private void retireIfIdle(ClientQueue client) {
     if (client.waiting.isEmpty()) {
       ready.remove(client);
     }
@@ -114,7 +114,7 @@ final class FairQueue {
   /** Dequeues the next request. Requires {@link #isReady}. */
   QueuedRequest<?> next() {
     ClientQueue client = ready.removeFirst();
-    level = client.had;
+    virtualTime = client.virtualTime;
     size--;
     QueuedRequest<?> request = client.begin();
     bytes -= request.bytes;
@@ -128,17 +128,17 @@ final class FairQueue {
     if (client != null) {
       client.ended(bytes);
       offer(client);
-      tidy(client);
+      retireIfIdle(client);
     }
   }
 
   /** Moves requests with less than {@code leastNanos} left to {@code late}. */
-  void takeLate(long nowNanos, long leastNanos, List<QueuedRequest<?>> late) {
+  void removeExpired(long nowNanos, long leastNanos, List<QueuedRequest<?>> late) {
     int before = late.size();
     for (ClientQueue client : List.copyOf(clients.values())) {
       client.waiting.removeIf(
           request -> request.leftNanos(nowNanos) < leastNanos && late.add(request));
-      tidy(client);
+      retireIfIdle(client);
     }
     size -= late.size() - before;
     late.subList(before, late.size()).forEach(request -> bytes -= request.bytes);

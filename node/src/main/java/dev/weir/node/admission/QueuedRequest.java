@@ -26,18 +26,18 @@ final class QueuedRequest<A extends Answer> extends CompletableFuture<Served<A>>
   boolean late;
 
   /** Requests in flight when this one started, itself included. Set once, before it starts. */
-  int underWay;
+  int inFlight;
 
   QueuedRequest(Request<A> request, Call call) {
     this.request = request;
     this.call = call;
     this.priority = Priority.of(request, call);
     this.client = QueuedCaller.clientOf(call.caller());
-    this.bytes = Bytes.of(request);
+    this.bytes = SizeEstimate.of(request);
   }
 
   /** The time until the last caller stops waiting. */
   long leftNanos(long nowNanos) {
-    return call.caller().isGone() ? 0 : QueuedCaller.leavesAtNanos(call) - nowNanos;
+    return call.caller().isGone() ? 0 : QueuedCaller.expiresAtNanos(call) - nowNanos;
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Request validation, concurrency limits and load shedding.
  *
- * <p>Start at {@link dev.weir.node.admission.DatabaseWork}. Only this package uses Netflix's
+ * <p>Start at {@link dev.weir.node.admission.AdmissionControl}. Only this package uses Netflix's
  * concurrency-limits. It has no threads or I/O; any thread may call.
  */
 @NullMarked

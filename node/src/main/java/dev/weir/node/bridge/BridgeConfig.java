@@ -14,7 +14,7 @@ import java.util.OptionalInt;
  * listen}. Remote site masters connect {@value #RELAY_OFFSET} ports above it. Failure detection
  * uses the port 100 above each of these.
  *
- * @param home this node's region; one of {@code regions}
+ * @param localRegion this node's region; one of {@code regions}
  * @param number the local region's number in message ids
  * @param listen this node's address, as listed in {@code regions}
  * @param regions all regions, including the local one
@@ -22,10 +22,10 @@ import java.util.OptionalInt;
  * @param failureTimeout the silence after which a peer is suspected
  */
 public record BridgeConfig(
-    Region home,
+    Region localRegion,
     int number,
     NodeAddress listen,
-    Map<Region, Peer> regions,
+    Map<Region, RegionMembers> regions,
     Optional<ClusterConfig.Tls> tls,
     Duration failureTimeout) {
 
@@ -47,25 +47,25 @@ public record BridgeConfig(
    * @param number its number in message ids, if configured
    * @param nodes the bridge addresses of some or all of its nodes
    */
-  public record Peer(OptionalInt number, List<NodeAddress> nodes) {
+  public record RegionMembers(OptionalInt number, List<NodeAddress> nodes) {
 
-    public Peer {
+    public RegionMembers {
       nodes = List.copyOf(nodes);
     }
   }
 
   public BridgeConfig {
     regions = Map.copyOf(regions);
-    if (!regions.containsKey(home)) {
+    if (!regions.containsKey(localRegion)) {
       throw new IllegalArgumentException(
-          "the node's own region %s is not one of %s".formatted(home, regions.keySet()));
+          "the node's own region %s is not one of %s".formatted(localRegion, regions.keySet()));
     }
   }
 
   /** The cluster of this region's nodes. */
   ClusterConfig regional() {
     return new ClusterConfig(
-        listen, new ClusterConfig.Discovery.Fixed(nodes(home)), tls, failureTimeout);
+        listen, new ClusterConfig.Discovery.Fixed(nodes(localRegion)), tls, failureTimeout);
   }
 
   /** The cluster of all regions' site masters. */
@@ -80,8 +80,8 @@ public record BridgeConfig(
   }
 
   private List<NodeAddress> nodes(Region region) {
-    Peer peer = regions.get(region);
-    return peer == null ? List.of() : peer.nodes();
+    RegionMembers entry = regions.get(region);
+    return entry == null ? List.of() : entry.nodes();
   }
 
   private static NodeAddress above(NodeAddress address) {

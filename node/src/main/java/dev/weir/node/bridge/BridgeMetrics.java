@@ -8,11 +8,11 @@ import java.util.function.Supplier;
 /** Counts what the bridge receives. */
 final class BridgeMetrics {
 
-  private final Counter heard;
+  private final Counter received;
   private final Counter malformed;
 
-  BridgeMetrics(MeterRegistry registry, Supplier<Neighbours> neighbours) {
-    this.heard =
+  BridgeMetrics(MeterRegistry registry, Supplier<RemoteRegionStatuses> remoteRegions) {
+    this.received =
         Counter.builder("weir.bridge.digests")
             .description("Digests of regions that arrived, this one's with them")
             .register(registry);
@@ -22,14 +22,14 @@ final class BridgeMetrics {
             .register(registry);
     Gauge.builder(
             "weir.bridge.fresh",
-            () -> neighbours.get().all().stream().filter(Neighbour::isFresh).count())
+            () -> remoteRegions.get().all().stream().filter(RemoteRegionStatus::isFresh).count())
         .description("Other regions that were heard of in the last three seconds")
         .strongReference(true)
         .register(registry);
   }
 
-  void heard() {
-    heard.increment();
+  void received() {
+    received.increment();
   }
 
   void malformed() {

@@ -26,7 +26,7 @@ final class ClockSamples {
    * @param theirSentMicros when the echo was sent, by the remote clock
    * @param nowMicros when it arrived, by the local clock
    */
-  void add(Echo echo, long theirSentMicros, long nowMicros) {
+  void add(ClockEcho echo, long theirSentMicros, long nowMicros) {
     long roundTripMicros = nowMicros - echo.sentMicros() - echo.heldMicros();
     if (roundTripMicros < 0) {
       // The local clock was set back in between.

@@ -6,7 +6,7 @@ package dev.weir.node.bridge;
  * @param detail text for operators, such as the breaker's state; cut to {@value #MAX_DETAIL}
  *     characters
  */
-public record DatabaseHealth(boolean well, String detail) {
+public record DatabaseHealth(boolean healthy, String detail) {
 
   /** The maximum length of {@code detail}. */
   public static final int MAX_DETAIL = 120;

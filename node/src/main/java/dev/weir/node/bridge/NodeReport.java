@@ -18,5 +18,5 @@ public record NodeReport(
     boolean ready,
     boolean draining,
     int owned,
-    Load load,
+    NodeLoad load,
     DatabaseHealth database) {}

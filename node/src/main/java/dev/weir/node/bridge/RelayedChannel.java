@@ -2,7 +2,7 @@ package dev.weir.node.bridge;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cluster.ClusterStack;
+import dev.weir.node.cluster.JGroupsStack;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.io.IOException;
@@ -51,11 +51,11 @@ final class RelayedChannel implements AutoCloseable {
   static RelayedChannel connect(BridgeConfig config, NodeId node, Consumer<byte[]> received)
       throws Exception {
     RELAY3 relay = relay(config);
-    JChannel channel = ClusterStack.channel(config.regional(), List.of(relay));
+    JChannel channel = JGroupsStack.channel(config.regional(), List.of(relay));
     try {
       channel.setName(node.name());
-      channel.setReceiver(new Messages(received));
-      channel.connect(CLUSTER + config.home());
+      channel.setReceiver(new BytesReceiver(received));
+      channel.connect(CLUSTER + config.localRegion());
       return new RelayedChannel(channel, relay);
     } catch (Exception e) {
       channel.close();
@@ -65,7 +65,7 @@ final class RelayedChannel implements AutoCloseable {
 
   private static RELAY3 relay(BridgeConfig config) {
     RELAY3 relay = new RELAY3();
-    relay.site(config.home().name());
+    relay.site(config.localRegion().name());
     relay.asyncRelayCreation(true);
     relay.delaySitesDown(false);
     for (Region region : config.regions().keySet()) {
@@ -74,12 +74,12 @@ final class RelayedChannel implements AutoCloseable {
           new RelayConfig.BridgeConfig(RELAY_CLUSTER) {
             @Override
             public JChannel createChannel() throws Exception {
-              return ClusterStack.channel(config.relay());
+              return JGroupsStack.channel(config.relay());
             }
           });
       relay.addSite(region.name(), site);
     }
-    relay.setRouteStatusListener(new Routes());
+    relay.setRouteStatusListener(new RouteLogger());
     return relay;
   }
 
@@ -114,7 +114,7 @@ final class RelayedChannel implements AutoCloseable {
    *
    * @throws Exception if the channel is closed or closing
    */
-  void sendHome(byte[] bytes) throws Exception {
+  void sendToLocalRegion(byte[] bytes) throws Exception {
     channel.send(message(bytes).setFlag(Message.Flag.NO_RELAY));
   }
 
@@ -123,7 +123,7 @@ final class RelayedChannel implements AutoCloseable {
    *
    * @throws Exception if the channel is closed or closing
    */
-  void sendEverywhere(byte[] bytes) throws Exception {
+  void sendToAllRegions(byte[] bytes) throws Exception {
     channel.send(message(bytes));
   }
 
@@ -138,7 +138,7 @@ final class RelayedChannel implements AutoCloseable {
   }
 
   /** Passes each message's bytes to a consumer. */
-  private record Messages(Consumer<byte[]> received) implements Receiver {
+  private record BytesReceiver(Consumer<byte[]> received) implements Receiver {
 
     @Override
     public void receive(Message message) {
@@ -157,7 +157,7 @@ final class RelayedChannel implements AutoCloseable {
   }
 
   /** Logs the regions that JGroups reports as up or down. */
-  private static final class Routes implements RouteStatusListener {
+  private static final class RouteLogger implements RouteStatusListener {
 
     @Override
     public void sitesUp(String... sites) {

@@ -13,8 +13,8 @@
  * is its site master and maintains the connection. The age of a region's latest digest decides its
  * state; JGroups' site events are only logged.
  *
- * <p>Start at {@link dev.weir.node.bridge.Bridge}. Its own thread sends; JGroups' threads receive.
- * No request waits for the bridge.
+ * <p>Start at {@link dev.weir.node.bridge.RegionBridge}. Its own thread sends; JGroups' threads
+ * receive. No request waits for the bridge.
  */
 @NullMarked
 package dev.weir.node.bridge;

@@ -13,7 +13,7 @@ public interface QueuedCaller extends Caller {
   Object client();
 
   /** When the last waiter gives up; no later than {@code deadlineNanos}. */
-  long leavesAtNanos(long deadlineNanos);
+  long expiresAtNanos(long deadlineNanos);
 
   /**
    * Whether a peer forwarded the request and will retry it on failure. On a flight's call, the
@@ -23,9 +23,9 @@ public interface QueuedCaller extends Caller {
     return call.forwarded();
   }
 
-  void waits();
+  void onQueued();
 
-  void begins(long nowNanos);
+  void onStarted(long nowNanos);
 
   /** {@link #client} for any kind of caller. */
   static Object clientOf(Caller caller) {
@@ -33,10 +33,10 @@ public interface QueuedCaller extends Caller {
   }
 
   /** When the last waiter of any kind of call gives up. */
-  static long leavesAtNanos(Call call) {
+  static long expiresAtNanos(Call call) {
     long deadlineNanos = call.deadline().atNanos();
     return call.caller() instanceof QueuedCaller queued
-        ? queued.leavesAtNanos(deadlineNanos)
+        ? queued.expiresAtNanos(deadlineNanos)
         : deadlineNanos;
   }
 
@@ -47,15 +47,15 @@ public interface QueuedCaller extends Caller {
         : call.forwarded();
   }
 
-  static void waits(Caller caller) {
+  static void onQueued(Caller caller) {
     if (caller instanceof QueuedCaller queued) {
-      queued.waits();
+      queued.onQueued();
     }
   }
 
-  static void begins(Caller caller, long nowNanos) {
+  static void onStarted(Caller caller, long nowNanos) {
     if (caller instanceof QueuedCaller queued) {
-      queued.begins(nowNanos);
+      queued.onStarted(nowNanos);
     }
   }
 }

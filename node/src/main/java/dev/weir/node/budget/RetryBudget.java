@@ -14,9 +14,9 @@ public final class RetryBudget {
 
   private static final int MAX_CREDIT = 1_000_000;
 
-  private final int most;
+  private final int maxBalance;
   private final AtomicInteger balance;
-  private final LongAdder tried = new LongAdder();
+  private final LongAdder deposit = new LongAdder();
   private final LongAdder spent = new LongAdder();
 
   /**
@@ -28,21 +28,21 @@ public final class RetryBudget {
     if (credit < 0 || credit > MAX_CREDIT) {
       throw new IllegalArgumentException("credit %d must be 0 to %d".formatted(credit, MAX_CREDIT));
     }
-    most = credit * COST;
-    balance = new AtomicInteger(most);
+    maxBalance = credit * COST;
+    balance = new AtomicInteger(maxBalance);
   }
 
   /** Records a first attempt. */
-  public void tried() {
-    tried.increment();
+  public void deposit() {
+    deposit.increment();
     int before = balance.get();
-    while (before < most && !balance.compareAndSet(before, before + 1)) {
+    while (before < maxBalance && !balance.compareAndSet(before, before + 1)) {
       before = balance.get();
     }
   }
 
   /** Pays for one retry; false if the budget is exhausted. */
-  public boolean spend() {
+  public boolean tryWithdraw() {
     boolean paid = balance.getAndUpdate(before -> before >= COST ? before - COST : before) >= COST;
     if (paid) {
       spent.increment();
@@ -52,7 +52,7 @@ public final class RetryBudget {
 
   /** Total first attempts. */
   public long firstTries() {
-    return tried.sum();
+    return deposit.sum();
   }
 
   /** Total retries. */

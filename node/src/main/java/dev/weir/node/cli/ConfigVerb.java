@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.messages.WeirException;
 import dev.weir.node.ConfigWarnings;
 import dev.weir.node.NodeConfig;
-import dev.weir.node.NodeKeys;
+import dev.weir.node.NodeConfigKeys;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;
 import dev.weir.node.config.Example;
@@ -43,9 +43,9 @@ final class ConfigVerb implements Verb {
     @Override
     public int run(Shell shell) {
       if (shell.output().isJson()) {
-        shell.output().json(Map.of("keys", Example.values(NodeKeys.all())));
+        shell.output().json(Map.of("keys", Example.values(NodeConfigKeys.all())));
       }
-      Example.lines(NodeKeys.all()).forEach(shell.output()::line);
+      Example.lines(NodeConfigKeys.all()).forEach(shell.output()::line);
       return ExitStatus.OK;
     }
   }

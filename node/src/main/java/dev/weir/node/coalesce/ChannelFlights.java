@@ -26,65 +26,68 @@ import org.jspecify.annotations.Nullable;
 final class ChannelFlights {
 
   /** Identifies interchangeable flights. Cross-region reads get separate flights. */
-  private record Kind(Request<?> request, boolean abroad) {
+  private record FlightKey(Request<?> request, boolean crossRegion) {
 
-    static Kind of(Flight<?> flight) {
-      return new Kind(flight.request, flight.abroad);
+    static FlightKey of(Flight<?> flight) {
+      return new FlightKey(flight.request, flight.crossRegion);
     }
   }
 
-  private final Witness witness;
+  private final ObservedTokens observed;
   private final FlightSettings settings;
   private final FlightEvents events;
 
   /** The newest flight for each key. Older ones are linked from it. */
-  private final Map<Kind, Flight<?>> latest = new LinkedHashMap<>();
+  private final Map<FlightKey, Flight<?>> latest = new LinkedHashMap<>();
 
-  private final Gatherings gatherings;
+  private final TailReadBatches tailBatches;
 
   /** For flights served by this node. */
-  private final Places here;
+  private final FlightSlots localSlots;
 
   /** For flights forwarded to a peer. Separate, because they may wait for a local slot there. */
-  private final Places elsewhere;
+  private final FlightSlots forwardedSlots;
 
   /** Orders flights and batches, so that none waits for a later one. */
-  private long turns;
+  private long lastSequence;
 
   private int waiters;
 
   ChannelFlights(int region, FlightSettings settings, FlightEvents events) {
-    this.witness = new Witness(region);
+    this.observed = new ObservedTokens(region);
     this.settings = settings;
     this.events = events;
-    this.gatherings = new Gatherings(settings);
-    this.here = new Places(settings);
-    this.elsewhere = new Places(settings);
+    this.tailBatches = new TailReadBatches(settings);
+    this.localSlots = new FlightSlots(settings);
+    this.forwardedSlots = new FlightSlots(settings);
   }
 
   /** Flights that have waiters. */
   int size() {
-    return inTheAir().size();
+    return running().size();
   }
 
   /** The largest number of reads that joined one running flight. */
   int fullest() {
-    return inTheAir().stream().mapToInt(Flight::boarded).max().orElse(0);
+    return running().stream().mapToInt(Flight::joined).max().orElse(0);
   }
 
   boolean isIdle() {
-    return latest.isEmpty() && gatherings.isEmpty() && here.isIdle() && elsewhere.isIdle();
+    return latest.isEmpty()
+        && tailBatches.isEmpty()
+        && localSlots.isIdle()
+        && forwardedSlots.isIdle();
   }
 
   /** Records a token that all later flights may claim. */
   void witness(Token token) {
-    witness.add(token);
+    observed.add(token);
   }
 
   /** Seals all running flights after a write, and returns how many were newly sealed. */
   int seal() {
     int sealed = 0;
-    for (Flight<?> flight : inTheAir()) {
+    for (Flight<?> flight : running()) {
       if (flight.seal()) {
         sealed++;
       }
@@ -92,44 +95,44 @@ final class ChannelFlights {
     return sealed;
   }
 
-  <A extends Answer> Boarding<A> board(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
+  <A extends Answer> JoinResult<A> joinOrLead(
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
     if (waiters >= settings.waitersPerChannel()) {
-      return new Boarding.Refused<>(
+      return new JoinResult.Refused<>(
           "%d reads of the channel wait, as many as this node lets wait".formatted(waiters));
     }
-    if (join(waiter, request, call, now) || gatherBehindOthers(waiter, request, call, now)) {
-      return Boarding.Joined.joined();
+    if (join(waiter, request, call, now) || batchBehindTailReads(waiter, request, call, now)) {
+      return JoinResult.Joined.joined();
     }
-    if (places(now.here()).areLeft()) {
-      return new Boarding.Leads<>(lead(waiter, request, call, now));
+    if (places(now.here()).hasFree()) {
+      return new JoinResult.Leads<>(lead(waiter, request, call, now));
     }
-    return awaitPlace(waiter, request, call, now)
-        ? Boarding.Joined.joined()
-        : new Boarding.Alone<>(witness.claims(call, now.abroad()));
+    return awaitSlot(waiter, request, call, now)
+        ? JoinResult.Joined.joined()
+        : new JoinResult.Alone<>(observed.claims(call, now.crossRegion()));
   }
 
   /** Queues a read for a slot, unless it would add too many distinct requests. */
-  private <A extends Answer> boolean awaitPlace(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
-    Places places = places(now.here());
+  private <A extends Answer> boolean awaitSlot(
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+    FlightSlots slots = places(now.here());
     boolean mayBeFirst =
-        latest.containsKey(new Kind(request, now.abroad()))
-            || latest.size() + places.wanted() < settings.flightsPerChannel();
-    boolean waits = places.await(waiter, request, call, now, mayBeFirst);
+        latest.containsKey(new FlightKey(request, now.crossRegion()))
+            || latest.size() + slots.wanted() < settings.flightsPerChannel();
+    boolean waits = slots.await(waiter, request, call, now, mayBeFirst);
     waiters += waits ? 1 : 0;
     return waits;
   }
 
-  private Places places(boolean isHere) {
-    return isHere ? here : elsewhere;
+  private FlightSlots places(boolean isHere) {
+    return isHere ? localSlots : forwardedSlots;
   }
 
   private <A extends Answer> boolean join(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
-    Flight<A> same = flightOf(new Kind(request, now.abroad()));
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+    Flight<A> same = flightOf(new FlightKey(request, now.crossRegion()));
     if (same != null) {
-      Optional<Refusal> refusal = refusal(same, call, now);
+      Optional<JoinRefusal> refusal = refusal(same, call, now);
       if (refusal.isEmpty()) {
         admit(waiter, same, Role.FOLLOWED, now);
         return true;
@@ -143,13 +146,13 @@ final class ChannelFlights {
 
   @SuppressWarnings("unchecked") // The flight of a History request yields a Page.
   private <A extends Answer> boolean joinLarger(
-      Waiter<A> waiter, Request<A> request, History wanted, Call call, Moment now) {
+      Waiter<A> waiter, Request<A> request, History wanted, Call call, JoinContext now) {
     Flight<A> found = null;
     for (Flight<?> flight : latest.values()) {
       if (flight.request instanceof History larger
-          && flight.abroad == now.abroad()
-          && Overlap.mayHold(larger, wanted)
-          && !gatherings.endsTooEarly(larger, wanted)
+          && flight.crossRegion == now.crossRegion()
+          && PageOverlap.mayHold(larger, wanted)
+          && !tailBatches.endsTooEarly(larger, wanted)
           && refusal(flight, call, now).isEmpty()) {
         found = (Flight<A>) flight;
       }
@@ -166,28 +169,29 @@ final class ChannelFlights {
   /**
    * Batches a tail read that no running flight can serve, until the running tail reads complete.
    */
-  private <A extends Answer> boolean gatherBehindOthers(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
+  private <A extends Answer> boolean batchBehindTailReads(
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
     return now.shares()
         && request instanceof History wanted
-        && Followers.placeOf(wanted).isPresent()
-        && gatherings.waitFor(latest.values(), now, turns)
-        && gather(waiter, wanted, call, now);
+        && TailReads.cursorOf(wanted).isPresent()
+        && tailBatches.mustWaitFor(latest.values(), now, lastSequence)
+        && joinTailBatch(waiter, wanted, call, now);
   }
 
   /** Adds a tail read to the next batch, unless it is more than a page behind. */
   @SuppressWarnings("unchecked") // A History request yields a Page.
-  <A extends Answer> boolean gather(Waiter<A> waiter, History wanted, Call call, Moment now) {
-    if (gatherings.isFarBack(wanted)) {
+  <A extends Answer> boolean joinTailBatch(
+      Waiter<A> waiter, History wanted, Call call, JoinContext now) {
+    if (tailBatches.isFarBack(wanted)) {
       return false;
     }
-    Gathering gathering = gatherings.open(wanted, now, ++turns);
-    if (gathering.here != now.here()) {
+    TailReadBatch batch = tailBatches.open(wanted, now, ++lastSequence);
+    if (batch.here != now.here()) {
       return false;
     }
-    waiter.role = gathering.size() == 0 ? Role.LED : Role.SHARED;
+    waiter.role = batch.size() == 0 ? Role.LED : Role.SHARED;
     waiter.joinedNanos = now.nanos();
-    gathering.add((Waiter<Page>) waiter, wanted, call);
+    batch.add((Waiter<Page>) waiter, wanted, call);
     waiters++;
     return true;
   }
@@ -196,113 +200,117 @@ final class ChannelFlights {
    * Creates flights for tail batches whose predecessors have completed, and for batches that get a
    * slot.
    */
-  List<Flight<?>> takeOff(long nowNanos) {
-    List<Flight<?>> leaving = new ArrayList<>(0);
-    for (Gathering ready : gatherings.list()) {
-      Moment now = ready.departure(nowNanos);
-      if (!gatherings.waitFor(latest.values(), now, ready.turn)) {
-        gatherings.remove(ready);
+  List<Flight<?>> startBatches(long nowNanos) {
+    List<Flight<?>> started = new ArrayList<>(0);
+    for (TailReadBatch ready : tailBatches.list()) {
+      JoinContext now = ready.startContext(nowNanos);
+      if (!tailBatches.mustWaitFor(latest.values(), now, ready.sequence)) {
+        tailBatches.remove(ready);
         if (ready.size() > 0) {
-          Flight<Page> flight = takeOff(ready, now);
-          flight.turn = ready.turn;
-          leaving.add(flight);
+          Flight<Page> flight = startBatches(ready, now);
+          flight.sequence = ready.sequence;
+          started.add(flight);
         }
       }
     }
-    for (Places places : List.of(here, elsewhere)) {
-      for (Group<?> ready : places.leave(nowNanos)) {
-        leaving.add(takeOff(ready, ready.departure(nowNanos)));
+    for (FlightSlots slots : List.of(localSlots, forwardedSlots)) {
+      for (WaiterBatch<?> ready : slots.pollReady(nowNanos)) {
+        started.add(startBatches(ready, ready.startContext(nowNanos)));
       }
     }
-    return leaving;
+    return started;
   }
 
-  private <A extends Answer> Flight<A> takeOff(Group<A> ready, Moment now) {
-    Tokens claims = witness.claims(ready.tokens(), ready.abroad);
+  private <A extends Answer> Flight<A> startBatches(WaiterBatch<A> ready, JoinContext now) {
+    Tokens claims = observed.claims(ready.tokens(), ready.crossRegion);
     Flight<A> flight = new Flight<>(ready.request(), ready.level(), claims, now);
     register(flight);
-    flight.board(ready.waiters());
+    flight.add(ready.waiters());
     return flight;
   }
 
   /** Creates at most one hedge for each slow flight, as far as the budget allows. */
-  List<Flight<?>> second(long nowNanos, RetryBudget budget) {
+  List<Flight<?>> hedge(long nowNanos, RetryBudget budget) {
     List<Flight<?>> slow = new ArrayList<>(0);
     for (Flight<?> flight : latest.values()) {
       boolean isSlow = flight.isSlow(nowNanos, settings.joinCutOff());
-      if (isSlow && flight.mayHaveSecond() && budget.spend()) {
+      if (isSlow && flight.mayBeHedged() && budget.tryWithdraw()) {
         slow.add(flight);
       }
     }
-    List<Flight<?>> seconds = new ArrayList<>(slow.size());
-    slow.forEach(flight -> seconds.add(secondOf(flight, nowNanos)));
-    return seconds;
+    List<Flight<?>> hedges = new ArrayList<>(slow.size());
+    slow.forEach(flight -> hedges.add(hedgeOf(flight, nowNanos)));
+    return hedges;
   }
 
-  private <A extends Answer> Flight<A> secondOf(Flight<A> slow, long nowNanos) {
-    Moment now = slow.again(nowNanos);
+  private <A extends Answer> Flight<A> hedgeOf(Flight<A> slow, long nowNanos) {
+    JoinContext now = slow.hedgeContext(nowNanos);
     Tokens claims =
-        slow.level == ReadLevel.EVENTUAL ? Tokens.NONE : witness.claims(slow.claims, slow.abroad);
-    Flight<A> second = new Flight<>(slow.request, slow.level, claims, now);
-    register(second);
+        slow.level == ReadLevel.EVENTUAL
+            ? Tokens.NONE
+            : observed.claims(slow.claims, slow.crossRegion);
+    Flight<A> hedge = new Flight<>(slow.request, slow.level, claims, now);
+    register(hedge);
     events.hedged();
-    return second;
+    return hedge;
   }
 
   /** Records that one page cannot reach from before this id to the newest message. */
-  void learn(MessageId place) {
-    gatherings.learn(place);
+  void markTooFarBack(MessageId place) {
+    tailBatches.markTooFarBack(place);
   }
 
-  private Optional<Refusal> refusal(Flight<?> flight, Call call, Moment now) {
+  private Optional<JoinRefusal> refusal(Flight<?> flight, Call call, JoinContext now) {
     if (now.here() && !flight.here) {
-      return Optional.of(Refusal.ELSEWHERE);
+      return Optional.of(JoinRefusal.ELSEWHERE);
     }
     if (flight.isSlow(now.nanos(), settings.joinCutOff())) {
-      return Optional.of(Refusal.TOO_OLD);
+      return Optional.of(JoinRefusal.TOO_OLD);
     }
-    if (flight.boarded() >= settings.waitersPerFlight()) {
-      return Optional.of(Refusal.FULL);
+    if (flight.joined() >= settings.waitersPerFlight()) {
+      return Optional.of(JoinRefusal.FULL);
     }
     if (call.level() == ReadLevel.EVENTUAL) {
       return Optional.empty();
     }
     if (flight.level.compareTo(call.level()) < 0) {
-      return Optional.of(Refusal.WEAKER);
+      return Optional.of(JoinRefusal.WEAKER);
     }
     if (flight.isSealed()) {
-      return Optional.of(Refusal.SEALED);
+      return Optional.of(JoinRefusal.SEALED);
     }
     return flight.claims.covers(call.tokens())
         ? Optional.empty()
-        : Optional.of(Refusal.NOT_COVERED);
+        : Optional.of(JoinRefusal.NOT_COVERED);
   }
 
   /** Creates a flight. An older flight of the same request keeps running. */
   private <A extends Answer> Flight<A> lead(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
-    Flight<A> flight = new Flight<>(request, call.level(), witness.claims(call, now.abroad()), now);
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+    Flight<A> flight =
+        new Flight<>(request, call.level(), observed.claims(call, now.crossRegion()), now);
     register(flight);
     admit(waiter, flight, Role.LED, now);
     return flight;
   }
 
   private <A extends Answer> void register(Flight<A> flight) {
-    flight.turn = ++turns;
-    places(flight.here).take();
-    Kind kind = Kind.of(flight);
-    Flight<A> slower = flightOf(kind);
+    flight.sequence = ++lastSequence;
+    places(flight.here).acquire();
+    FlightKey key = FlightKey.of(flight);
+    Flight<A> slower = flightOf(key);
     if (slower != null) {
-      flight.follow(slower);
-      latest.remove(kind);
+      flight.supersede(slower);
+      latest.remove(key);
     }
-    latest.put(kind, flight);
+    latest.put(key, flight);
   }
 
-  private <A extends Answer> void admit(Waiter<A> waiter, Flight<A> flight, Role role, Moment now) {
+  private <A extends Answer> void admit(
+      Waiter<A> waiter, Flight<A> flight, Role role, JoinContext now) {
     waiter.role = role;
     waiter.joinedNanos = now.nanos();
-    flight.board(waiter);
+    flight.add(waiter);
     waiters++;
   }
 
@@ -310,34 +318,34 @@ final class ChannelFlights {
    * Ends a successful flight. Returns its waiters and those of older flights that it can replace.
    */
   <A extends Answer> List<Waiter<A>> succeed(Flight<A> flight) {
-    places(flight.here).giveBack();
+    places(flight.here).release();
     if (flight.isEnded()) {
       return List.of();
     }
-    List<Waiter<A>> told = new ArrayList<>();
-    Flight<A> elder = flight.elder();
-    while (elder != null) {
-      Flight<A> next = elder.elder();
-      if (flight.replaces(elder)) {
-        told.addAll(end(elder));
+    List<Waiter<A>> completed = new ArrayList<>();
+    Flight<A> older = flight.older();
+    while (older != null) {
+      Flight<A> next = older.older();
+      if (flight.replaces(older)) {
+        completed.addAll(end(older));
       }
-      elder = next;
+      older = next;
     }
-    told.addAll(end(flight));
-    waiters -= told.size();
-    return told;
+    completed.addAll(end(flight));
+    waiters -= completed.size();
+    return completed;
   }
 
   /** Ends a failed flight. Returns its waiters, unless a newer flight adopts them. */
   <A extends Answer> List<Waiter<A>> fail(Flight<A> flight) {
-    places(flight.here).giveBack();
+    places(flight.here).release();
     if (flight.isEnded()) {
       return List.of();
     }
-    Flight<A> younger = flight.younger();
+    Flight<A> newer = flight.newer();
     List<Waiter<A>> left = end(flight);
-    if (younger != null && younger.replaces(flight)) {
-      younger.takeAlong(left);
+    if (newer != null && newer.replaces(flight)) {
+      newer.adopt(left);
       return List.of();
     }
     waiters -= left.size();
@@ -345,26 +353,26 @@ final class ChannelFlights {
   }
 
   /** Removes expired waiters and abandons flights that have none left. */
-  void takeOver(long nowNanos, List<Waiter<?>> over) {
-    int before = over.size();
-    for (Flight<?> flight : inTheAir()) {
-      flight.takeOver(nowNanos, over);
-      if (flight.isOfNoUse()) {
+  void expireWaiters(long nowNanos, List<Waiter<?>> expired) {
+    int before = expired.size();
+    for (Flight<?> flight : running()) {
+      flight.expireWaiters(nowNanos, expired);
+      if (flight.isUnwanted()) {
         end(flight);
         flight.abandon();
         events.abandoned();
       }
     }
-    gatherings.takeOver(nowNanos, over);
-    here.takeOver(nowNanos, over);
-    elsewhere.takeOver(nowNanos, over);
-    waiters -= over.size() - before;
+    tailBatches.expireWaiters(nowNanos, expired);
+    localSlots.expireWaiters(nowNanos, expired);
+    forwardedSlots.expireWaiters(nowNanos, expired);
+    waiters -= expired.size() - before;
   }
 
-  private List<Flight<?>> inTheAir() {
+  private List<Flight<?>> running() {
     List<Flight<?>> all = new ArrayList<>();
     for (Flight<?> first : latest.values()) {
-      for (Flight<?> flight = first; flight != null; flight = flight.elder()) {
+      for (Flight<?> flight = first; flight != null; flight = flight.older()) {
         all.add(flight);
       }
     }
@@ -372,20 +380,20 @@ final class ChannelFlights {
   }
 
   private <A extends Answer> List<Waiter<A>> end(Flight<A> flight) {
-    Kind kind = Kind.of(flight);
-    if (latest.get(kind) == flight) {
-      Flight<A> elder = flight.elder();
-      if (elder == null) {
-        latest.remove(kind);
+    FlightKey key = FlightKey.of(flight);
+    if (latest.get(key) == flight) {
+      Flight<A> older = flight.older();
+      if (older == null) {
+        latest.remove(key);
       } else {
-        latest.put(kind, elder);
+        latest.put(key, older);
       }
     }
     return flight.end();
   }
 
   @SuppressWarnings("unchecked") // Equal requests have the same answer type.
-  private <A extends Answer> @Nullable Flight<A> flightOf(Kind kind) {
-    return (Flight<A>) latest.get(kind);
+  private <A extends Answer> @Nullable Flight<A> flightOf(FlightKey key) {
+    return (Flight<A>) latest.get(key);
   }
 }

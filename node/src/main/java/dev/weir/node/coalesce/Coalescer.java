@@ -44,39 +44,39 @@ import org.jspecify.annotations.Nullable;
 public final class Coalescer implements Room {
 
   /** Waiters expire earlier, by their own deadlines. */
-  private static final Duration LIFE = Deadline.MAX;
+  private static final Duration FLIGHT_TIMEOUT = Deadline.MAX;
 
   private static final Role[] ROLES = Role.values();
   private static final Duration BACK_OFF = Duration.ofMillis(100);
 
   private final Room next;
   private final int region;
-  private final Whereabouts whereabouts;
-  private final Airspace airspace;
+  private final OwnershipView ownership;
+  private final FlightTable table;
   private final Ticker ticker;
   private final FlightEvents events;
-  private final RetryBudget seconds;
+  private final RetryBudget hedgeBudget;
 
   /**
    * Creates the stage.
    *
    * @param region the local region's number
-   * @param seconds pays for hedges. Only forwarded flights deposit here; local ones deposit in the
-   *     failover stage
+   * @param hedgeBudget pays for hedges. Only forwarded flights deposit here; local ones deposit in
+   *     the failover stage
    */
   public Coalescer(
       Room next,
       int region,
-      Whereabouts whereabouts,
+      OwnershipView ownership,
       FlightSettings settings,
-      RetryBudget seconds,
+      RetryBudget hedgeBudget,
       Ticker ticker,
       FlightEvents events) {
     this.next = next;
     this.region = region;
-    this.whereabouts = whereabouts;
-    this.airspace = new Airspace(region, settings, events);
-    this.seconds = seconds;
+    this.ownership = ownership;
+    this.table = new FlightTable(region, settings, events);
+    this.hedgeBudget = hedgeBudget;
     this.ticker = ticker;
     this.events = events;
   }
@@ -89,17 +89,17 @@ public final class Coalescer implements Room {
     }
     if (!(request instanceof History || request instanceof Get)) {
       return next.pass(request, call)
-          .whenComplete((served, failure) -> written(channel.get(), served));
+          .whenComplete((served, failure) -> sealAfterWrite(channel.get(), served));
     }
     if (call.level() == ReadLevel.STRONG) {
-      return alone(request, channel.get(), call);
+      return readAlone(request, channel.get(), call);
     }
-    return board(new Waiter<>(call), request, call, now(channel.get(), call, true));
+    return coalesce(new Waiter<>(call), request, call, now(channel.get(), call, true));
   }
 
   /** Flights that have waiters. */
   public int flights() {
-    return airspace.flights();
+    return table.flights();
   }
 
   /**
@@ -107,32 +107,32 @@ public final class Coalescer implements Room {
    * rarely.
    */
   public int fullest() {
-    return airspace.fullest();
+    return table.fullest();
   }
 
   /** Reads that wait for a flight. */
   public int waiters() {
-    return airspace.waiters();
+    return table.waiters();
   }
 
   /** Channels whose observed tokens are remembered. */
   int channels() {
-    return airspace.channels();
+    return table.channels();
   }
 
   /**
    * Expires waiters, abandons flights without waiters, and starts due batches and hedges. Call it
    * every few milliseconds. Does not block.
    */
-  public void takeOver() {
-    if (airspace.isQuiet()) {
+  public void expireWaiters() {
+    if (table.isIdle()) {
       return;
     }
-    List<Waiter<?>> over = new ArrayList<>();
+    List<Waiter<?>> expired = new ArrayList<>();
     long now = ticker.nanos();
-    airspace.takeOver(now, over);
-    airspace.takeOff(now, seconds).forEach(this::depart);
-    for (Waiter<?> waiter : over) {
+    table.expireWaiters(now, expired);
+    table.startBatches(now, hedgeBudget).forEach(this::startFlight);
+    for (Waiter<?> waiter : expired) {
       count(waiter.role, 1);
       waiter.completeExceptionally(
           new WeirException(
@@ -154,46 +154,47 @@ public final class Coalescer implements Room {
   }
 
   /** Runs a read outside any flight. Its token is still observed. */
-  private <A extends Answer> CompletionStage<Served<A>> alone(
+  private <A extends Answer> CompletionStage<Served<A>> readAlone(
       Request<A> request, ChannelId channel, Call call) {
     return next.pass(request, call)
         .whenComplete((served, failure) -> {
           count(Role.ALONE, 1);
           if (served != null) {
-            ownToken(served).ifPresent(token -> airspace.witness(channel, token));
+            ownToken(served).ifPresent(token -> table.observe(channel, token));
           }
         });
   }
 
-  private void written(ChannelId channel, @Nullable Served<?> served) {
-    events.sealed(airspace.seal(channel, served == null ? Optional.empty() : ownToken(served)));
+  private void sealAfterWrite(ChannelId channel, @Nullable Served<?> served) {
+    events.sealed(table.seal(channel, served == null ? Optional.empty() : ownToken(served)));
   }
 
-  private Moment now(ChannelId channel, Call call, boolean shares) {
-    boolean here = call.forwarded() || whereabouts.isHere(channel);
-    return new Moment(ticker.nanos(), here, shares, hasSeenOtherRegions(call), call.regional());
+  private JoinContext now(ChannelId channel, Call call, boolean shares) {
+    boolean here = call.forwarded() || ownership.isHere(channel);
+    return new JoinContext(
+        ticker.nanos(), here, shares, hasSeenOtherRegions(call), call.regional());
   }
 
-  private <A extends Answer> CompletionStage<Served<A>> board(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
+  private <A extends Answer> CompletionStage<Served<A>> coalesce(
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
     ChannelId channel = channelOf(request);
-    return switch (airspace.board(channel, waiter, request, call, now)) {
-      case Boarding.Joined<A> _ -> waiter;
-      case Boarding.Leads<A>(Flight<A> flight) -> {
-        depart(flight);
+    return switch (table.joinOrLead(channel, waiter, request, call, now)) {
+      case JoinResult.Joined<A> _ -> waiter;
+      case JoinResult.Leads<A>(Flight<A> flight) -> {
+        startFlight(flight);
         yield waiter;
       }
-      case Boarding.Alone<A>(Tokens claims) -> alone(request, channel, call.after(claims));
-      case Boarding.Refused<A>(String why) ->
+      case JoinResult.Alone<A>(Tokens claims) -> readAlone(request, channel, call.after(claims));
+      case JoinResult.Refused<A>(String why) ->
           CompletableFuture.failedStage(new WeirException(ErrorCode.OVERLOADED, why, BACK_OFF));
     };
   }
 
-  private <A extends Answer> void depart(Flight<A> flight) {
+  private <A extends Answer> void startFlight(Flight<A> flight) {
     if (!flight.here) {
-      seconds.tried();
+      hedgeBudget.deposit();
     }
-    Deadline deadline = Deadline.in(LIFE, ticker);
+    Deadline deadline = Deadline.in(FLIGHT_TIMEOUT, ticker);
     Call call =
         new Call(
             deadline,
@@ -208,30 +209,33 @@ public final class Coalescer implements Room {
         next.pass(flight.request, call)
             .whenComplete((served, failure) -> {
               if (served != null) {
-                landed(flight, served);
+                succeeded(flight, served);
               } else {
                 failed(flight, WeirException.of(failure));
               }
-              airspace.takeOff(channelOf(flight.request), ticker.nanos()).forEach(this::depart);
+              table
+                  .startBatches(channelOf(flight.request), ticker.nanos())
+                  .forEach(this::startFlight);
             });
   }
 
-  private <A extends Answer> void landed(Flight<A> flight, Served<A> served) {
-    List<Waiter<A>> told = airspace.succeed(channelOf(flight.request), flight, ownToken(served));
-    if (told.isEmpty()) {
+  private <A extends Answer> void succeeded(Flight<A> flight, Served<A> served) {
+    List<Waiter<A>> completed = table.succeed(channelOf(flight.request), flight, ownToken(served));
+    if (completed.isEmpty()) {
       return;
     }
-    count(told);
-    List<Waiter<A>> unserved = new Landing<>(flight, served, whereabouts, told.size()).tell(told);
+    count(completed);
+    List<Waiter<A>> unserved =
+        new FlightCompletion<>(flight, served, ownership, completed.size()).distribute(completed);
     if (!unserved.isEmpty()) {
-      again(unserved, flight, served);
+      rejoin(unserved, flight, served);
     }
   }
 
   private <A extends Answer> void failed(Flight<A> flight, WeirException failure) {
-    List<Waiter<A>> told = airspace.fail(channelOf(flight.request), flight);
-    count(told);
-    for (Waiter<A> waiter : told) {
+    List<Waiter<A>> completed = table.fail(channelOf(flight.request), flight);
+    count(completed);
+    for (Waiter<A> waiter : completed) {
       waiter.completeExceptionally(failure);
     }
   }
@@ -241,23 +245,23 @@ public final class Coalescer implements Room {
    * next batch, which reads backwards from the newest message. If it did not reach back far enough,
    * each runs its own request.
    */
-  private <A extends Answer> void again(
+  private <A extends Answer> void rejoin(
       List<Waiter<A>> unserved, Flight<A> flight, Served<A> served) {
     ChannelId channel = channelOf(flight.request);
     boolean tooFarBack =
         flight.request instanceof History asked && asked.slice() instanceof Slice.Since;
     if (tooFarBack && served.answer() instanceof Page page && !page.messages().isEmpty()) {
-      airspace.learn(channel, page.messages().getLast().id());
+      table.markTooFarBack(channel, page.messages().getLast().id());
     }
     for (Waiter<A> waiter : unserved) {
       Request<A> request = Objects.requireNonNull(waiter.request);
       Call call = Objects.requireNonNull(waiter.call);
-      Moment now = now(channel, call, !tooFarBack);
-      boolean gathers =
+      JoinContext now = now(channel, call, !tooFarBack);
+      boolean batched =
           !tooFarBack
               && request instanceof History wanted
-              && airspace.gather(channel, waiter, wanted, call, now);
-      if (!gathers) {
+              && table.joinTailBatch(channel, waiter, wanted, call, now);
+      if (!batched) {
         waiter.request = null;
         waiter.call = null;
         joinByItself(waiter, request, call, now);
@@ -266,8 +270,8 @@ public final class Coalescer implements Room {
   }
 
   private <A extends Answer> void joinByItself(
-      Waiter<A> waiter, Request<A> request, Call call, Moment now) {
-    CompletionStage<Served<A>> stage = board(waiter, request, call, now.alone());
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+    CompletionStage<Served<A>> stage = coalesce(waiter, request, call, now.alone());
     if (!stage.equals(waiter)) {
       var _ =
           stage.whenComplete((served, failure) -> {
@@ -288,9 +292,9 @@ public final class Coalescer implements Room {
     return served.receipt().token().filter(token -> token.region() == region);
   }
 
-  private <A extends Answer> void count(List<Waiter<A>> told) {
+  private <A extends Answer> void count(List<Waiter<A>> completed) {
     int[] byRole = new int[ROLES.length];
-    for (Waiter<A> waiter : told) {
+    for (Waiter<A> waiter : completed) {
       byRole[waiter.role.ordinal()]++;
     }
     for (Role role : ROLES) {

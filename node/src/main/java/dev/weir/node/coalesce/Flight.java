@@ -30,20 +30,20 @@ final class Flight<A extends Answer> implements QueuedCaller {
   final boolean here;
 
   /** Whether its claims include a remote region's tokens. */
-  final boolean abroad;
+  final boolean crossRegion;
 
   /** Whether a remote region sent the read that leads it. */
   final boolean regional;
 
-  final long bornNanos;
+  final long createdNanos;
 
   /**
    * Its order among the channel's flights and batches. A batch passes its number on to its flight.
    */
-  long turn;
+  long sequence;
 
   private List<Waiter<A>> waiters = new ArrayList<>(1);
-  private int boarded;
+  private int joined;
   private boolean sealed;
   private boolean ended;
   private volatile boolean gone;
@@ -63,87 +63,87 @@ final class Flight<A extends Answer> implements QueuedCaller {
   private volatile long begunNanos;
 
   /** An older flight of the same request, whose waiters this one may serve by finishing first. */
-  private @Nullable Flight<A> elder;
+  private @Nullable Flight<A> older;
 
-  private @Nullable Flight<A> younger;
+  private @Nullable Flight<A> newer;
 
-  Flight(Request<A> request, ReadLevel level, Tokens claims, Moment born) {
+  Flight(Request<A> request, ReadLevel level, Tokens claims, JoinContext context) {
     this.request = request;
     this.level = level;
     this.claims = claims;
-    this.here = born.here();
-    this.abroad = born.abroad();
-    this.regional = born.regional();
-    this.bornNanos = born.nanos();
-    this.begunNanos = bornNanos;
-    this.leavesAtNanos = bornNanos;
+    this.here = context.here();
+    this.crossRegion = context.crossRegion();
+    this.regional = context.regional();
+    this.createdNanos = context.nanos();
+    this.begunNanos = createdNanos;
+    this.leavesAtNanos = createdNanos;
   }
 
-  Moment again(long nowNanos) {
-    return new Moment(nowNanos, here, true, abroad, regional);
+  JoinContext hedgeContext(long nowNanos) {
+    return new JoinContext(nowNanos, here, true, crossRegion, regional);
   }
 
   /** Links this flight in front of a running flight of the same request. */
-  void follow(Flight<A> slower) {
-    elder = slower;
-    slower.younger = this;
+  void supersede(Flight<A> slower) {
+    older = slower;
+    slower.newer = this;
     client = slower.client;
     forwarded = slower.forwarded;
-    staysUntil(slower.leavesAtNanos);
+    extendDeadline(slower.leavesAtNanos);
   }
 
-  @Nullable Flight<A> elder() {
-    return elder;
+  @Nullable Flight<A> older() {
+    return older;
   }
 
-  @Nullable Flight<A> younger() {
-    return younger;
+  @Nullable Flight<A> newer() {
+    return newer;
   }
 
-  private void staysUntil(long deadlineNanos) {
+  private void extendDeadline(long deadlineNanos) {
     if (deadlineNanos - leavesAtNanos > 0) {
       leavesAtNanos = deadlineNanos;
     }
   }
 
-  void board(Waiter<A> waiter) {
-    if (boarded == 0) {
+  void add(Waiter<A> waiter) {
+    if (joined == 0) {
       client = QueuedCaller.clientOf(waiter.caller);
     }
-    staysUntil(waiter.deadlineNanos);
+    extendDeadline(waiter.deadlineNanos);
     if (!waiter.forwarded) {
       forwarded = false;
     }
     waiters.add(waiter);
-    boarded++;
+    joined++;
   }
 
-  void board(List<Waiter<A>> gathered) {
-    gathered.forEach(this::board);
+  void add(List<Waiter<A>> batch) {
+    batch.forEach(this::add);
   }
 
   /** Takes over the waiters of a failed flight. */
-  void takeAlong(List<Waiter<A>> stranded) {
-    stranded.forEach(waiter -> staysUntil(waiter.deadlineNanos));
-    waiters.addAll(stranded);
+  void adopt(List<Waiter<A>> orphans) {
+    orphans.forEach(waiter -> extendDeadline(waiter.deadlineNanos));
+    waiters.addAll(orphans);
   }
 
   /** How many reads have joined in total, excluding adopted ones. */
-  int boarded() {
-    return boarded;
+  int joined() {
+    return joined;
   }
 
   /** Whether it has waiters and no older flight of the same request is running. */
-  boolean mayHaveSecond() {
-    return !waiters.isEmpty() && elder == null;
+  boolean mayBeHedged() {
+    return !waiters.isEmpty() && older == null;
   }
 
   /** Whether neither this flight nor an older one has waiters. */
-  boolean isOfNoUse() {
+  boolean isUnwanted() {
     if (!waiters.isEmpty()) {
       return false;
     }
-    for (Flight<A> slower = elder; slower != null; slower = slower.elder) {
+    for (Flight<A> slower = older; slower != null; slower = slower.older) {
       if (!slower.waiters.isEmpty()) {
         return false;
       }
@@ -175,19 +175,19 @@ final class Flight<A extends Answer> implements QueuedCaller {
   /** Unlinks the flight and returns its waiters. */
   List<Waiter<A>> end() {
     ended = true;
-    if (younger != null) {
-      younger.elder = elder;
+    if (newer != null) {
+      newer.older = older;
     }
-    if (elder != null) {
-      elder.younger = younger;
+    if (older != null) {
+      older.newer = newer;
     }
     List<Waiter<A>> all = waiters;
     waiters = new ArrayList<>(0);
     return all;
   }
 
-  void takeOver(long nowNanos, List<Waiter<?>> over) {
-    waiters.removeIf(waiter -> waiter.isOver(nowNanos) && over.add(waiter));
+  void expireWaiters(long nowNanos, List<Waiter<?>> expired) {
+    waiters.removeIf(waiter -> waiter.isExpired(nowNanos) && expired.add(waiter));
   }
 
   /** Signals to later stages that no waiter is left. */
@@ -211,7 +211,7 @@ final class Flight<A extends Answer> implements QueuedCaller {
   }
 
   @Override
-  public long leavesAtNanos(long deadlineNanos) {
+  public long expiresAtNanos(long deadlineNanos) {
     return leavesAtNanos;
   }
 
@@ -221,12 +221,12 @@ final class Flight<A extends Answer> implements QueuedCaller {
   }
 
   @Override
-  public void waits() {
+  public void onQueued() {
     waits = true;
   }
 
   @Override
-  public void begins(long nowNanos) {
+  public void onStarted(long nowNanos) {
     begunNanos = nowNanos;
     waits = false;
   }

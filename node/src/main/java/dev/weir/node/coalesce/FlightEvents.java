@@ -12,7 +12,7 @@ public interface FlightEvents {
         public void answered(Role role, int reads) {}
 
         @Override
-        public void refused(Refusal reason) {}
+        public void refused(JoinRefusal reason) {}
 
         @Override
         public void sealed(int flights) {}
@@ -28,7 +28,7 @@ public interface FlightEvents {
   void answered(Role role, int reads);
 
   /** A read could not join a running flight. */
-  void refused(Refusal reason);
+  void refused(JoinRefusal reason);
 
   /** A write sealed this many flights. */
   void sealed(int flights);

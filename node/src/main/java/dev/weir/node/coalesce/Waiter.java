@@ -45,7 +45,7 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
   }
 
   /** Whether the deadline has passed or the caller is gone. */
-  boolean isOver(long nowNanos) {
+  boolean isExpired(long nowNanos) {
     return deadlineNanos - nowNanos <= 0 || caller.isGone();
   }
 }

@@ -38,19 +38,19 @@ import org.slf4j.LoggerFactory;
  * reads in the background for:
  *
  * <ul>
- *   <li>each channel used during the outage or within {@link #LASTS} after it, from the newest
- *       message back to the start of the outage;
+ *   <li>each channel used during the outage or within {@link #REPAIR_PERIOD} after it, from the
+ *       newest message back to the start of the outage;
  *   <li>each message edited or deleted through this node during the outage.
  * </ul>
  *
- * <p>Thread-safe. One thread calls {@link #keepTime} every few milliseconds.
+ * <p>Thread-safe. One thread calls {@link #tick} every few milliseconds.
  */
 public final class CatchUpRepair implements Room {
 
   private static final Logger log = LoggerFactory.getLogger(CatchUpRepair.class);
 
   /** How long after an outage channels are repaired. */
-  static final Duration LASTS = Duration.ofHours(1);
+  static final Duration REPAIR_PERIOD = Duration.ofHours(1);
 
   /** Delay before the first read, so that hints arrive first, and after a failed read. */
   static final Duration PAUSE = Duration.ofSeconds(5);
@@ -70,17 +70,17 @@ public final class CatchUpRepair implements Room {
   /**
    * The local region's database.
    *
-   * @param isWell whether its breaker is closed
+   * @param isHealthy whether its breaker is closed
    * @param spansRegions whether it has replicas in remote regions
    */
-  public record HomeDatabase(
-      Messages store, BooleanSupplier isWell, BooleanSupplier spansRegions) {}
+  public record LocalDatabase(
+      Messages store, BooleanSupplier isHealthy, BooleanSupplier spansRegions) {}
 
   /** A database outage, with the lowest id that may be missing. */
   private record Outage(MessageId from, long endedNanos) {}
 
   private final Room next;
-  private final HomeDatabase database;
+  private final LocalDatabase database;
   private final Clocks clocks;
 
   /** From the start of an outage until the end of its repair. */
@@ -91,13 +91,13 @@ public final class CatchUpRepair implements Room {
   private final SequencedSet<ChannelId> planned = new LinkedHashSet<>();
   private final Deque<Outage> outages = new ArrayDeque<>();
   private int failures;
-  private boolean away;
+  private boolean inOutage;
   private boolean reading;
   private boolean overflowed;
 
   private long nextNanos;
 
-  public CatchUpRepair(Room next, HomeDatabase database, Clocks clocks) {
+  public CatchUpRepair(Room next, LocalDatabase database, Clocks clocks) {
     this.next = next;
     this.database = database;
     this.clocks = clocks;
@@ -118,7 +118,7 @@ public final class CatchUpRepair implements Room {
         planned.removeFirst();
       }
     }
-    if (away) {
+    if (inOutage) {
       for (MessageId id : changedBy(request)) {
         if (!isSinceOutage(id)) {
           offer(new Get(channel, id));
@@ -150,8 +150,8 @@ public final class CatchUpRepair implements Room {
   }
 
   /** Detects outages and starts the next repair read when it is due. Does not block. */
-  public void keepTime() {
-    if (!database.isWell().getAsBoolean()) {
+  public void tick() {
+    if (!database.isHealthy().getAsBoolean()) {
       if (database.spansRegions().getAsBoolean()) {
         noteOutage();
       }
@@ -163,14 +163,14 @@ public final class CatchUpRepair implements Room {
   private synchronized void noteOutage() {
     long now = clocks.ticker().nanos();
     MessageId from;
-    if (away) {
+    if (inOutage) {
       from = outages.removeLast().from();
     } else {
       from = MessageId.floor(clocks.wall().millis() - LATEST_WRITE.toMillis());
       planned.clear();
     }
     outages.addLast(new Outage(from, now));
-    away = true;
+    inOutage = true;
     active = true;
     nextNanos = now + PAUSE.toNanos();
   }
@@ -178,7 +178,7 @@ public final class CatchUpRepair implements Room {
   /** One read at a time: each holds a thread of the database until all regions have answered. */
   private synchronized Optional<Request<?>> nextRead() {
     long now = clocks.ticker().nanos();
-    away = false;
+    inOutage = false;
     forgetOldOutages(now);
     if (reading || now - nextNanos < 0) {
       return Optional.empty();
@@ -192,7 +192,8 @@ public final class CatchUpRepair implements Room {
 
   private void forgetOldOutages(long nowNanos) {
     boolean incomplete = false;
-    while (!outages.isEmpty() && nowNanos - outages.getFirst().endedNanos() > LASTS.toNanos()) {
+    while (!outages.isEmpty()
+        && nowNanos - outages.getFirst().endedNanos() > REPAIR_PERIOD.toNanos()) {
       outages.removeFirst();
       incomplete = overflowed || !waiting.isEmpty();
     }

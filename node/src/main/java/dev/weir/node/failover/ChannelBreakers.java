@@ -34,14 +34,14 @@ final class ChannelBreakers {
   private static final int LEAST_CALLS = 5;
   private static final float HALF = 50;
 
-  private final int most;
+  private final int max;
   private final Ticker ticker;
   private final CircuitBreakerConfig config;
-  private final Map<ChannelId, Watched> watched = new ConcurrentHashMap<>();
+  private final Map<ChannelId, ChannelBreaker> channelBreaker = new ConcurrentHashMap<>();
   private final LongAdder notWatched = new LongAdder();
 
-  ChannelBreakers(int most, Ticker ticker) {
-    this.most = most;
+  ChannelBreakers(int max, Ticker ticker) {
+    this.max = max;
     this.ticker = ticker;
     TickerClock clock = new TickerClock(ticker, 1);
     this.config =
@@ -62,14 +62,14 @@ final class ChannelBreakers {
   }
 
   /** A channel's breaker and its last use. */
-  private static final class Watched {
+  private static final class ChannelBreaker {
 
     final CircuitBreaker breaker;
-    volatile long askedNanos;
+    volatile long usedNanos;
 
-    Watched(CircuitBreaker breaker, long askedNanos) {
+    ChannelBreaker(CircuitBreaker breaker, long usedNanos) {
       this.breaker = breaker;
-      this.askedNanos = askedNanos;
+      this.usedNanos = usedNanos;
     }
 
     boolean isOpen() {
@@ -77,39 +77,40 @@ final class ChannelBreakers {
     }
   }
 
-  /** If this returns true, the caller must call {@link #settle}. */
+  /** If this returns true, the caller must call {@link #recordOutcome}. */
   boolean admits(Optional<ChannelId> channel) {
-    Watched found = find(channel);
+    ChannelBreaker found = find(channel);
     if (found == null) {
       return true;
     }
     long now = ticker.nanos();
-    if (now - found.askedNanos >= STALE_NANOS) {
-      watched.remove(channel.orElseThrow(), found);
+    if (now - found.usedNanos >= STALE_NANOS) {
+      channelBreaker.remove(channel.orElseThrow(), found);
       return true;
     }
-    found.askedNanos = now;
+    found.usedNanos = now;
     return found.breaker.tryAcquirePermission();
   }
 
   boolean isOpen(Optional<ChannelId> channel) {
-    Watched found = find(channel);
+    ChannelBreaker found = find(channel);
     return found != null && found.isOpen();
   }
 
-  void settle(Optional<ChannelId> channel, Verdict verdict, long tookNanos) {
-    Watched found = find(channel);
-    switch (verdict) {
+  void recordOutcome(Optional<ChannelId> channel, AttemptOutcome outcome, long tookNanos) {
+    ChannelBreaker found = find(channel);
+    switch (outcome) {
       case GOOD -> {
         if (found != null) {
           succeeded(channel.orElseThrow(), found, tookNanos);
         }
       }
       case FAILED -> {
-        Watched failing = found == null && channel.isPresent() ? watch(channel.get()) : found;
+        ChannelBreaker failing =
+            found == null && channel.isPresent() ? watch(channel.get()) : found;
         if (failing != null) {
           failing.breaker.onError(
-              tookNanos, TimeUnit.NANOSECONDS, new Failure("the channel failed"));
+              tookNanos, TimeUnit.NANOSECONDS, new BreakerSignal("the channel failed"));
         }
       }
       case NEUTRAL -> {
@@ -120,54 +121,55 @@ final class ChannelBreakers {
     }
   }
 
-  private void succeeded(ChannelId channel, Watched found, long tookNanos) {
+  private void succeeded(ChannelId channel, ChannelBreaker found, long tookNanos) {
     boolean wasOpen = found.isOpen();
     found.breaker.onSuccess(tookNanos, TimeUnit.NANOSECONDS);
     if (wasOpen && !found.isOpen()) {
-      watched.remove(channel, found);
+      channelBreaker.remove(channel, found);
     }
   }
 
-  private @Nullable Watched find(Optional<ChannelId> channel) {
-    return watched.isEmpty() || channel.isEmpty() ? null : watched.get(channel.get());
+  private @Nullable ChannelBreaker find(Optional<ChannelId> channel) {
+    return channelBreaker.isEmpty() || channel.isEmpty() ? null : channelBreaker.get(channel.get());
   }
 
-  private synchronized @Nullable Watched watch(ChannelId channel) {
-    Watched other = watched.get(channel);
+  private synchronized @Nullable ChannelBreaker watch(ChannelId channel) {
+    ChannelBreaker other = channelBreaker.get(channel);
     if (other != null) {
       return other;
     }
-    if (watched.size() >= most && !forgetOldest()) {
+    if (channelBreaker.size() >= max && !forgetOldest()) {
       notWatched.increment();
       return null;
     }
-    Watched made = new Watched(CircuitBreaker.of(channel.toString(), config), ticker.nanos());
-    watched.put(channel, made);
+    ChannelBreaker made =
+        new ChannelBreaker(CircuitBreaker.of(channel.toString(), config), ticker.nanos());
+    channelBreaker.put(channel, made);
     return made;
   }
 
   private boolean forgetOldest() {
     long now = ticker.nanos();
     Optional<ChannelId> oldest =
-        watched.entrySet().stream()
+        channelBreaker.entrySet().stream()
             .filter(entry -> !entry.getValue().isOpen())
-            .max(Comparator.comparingLong(entry -> now - entry.getValue().askedNanos))
+            .max(Comparator.comparingLong(entry -> now - entry.getValue().usedNanos))
             .map(Map.Entry::getKey);
-    oldest.ifPresent(watched::remove);
+    oldest.ifPresent(channelBreaker::remove);
     return oldest.isPresent();
   }
 
   /** Called when the whole region fails, since those failures say nothing about single channels. */
   void forgetAll() {
-    watched.clear();
+    channelBreaker.clear();
   }
 
   int open() {
-    return (int) watched.values().stream().filter(Watched::isOpen).count();
+    return (int) channelBreaker.values().stream().filter(ChannelBreaker::isOpen).count();
   }
 
   int size() {
-    return watched.size();
+    return channelBreaker.size();
   }
 
   /** Channel failures that got no breaker, because the limit was reached and all were open. */

@@ -27,15 +27,15 @@ import java.util.function.IntSupplier;
  *       whether a write may have been stored.
  * </ol>
  *
- * <p>Thread-safe and non-blocking. One thread calls {@link #keepTime} every few milliseconds; that
+ * <p>Thread-safe and non-blocking. One thread calls {@link #tick} every few milliseconds; that
  * interval is the precision of all timeouts.
  */
 public final class Failover implements Room {
 
-  private final Surroundings around;
-  private final Regions regions;
-  private final Timeline timeline;
-  private final RegionComparison comparison;
+  private final FailoverContext context;
+  private final FailoverTargets targets;
+  private final TransitionLog timeline;
+  private final RegionLatencyComparison comparison;
   private final AtomicInteger begun = new AtomicInteger();
 
   /**
@@ -45,70 +45,72 @@ public final class Failover implements Room {
    * @param budget pays for retries and hedges; every request deposits into it
    */
   public Failover(
-      Regions regions,
+      FailoverTargets targets,
       FailoverSettings settings,
       IntSupplier awayShare,
       RetryBudget budget,
       Clocks clocks,
       FailoverEvents events) {
-    this.regions = regions;
-    this.timeline = new Timeline(clocks, events);
-    this.around =
-        new Surroundings(
-            new Home(regions, settings, awayShare, clocks, timeline),
-            regions.peers().stream()
-                .map(peer -> new Peer(peer, settings, clocks.ticker(), timeline))
+    this.targets = targets;
+    this.timeline = new TransitionLog(clocks, events);
+    this.context =
+        new FailoverContext(
+            new GuardedLocalRegion(targets, settings, awayShare, clocks, timeline),
+            targets.remotes().stream()
+                .map(peer -> new GuardedRemoteRegion(peer, settings, clocks.ticker(), timeline))
                 .toList(),
             settings,
             budget,
             clocks.ticker(),
             events,
             ConcurrentHashMap.newKeySet());
-    this.comparison = new RegionComparison(around);
+    this.comparison = new RegionLatencyComparison(context);
   }
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    around.budget().tried();
-    Nature nature = Nature.of(request, call, regions.number(), around.settings().durability());
-    Journey<A> journey = new Journey<>(begun.getAndIncrement(), request, call, nature, around);
-    around.underWay().add(journey);
-    journey.begin();
-    return journey;
+    context.budget().deposit();
+    RequestTraits traits =
+        RequestTraits.of(request, call, targets.number(), context.settings().durability());
+    FailoverRequest<A> pending =
+        new FailoverRequest<>(begun.getAndIncrement(), request, call, traits, context);
+    context.inFlight().add(pending);
+    pending.begin();
+    return pending;
   }
 
   /** Drives probes, stall detection, the gradual return, hedges and timeouts. Does not block. */
-  public void keepTime() {
-    long now = around.ticker().nanos();
-    around.home().look(now);
-    around.peers().forEach(Peer::look);
-    comparison.look(now);
-    for (Journey<?> journey : around.underWay()) {
-      journey.look(now);
+  public void tick() {
+    long now = context.ticker().nanos();
+    context.local().tick(now);
+    context.remotes().forEach(GuardedRemoteRegion::tick);
+    comparison.tick(now);
+    for (FailoverRequest<?> pending : context.inFlight()) {
+      pending.tick(now);
     }
   }
 
   /** Returns a snapshot. Thread-safe and non-blocking. */
   public FailoverStatus status() {
     List<RegionStatus> all = new ArrayList<>();
-    all.add(around.home().status());
-    around.peers().forEach(peer -> all.add(peer.status()));
-    ChannelBreakers channels = around.home().channels();
+    all.add(context.local().status());
+    context.remotes().forEach(remote -> all.add(remote.status()));
+    ChannelBreakers channels = context.local().channels();
     return new FailoverStatus(
         all,
         channels.open(),
         channels.notWatched(),
-        around.budget().spent(),
-        around.budget().left(),
+        context.budget().spent(),
+        context.budget().left(),
         timeline.all());
   }
 
   /** The state of the local region's breaker. */
-  public BreakerState home() {
-    return around.home().state();
+  public BreakerState localState() {
+    return context.local().state();
   }
 
-  public int underWay() {
-    return around.underWay().size();
+  public int inFlight() {
+    return context.inFlight().size();
   }
 }

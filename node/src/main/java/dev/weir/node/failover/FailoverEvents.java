@@ -17,7 +17,7 @@ public interface FailoverEvents {
         public void answered(Region region, Optional<ErrorCode> failure) {}
 
         @Override
-        public void moved(Transition transition) {}
+        public void moved(BreakerTransition transition) {}
 
         @Override
         public void hedged(Region region) {}
@@ -35,7 +35,7 @@ public interface FailoverEvents {
   /** An attempt ended, possibly after its request had completed. */
   void answered(Region region, Optional<ErrorCode> failure);
 
-  void moved(Transition transition);
+  void moved(BreakerTransition transition);
 
   /** A slow read was hedged to this region. */
   void hedged(Region region);

@@ -18,7 +18,7 @@ public record FailoverStatus(
     long channelsNotWatched,
     long budgetSpent,
     int budgetLeft,
-    List<Transition> timeline) {
+    List<BreakerTransition> timeline) {
 
   public FailoverStatus {
     regions = List.copyOf(regions);

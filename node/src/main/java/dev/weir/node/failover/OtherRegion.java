@@ -6,6 +6,6 @@ import dev.weir.messages.Room;
  * Another region.
  *
  * @param number in message ids and tokens, 0 to 7
- * @param room its nodes
+ * @param handler its nodes
  */
-public record OtherRegion(int number, Room room) {}
+public record OtherRegion(int number, Room handler) {}

@@ -38,9 +38,9 @@ final class RegionBreaker {
 
   private final Region region;
   private final FailoverSettings settings;
-  private final Timeline timeline;
+  private final TransitionLog timeline;
   private final TickerClock clock;
-  private final Silence silence;
+  private final StallDetector stallDetector;
 
   /** Guarded by this. */
   private final CircuitBreaker window;
@@ -57,17 +57,17 @@ final class RegionBreaker {
   private volatile String why = "";
 
   /** When the database last answered, however slowly. */
-  private volatile long heardNanos;
+  private volatile long lastAnswerNanos;
 
-  RegionBreaker(Region region, FailoverSettings settings, Clocks clocks, Timeline timeline) {
+  RegionBreaker(Region region, FailoverSettings settings, Clocks clocks, TransitionLog timeline) {
     this.region = region;
     this.settings = settings;
     this.timeline = timeline;
     this.clock = new TickerClock(clocks.ticker(), TENTHS);
-    this.silence = new Silence(settings.silence(), clocks.ticker().nanos());
+    this.stallDetector = new StallDetector(settings.silence(), clocks.ticker().nanos());
     this.gradualReturn = new GradualReturn(settings.holdDown());
     this.window = CircuitBreaker.of(region.name(), config());
-    this.heardNanos = clocks.ticker().nanos();
+    this.lastAnswerNanos = clocks.ticker().nanos();
   }
 
   private CircuitBreakerConfig config() {
@@ -106,7 +106,7 @@ final class RegionBreaker {
    * Whether the database still answers, however slowly. False if it refuses probes or has stalled.
    */
   boolean answers(long nowNanos) {
-    return nowNanos - heardNanos < deadNanos();
+    return nowNanos - lastAnswerNanos < deadNanos();
   }
 
   /** The database counts as dead after this long without an answer; one second by default. */
@@ -115,8 +115,8 @@ final class RegionBreaker {
   }
 
   /** Records an answer that arrived after its timeout. */
-  void heard(long nowNanos) {
-    heardNanos = nowNanos;
+  void answeredLate(long nowNanos) {
+    lastAnswerNanos = nowNanos;
   }
 
   /** The percentage of channels that may go to the region. */
@@ -135,38 +135,38 @@ final class RegionBreaker {
 
   /** Records the start of a database call. */
   void began() {
-    silence.began();
+    stallDetector.began();
   }
 
   /** Records the end of a database call, whatever its outcome. */
   void ended() {
-    silence.ended();
+    stallDetector.ended();
   }
 
   synchronized void succeeded(long tookNanos, long nowNanos) {
-    heardNanos = nowNanos;
-    silence.succeeded();
+    lastAnswerNanos = nowNanos;
+    stallDetector.succeeded();
     if (!isOpen(state)) {
       window.onSuccess(tookNanos, TimeUnit.NANOSECONDS);
-      lookAtWindow("half of the calls were slow", nowNanos);
+      checkWindow("half of the calls were slow", nowNanos);
     }
   }
 
   synchronized void failed(long tookNanos, String reason, long nowNanos) {
-    silence.failed();
+    stallDetector.failed();
     if (!isOpen(state)) {
-      window.onError(tookNanos, TimeUnit.NANOSECONDS, new Failure(reason));
-      lookAtWindow("half of the calls failed or were slow, the last one: " + reason, nowNanos);
+      window.onError(tookNanos, TimeUnit.NANOSECONDS, new BreakerSignal(reason));
+      checkWindow("half of the calls failed or were slow, the last one: " + reason, nowNanos);
     }
   }
 
   /** A probe was answered in time. */
   synchronized void probed(long tookNanos, long nowNanos) {
-    heardNanos = nowNanos;
+    lastAnswerNanos = nowNanos;
     switch (state) {
       case CLOSED, RETURNING -> succeeded(tookNanos, nowNanos);
       case OPEN -> {
-        silence.succeeded();
+        stallDetector.succeeded();
         if (gradualReturn.mayReturn(nowNanos)) {
           window.transitionToHalfOpenState();
           halfOpenNanos = nowNanos;
@@ -175,7 +175,7 @@ final class RegionBreaker {
         }
       }
       case HALF_OPEN -> {
-        silence.succeeded();
+        stallDetector.succeeded();
         countProbe(tookNanos, nowNanos);
       }
     }
@@ -186,8 +186,8 @@ final class RegionBreaker {
    * database dead.
    */
   synchronized void probeFailed(long tookNanos, String reason, long nowNanos) {
-    if (tookNanos < settings.slowCall().toNanos() && nowNanos - tookNanos - heardNanos >= 0) {
-      heardNanos = nowNanos - deadNanos();
+    if (tookNanos < settings.slowCall().toNanos() && nowNanos - tookNanos - lastAnswerNanos >= 0) {
+      lastAnswerNanos = nowNanos - deadNanos();
     }
     if (state == BreakerState.HALF_OPEN && nowNanos - tookNanos - halfOpenNanos >= 0) {
       window.transitionToOpenState();
@@ -197,15 +197,15 @@ final class RegionBreaker {
   }
 
   /** Checks for a stall and advances the gradual return. Called every few milliseconds. */
-  synchronized void look(long nowNanos) {
-    boolean silent = silence.elapsed(nowNanos);
+  synchronized void tick(long nowNanos) {
+    boolean stalled = stallDetector.checkStalled(nowNanos);
     if (isOpen(state)) {
       return;
     }
-    if (silent) {
+    if (stalled) {
       open(
           "nothing answered for %d ms; %d calls wait or failed"
-              .formatted(settings.silence().toMillis(), silence.witnesses()),
+              .formatted(settings.silence().toMillis(), stallDetector.unanswered()),
           nowNanos);
     } else if (state == BreakerState.RETURNING) {
       step(gradualReturn.share(nowNanos));
@@ -235,7 +235,7 @@ final class RegionBreaker {
     }
   }
 
-  private void lookAtWindow(String reason, long nowNanos) {
+  private void checkWindow(String reason, long nowNanos) {
     if (window.getState() == CircuitBreaker.State.OPEN) {
       open(reason, nowNanos);
     }
@@ -253,7 +253,7 @@ final class RegionBreaker {
   }
 
   private void move(BreakerState to, String reason) {
-    Transition moved = timeline.moved(region, state, to, reason);
+    BreakerTransition moved = timeline.moved(region, state, to, reason);
     why = reason;
     sinceMicros = moved.atMicros();
     state = to;

@@ -9,29 +9,29 @@ import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletionStage;
 
 /** A probe that records its recent latencies, so that regions can be compared. Thread-safe. */
-final class TimedProbe implements Probe {
+final class TimedProbe implements HealthProbe {
 
   /** A call counts for this long after it began. */
   private static final long MEMORY_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private static final long UNDER_WAY = -1;
+  private static final long RUNNING = -1;
 
   private static final class Timing {
     final long beganNanos;
-    volatile long tookNanos = UNDER_WAY;
+    volatile long tookNanos = RUNNING;
 
     Timing(long beganNanos) {
       this.beganNanos = beganNanos;
     }
   }
 
-  private final Probe probe;
+  private final HealthProbe probe;
   private final Ticker ticker;
 
   /** The oldest first. Guarded by this. */
   private final Deque<Timing> timings = new ArrayDeque<>();
 
-  TimedProbe(Probe probe, Ticker ticker) {
+  TimedProbe(HealthProbe probe, Ticker ticker) {
     this.probe = probe;
     this.ticker = ticker;
   }
@@ -53,7 +53,7 @@ final class TimedProbe implements Probe {
     LongSummaryStatistics times = new LongSummaryStatistics();
     for (Timing timing : timings) {
       long took = timing.tookNanos;
-      times.accept(took == UNDER_WAY ? nowNanos - timing.beganNanos : took);
+      times.accept(took == RUNNING ? nowNanos - timing.beganNanos : took);
     }
     return times;
   }

@@ -2,8 +2,8 @@
  * Failover between regions: circuit breakers, retries, hedges, and repair after an outage. Only
  * this package uses Resilience4j.
  *
- * <p>Start at {@link dev.weir.node.failover.Failover}, then {@link dev.weir.node.failover.Journey}
- * and {@link dev.weir.node.failover.RegionBreaker}.
+ * <p>Start at {@link dev.weir.node.failover.Failover}, then {@link
+ * dev.weir.node.failover.FailoverRequest} and {@link dev.weir.node.failover.RegionBreaker}.
  *
  * <p>An attempt passes these guards in order:
  *

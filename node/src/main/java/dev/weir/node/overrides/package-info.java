@@ -1,9 +1,10 @@
 /**
  * Operators' overrides for whole regions: evacuating a region, or declaring it lost.
  *
- * <p>Start at {@link dev.weir.node.overrides.OrderBook}. {@link dev.weir.node.overrides.Order} and
- * {@link dev.weir.node.overrides.Orders} are immutable values that the store and the bridge also
- * use. Everything is thread-safe; only {@link dev.weir.node.overrides.OrderBook#give} blocks.
+ * <p>Start at {@link dev.weir.node.overrides.RegionOverrides}. {@link
+ * dev.weir.node.overrides.RegionOverride} and {@link dev.weir.node.overrides.OverrideSet} are
+ * immutable values that the store and the bridge also use. Everything is thread-safe; only {@link
+ * dev.weir.node.overrides.RegionOverrides#applyAndWait} blocks.
  */
 @NullMarked
 package dev.weir.node.overrides;

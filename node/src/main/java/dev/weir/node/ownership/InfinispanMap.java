@@ -3,8 +3,8 @@ package dev.weir.node.ownership;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cluster.ClusterConfig;
-import dev.weir.node.cluster.ClusterStack;
-import dev.weir.node.cluster.Namesakes;
+import dev.weir.node.cluster.DuplicateNodeIds;
+import dev.weir.node.cluster.JGroupsStack;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
@@ -51,13 +51,13 @@ final class InfinispanMap implements SharedMap {
 
   private static final String CACHE = "ownership";
   private static final String TABLE = "table";
-  private static final String CARD = "node/";
+  private static final String RECORD_PREFIX = "node/";
   private static final int PUT_SECONDS = 15;
   private static final int TRANSFER_SECONDS = 30;
   private static final int LOCK_SECONDS = 10;
 
   /** How often a starting node checks whether a member with its id has left. */
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(InfinispanMap.class);
 
@@ -84,7 +84,7 @@ final class InfinispanMap implements SharedMap {
     JChannel channel = null;
     DefaultCacheManager manager = null;
     try {
-      channel = ClusterStack.channel(config);
+      channel = JGroupsStack.channel(config);
       channel.setName(node.name());
       manager = manager(channel, region, node);
       manager.start();
@@ -106,11 +106,11 @@ final class InfinispanMap implements SharedMap {
 
   /** Waits first, because a killed incarnation of this node may still be in the view. */
   private static void requireOwnId(JChannel channel, ClusterConfig config, NodeId node) {
-    long looks = config.failureTimeout().multipliedBy(3).dividedBy(LOOK);
-    Optional<String> other = Namesakes.of(channel);
-    for (long i = 0; i < looks && other.isPresent(); i++) {
-      LockSupport.parkNanos(LOOK.toNanos());
-      other = Namesakes.of(channel);
+    long polls = config.failureTimeout().multipliedBy(3).dividedBy(POLL_INTERVAL);
+    Optional<String> other = DuplicateNodeIds.of(channel);
+    for (long i = 0; i < polls && other.isPresent(); i++) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      other = DuplicateNodeIds.of(channel);
     }
     if (other.isPresent()) {
       throw new WeirException(ErrorCode.CONFIG_INVALID, sameId(node.name(), other.get()));
@@ -188,10 +188,10 @@ final class InfinispanMap implements SharedMap {
 
   @Override
   public void onView(Consumer<OwnershipEvent.ViewSeen> views) {
-    Views listener =
-        new Views(view -> {
+    ViewListener listener =
+        new ViewListener(view -> {
           // Nodes with the same id may start in separate partitions and merge later.
-          Namesakes.of(channel)
+          DuplicateNodeIds.of(channel)
               .ifPresent(other -> log.error("{}", sameId(channel.getName(), other)));
           views.accept(view);
         });
@@ -201,42 +201,42 @@ final class InfinispanMap implements SharedMap {
 
   @Override
   public OwnershipEvent.MapSeen read() {
-    List<NodeCard> cards = new ArrayList<>();
+    List<MemberRecord> records = new ArrayList<>();
     for (Map.Entry<String, byte[]> entry : cache.entrySet()) {
-      if (entry.getKey().startsWith(CARD)) {
-        cards.add(MapBytes.card(entry.getValue()));
+      if (entry.getKey().startsWith(RECORD_PREFIX)) {
+        records.add(MapCodec.record(entry.getValue()));
       }
     }
-    return new OwnershipEvent.MapSeen(cards, planned().map(MapBytes.PlannedTable::table));
+    return new OwnershipEvent.MapSeen(records, planned().map(MapCodec.PlannedTable::table));
   }
 
-  private Optional<MapBytes.PlannedTable> planned() {
+  private Optional<MapCodec.PlannedTable> planned() {
     byte[] bytes = cache.get(TABLE);
-    return bytes == null ? Optional.empty() : MapBytes.table(bytes);
+    return bytes == null ? Optional.empty() : MapCodec.table(bytes);
   }
 
   @Override
   public void put(RangeTable table, long atMicros) {
-    Optional<MapBytes.PlannedTable> there = planned();
+    Optional<MapCodec.PlannedTable> there = planned();
     boolean older = there.isPresent() && there.get().table().epoch().isNewerThan(table.epoch());
     if (!older) {
-      cache.put(TABLE, MapBytes.of(new MapBytes.PlannedTable(table, atMicros)));
+      cache.put(TABLE, MapCodec.of(new MapCodec.PlannedTable(table, atMicros)));
     }
   }
 
   @Override
-  public void put(NodeCard card) {
-    cache.put(CARD + card.member().node(), MapBytes.of(card));
+  public void put(MemberRecord record) {
+    cache.put(RECORD_PREFIX + record.member().node(), MapCodec.of(record));
   }
 
   @Override
   public void remove(NodeId node) {
-    cache.remove(CARD + node);
+    cache.remove(RECORD_PREFIX + node);
   }
 
   @Override
   public long plannedMicros() {
-    return planned().map(MapBytes.PlannedTable::atMicros).orElse(0L);
+    return planned().map(MapCodec.PlannedTable::atMicros).orElse(0L);
   }
 
   @Override
@@ -255,19 +255,19 @@ final class InfinispanMap implements SharedMap {
 
   /** Receives cluster views. Infinispan requires a public class with public methods. */
   @Listener
-  public static final class Views {
+  public static final class ViewListener {
 
     private final Consumer<OwnershipEvent.ViewSeen> views;
     private boolean begun;
 
-    Views(Consumer<OwnershipEvent.ViewSeen> views) {
+    ViewListener(Consumer<OwnershipEvent.ViewSeen> views) {
       this.views = views;
     }
 
     @ViewChanged
     @Merged
     public synchronized void changed(ViewChangedEvent event) {
-      tell(event.getNewMembers(), event.isMergeView());
+      deliver(event.getNewMembers(), event.isMergeView());
     }
 
     /**
@@ -276,11 +276,11 @@ final class InfinispanMap implements SharedMap {
      */
     synchronized void begin(Supplier<List<Address>> present) {
       if (!begun) {
-        tell(present.get(), false);
+        deliver(present.get(), false);
       }
     }
 
-    private void tell(List<Address> members, boolean merged) {
+    private void deliver(List<Address> members, boolean merged) {
       begun = true;
       views.accept(
           new OwnershipEvent.ViewSeen(members.stream().map(Address::getNodeUUID).toList(), merged));

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class Ownership implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Ownership.class);
-  private static final long LOOK_MILLIS = 200;
-  private static final long LEAVE_SECONDS = 1;
+  private static final long POLL_MILLIS = 200;
+  private static final long CLOSE_SECONDS = 1;
 
   private final OwnershipMachine machine;
   private final int weight;
@@ -41,26 +41,26 @@ public final class Ownership implements AutoCloseable {
   private final InstantSource wall;
   private final ScheduledExecutorService thread;
   private final ExecutorService tables;
-  private final ExecutorService cards;
+  private final ExecutorService records;
   private final AtomicReference<Optional<RangeTable>> tableToPut =
       new AtomicReference<>(Optional.empty());
-  private final AtomicReference<Optional<NodeCard>> cardToPut =
+  private final AtomicReference<Optional<MemberRecord>> recordToPut =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<RangeTable> table = Optional.empty();
   private volatile OwnershipStatus status =
       new OwnershipStatus(Optional.empty(), List.of(), false, false);
   private volatile Consumer<RangeTable> listener = adopted -> {};
 
-  private Ownership(OwnershipMachine machine, int weight, Surroundings around) {
+  private Ownership(OwnershipMachine machine, int weight, Dependencies dependencies) {
     this.machine = machine;
     this.weight = weight;
-    this.map = around.map();
-    this.ticker = around.ticker();
-    this.wall = around.wall();
-    this.thread = around.thread();
-    this.tables = around.tables();
-    this.cards = around.cards();
-    this.metrics = new OwnershipMetrics(machine.node(), around.registry(), () -> status);
+    this.map = dependencies.map();
+    this.ticker = dependencies.ticker();
+    this.wall = dependencies.wall();
+    this.thread = dependencies.thread();
+    this.tables = dependencies.tables();
+    this.records = dependencies.records();
+    this.metrics = new OwnershipMetrics(machine.node(), dependencies.registry(), () -> status);
   }
 
   /**
@@ -70,43 +70,44 @@ public final class Ownership implements AutoCloseable {
    * @param map the region's shared map, already joined
    * @param thread runs the state machine
    * @param tables writes tables to the map
-   * @param cards writes member records. A write blocks until an unreachable member is suspected,
+   * @param records writes member records. A write blocks until an unreachable member is suspected,
    *     and a table must not wait behind it
    * @param wall supplies the first epoch number and the planning times
    */
-  public record Surroundings(
+  public record Dependencies(
       SharedMap map,
       ScheduledExecutorService thread,
       ExecutorService tables,
-      ExecutorService cards,
+      ExecutorService records,
       Ticker ticker,
       InstantSource wall,
       MeterRegistry registry) {}
 
   /** Joins the region. The node owns no range until {@link #announce}. */
   public static Ownership on(
-      OwnershipSettings settings, Region region, NodeId node, Surroundings around) {
-    long firstNumber = TimeUnit.MILLISECONDS.toSeconds(around.wall().millis());
+      OwnershipSettings settings, Region region, NodeId node, Dependencies dependencies) {
+    long firstNumber = TimeUnit.MILLISECONDS.toSeconds(dependencies.wall().millis());
     OwnershipMachine machine =
-        new OwnershipMachine(settings, region, node, firstNumber, around.ticker().nanos());
-    Ownership ownership = new Ownership(machine, settings.weight(), around);
+        new OwnershipMachine(settings, region, node, firstNumber, dependencies.ticker().nanos());
+    Ownership ownership = new Ownership(machine, settings.weight(), dependencies);
     ownership.start();
     return ownership;
   }
 
   private void start() {
-    thread.execute(this::look);
+    thread.execute(this::pollMap);
     map.onView(view -> {
       metrics.viewChanged();
       log.info("a view of {} members{}", view.members().size(), view.merged() ? ", merged" : "");
       run(() -> {
         // Read the map first: a departed member may have announced a restart.
-        look();
+        pollMap();
         handle(view);
       });
     });
     var _ =
-        thread.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        thread.scheduleWithFixedDelay(
+            this::pollMap, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -118,14 +119,15 @@ public final class Ownership implements AutoCloseable {
    */
   public void announce(Member member, NodeAddress admin, Consumer<RangeTable> adopted) {
     listener = adopted;
-    NodeCard card =
-        new NodeCard(map.incarnation(), member, admin, weight, Phase.SERVING, Optional.empty());
-    tell(new OwnershipEvent.CardChanged(card));
+    MemberRecord record =
+        new MemberRecord(
+            map.incarnation(), member, admin, weight, MemberPhase.SERVING, Optional.empty());
+    submit(new OwnershipEvent.RecordChanged(record));
   }
 
   /** Starts or undoes a drain. */
   public void drain(boolean away) {
-    enter(away ? Phase.DRAINING : Phase.SERVING);
+    enter(away ? MemberPhase.DRAINING : MemberPhase.SERVING);
   }
 
   /**
@@ -133,36 +135,37 @@ public final class Ownership implements AutoCloseable {
    * serve them meanwhile. Completes when the peers know or the node has left.
    */
   public CompletionStage<Void> restart() {
-    CompletableFuture<Void> told = new CompletableFuture<>();
+    CompletableFuture<Void> published = new CompletableFuture<>();
     try {
       thread.execute(() -> {
         machine
             .own()
-            .filter(card -> card.phase() == Phase.SERVING)
-            .ifPresent(card -> handle(new OwnershipEvent.CardChanged(card.in(Phase.RESTARTING))));
-        cards.execute(() -> told.complete(null));
+            .filter(record -> record.phase() == MemberPhase.SERVING)
+            .ifPresent(record ->
+                handle(new OwnershipEvent.RecordChanged(record.withPhase(MemberPhase.RESTARTING))));
+        records.execute(() -> published.complete(null));
       });
     } catch (RejectedExecutionException e) {
-      told.complete(null);
+      published.complete(null);
     }
-    return told;
+    return published;
   }
 
-  private void enter(Phase phase) {
-    change(card -> card.in(phase));
+  private void enter(MemberPhase phase) {
+    change(record -> record.withPhase(phase));
   }
 
   /** Gives this node's ranges away while it cannot use the database; it is still a member. */
   public void cutOff(boolean now) {
-    change(card -> card.cutOff(now));
+    change(record -> record.cutOff(now));
   }
 
-  private void change(UnaryOperator<NodeCard> change) {
+  private void change(UnaryOperator<MemberRecord> change) {
     thread.execute(() ->
         machine
             .own()
-            .filter(card -> !change.apply(card).equals(card))
-            .ifPresent(card -> handle(new OwnershipEvent.CardChanged(change.apply(card)))));
+            .filter(record -> !change.apply(record).equals(record))
+            .ifPresent(record -> handle(new OwnershipEvent.RecordChanged(change.apply(record)))));
   }
 
   /** Returns the range table in use; empty before the first. */
@@ -179,7 +182,7 @@ public final class Ownership implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
-    end(cards);
+    end(records);
     end(tables);
     map.close();
   }
@@ -188,7 +191,7 @@ public final class Ownership implements AutoCloseable {
   private static void end(ExecutorService puts) {
     puts.shutdown();
     try {
-      if (!puts.awaitTermination(LEAVE_SECONDS, TimeUnit.SECONDS)) {
+      if (!puts.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         puts.shutdownNow();
       }
     } catch (InterruptedException e) {
@@ -196,7 +199,7 @@ public final class Ownership implements AutoCloseable {
     }
   }
 
-  private void tell(OwnershipEvent event) {
+  private void submit(OwnershipEvent event) {
     run(() -> handle(event));
   }
 
@@ -208,7 +211,7 @@ public final class Ownership implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void pollMap() {
     try {
       handle(map.read());
     } catch (RuntimeException e) {
@@ -226,10 +229,10 @@ public final class Ownership implements AutoCloseable {
           tableToPut.set(Optional.of(publish.table()));
           tables.execute(this::putTable);
         }
-        case OwnershipEffect.RemoveCard remove -> cards.execute(() -> remove(remove.node()));
-        case OwnershipEffect.PublishCard publish -> {
-          cardToPut.set(Optional.of(publish.card()));
-          cards.execute(this::putCard);
+        case OwnershipEffect.RemoveRecord remove -> records.execute(() -> remove(remove.node()));
+        case OwnershipEffect.PublishRecord publish -> {
+          recordToPut.set(Optional.of(publish.record()));
+          records.execute(this::putRecord);
         }
       }
     }
@@ -257,8 +260,8 @@ public final class Ownership implements AutoCloseable {
     attempt(tableToPut, planned -> map.put(planned, TimeUnit.MILLISECONDS.toMicros(wall.millis())));
   }
 
-  private void putCard() {
-    attempt(cardToPut, map::put);
+  private void putRecord() {
+    attempt(recordToPut, map::put);
   }
 
   private void remove(NodeId node) {

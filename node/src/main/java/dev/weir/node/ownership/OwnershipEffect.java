@@ -13,8 +13,8 @@ sealed interface OwnershipEffect {
   record PublishTable(RangeTable table) implements OwnershipEffect {}
 
   /** Remove the record of a long-absent node from the map. */
-  record RemoveCard(NodeId node) implements OwnershipEffect {}
+  record RemoveRecord(NodeId node) implements OwnershipEffect {}
 
   /** Put this node's record into the map. */
-  record PublishCard(NodeCard card) implements OwnershipEffect {}
+  record PublishRecord(MemberRecord record) implements OwnershipEffect {}
 }

@@ -22,15 +22,15 @@ public sealed interface OwnershipEvent {
   }
 
   /** The complete content of the shared map. */
-  record MapSeen(List<NodeCard> cards, Optional<RangeTable> table) implements OwnershipEvent {
+  record MapSeen(List<MemberRecord> records, Optional<RangeTable> table) implements OwnershipEvent {
 
     public MapSeen {
-      cards = List.copyOf(cards);
+      records = List.copyOf(records);
     }
   }
 
   /** This node announced itself or changed its record. */
-  record CardChanged(NodeCard own) implements OwnershipEvent {}
+  record RecordChanged(MemberRecord own) implements OwnershipEvent {}
 
   /** Time has passed. */
   record TimerFired() implements OwnershipEvent {}

@@ -53,17 +53,17 @@ final class OwnershipMachine {
   private static final Duration REPEAT_AGAIN = Duration.ofSeconds(2);
 
   /** Everything that determines a plan. */
-  private record Basis(Optional<RangeTable> table, List<Candidate> candidates, int maxMoves) {}
+  private record PlanInputs(Optional<RangeTable> table, List<Candidate> candidates, int maxMoves) {}
 
   private final OwnershipSettings settings;
   private final Placement placement;
-  private final Roster roster;
+  private final MemberRoster roster;
   private final NodeId node;
   private final long firstNumber;
-  private final long bornNanos;
+  private final long startNanos;
   private final List<OwnershipEffect> effects = new ArrayList<>();
 
-  private Optional<NodeCard> own = Optional.empty();
+  private Optional<MemberRecord> own = Optional.empty();
   private Optional<RangeTable> adopted = Optional.empty();
   private Optional<RangeTable> inMap = Optional.empty();
 
@@ -71,11 +71,11 @@ final class OwnershipMachine {
   private Optional<RangeTable> beforeMerge = Optional.empty();
 
   /** The inputs of the last plan, if it changed nothing. Saves planning them again. */
-  private @Nullable Basis settled;
+  private @Nullable PlanInputs settled;
 
   private boolean merging;
-  private boolean young;
-  private long youngUntilNanos;
+  private boolean forming;
+  private long formingUntilNanos;
   private OptionalLong planFromNanos = OptionalLong.empty();
   private OptionalLong stepFromNanos = OptionalLong.empty();
   private OptionalLong refreshFromNanos = OptionalLong.empty();
@@ -89,26 +89,26 @@ final class OwnershipMachine {
    *
    * @param firstNumber the lowest epoch number, which then grows by one a second; Unix time in
    *     production
-   * @param bornNanos the time that corresponds to {@code firstNumber}
+   * @param startNanos the time that corresponds to {@code firstNumber}
    */
   OwnershipMachine(
-      OwnershipSettings settings, Region region, NodeId node, long firstNumber, long bornNanos) {
+      OwnershipSettings settings, Region region, NodeId node, long firstNumber, long startNanos) {
     this.settings = settings;
     this.placement = new Placement(region, settings.ranges());
-    this.roster = new Roster(settings);
+    this.roster = new MemberRoster(settings);
     this.node = node;
     this.firstNumber = firstNumber;
-    this.bornNanos = bornNanos;
+    this.startNanos = startNanos;
   }
 
   /** Handles an event and returns the effects to execute, in order. */
   List<OwnershipEffect> on(OwnershipEvent event, long nowNanos) {
     effects.clear();
-    young = adopted.isEmpty() || (young && nowNanos - youngUntilNanos < 0);
+    forming = adopted.isEmpty() || (forming && nowNanos - formingUntilNanos < 0);
     switch (event) {
       case OwnershipEvent.ViewSeen view -> view(view, nowNanos);
       case OwnershipEvent.MapSeen map -> map(map, nowNanos);
-      case OwnershipEvent.CardChanged card -> card(card.own());
+      case OwnershipEvent.RecordChanged record -> record(record.own());
       case OwnershipEvent.TimerFired _ -> {}
     }
     roster.forget(nowNanos);
@@ -116,7 +116,7 @@ final class OwnershipMachine {
     if (isCoordinator()) {
       plan(nowNanos);
       roster.forgotten(nowNanos).stream()
-          .map(OwnershipEffect.RemoveCard::new)
+          .map(OwnershipEffect.RemoveRecord::new)
           .forEach(effects::add);
     }
     repeat(nowNanos);
@@ -124,7 +124,7 @@ final class OwnershipMachine {
   }
 
   private void view(OwnershipEvent.ViewSeen view, long nowNanos) {
-    roster.see(view.members(), young, nowNanos);
+    roster.updateView(view.members(), forming, nowNanos);
     repeatFromNanos = OptionalLong.of(nowNanos + REPEAT.toNanos());
     repeats = 2;
     if (view.merged()) {
@@ -133,30 +133,30 @@ final class OwnershipMachine {
       planFromNanos = OptionalLong.of(nowNanos + settings.merge().toNanos());
       refreshFromNanos = OptionalLong.of(nowNanos + REFRESH_SOON.toNanos());
       refreshesSoon = 1;
-      tellWhatWasSeen();
+      publishSeenEpoch();
     }
   }
 
   private void map(OwnershipEvent.MapSeen map, long nowNanos) {
-    roster.seeCards(map.cards(), young, nowNanos);
+    roster.updateRecords(map.records(), forming, nowNanos);
     inMap = map.table();
-    own.filter(card -> !map.cards().contains(card))
-        .map(OwnershipEffect.PublishCard::new)
+    own.filter(record -> !map.records().contains(record))
+        .map(OwnershipEffect.PublishRecord::new)
         .ifPresent(effects::add);
-    if (map.table().isPresent() && isNews(map.table().get().epoch())) {
+    if (map.table().isPresent() && isNewer(map.table().get().epoch())) {
       adopt(map.table().get());
       if (!isCoordinator()) {
         merging = false;
         beforeMerge = Optional.empty();
       }
     } else if (isMapBehind() && !isCoordinator()) {
-      tellWhatWasSeen();
+      publishSeenEpoch();
     }
   }
 
-  private void card(NodeCard changed) {
+  private void record(MemberRecord changed) {
     own = Optional.of(changed);
-    effects.add(new OwnershipEffect.PublishCard(changed));
+    effects.add(new OwnershipEffect.PublishRecord(changed));
   }
 
   /**
@@ -185,7 +185,7 @@ final class OwnershipMachine {
       return;
     }
     if (refreshFromNanos.isPresent()) {
-      own.map(OwnershipEffect.PublishCard::new).ifPresent(effects::add);
+      own.map(OwnershipEffect.PublishRecord::new).ifPresent(effects::add);
       repeatFromNanos = OptionalLong.of(nowNanos);
       repeats = 1;
     }
@@ -194,11 +194,11 @@ final class OwnershipMachine {
     refreshFromNanos = OptionalLong.of(nowNanos + pause.toNanos());
   }
 
-  private void tellWhatWasSeen() {
+  private void publishSeenEpoch() {
     if (own.isPresent() && adopted.isPresent()) {
-      NodeCard telling = own.get().having(adopted.get().epoch());
+      MemberRecord telling = own.get().withSeenEpoch(adopted.get().epoch());
       if (!own.get().equals(telling)) {
-        card(telling);
+        record(telling);
       }
     }
   }
@@ -208,7 +208,7 @@ final class OwnershipMachine {
         && (inMap.isEmpty() || adopted.get().epoch().isNewerThan(inMap.get().epoch()));
   }
 
-  private boolean isNews(Epoch epoch) {
+  private boolean isNewer(Epoch epoch) {
     return adopted.isEmpty() || epoch.isNewerThan(adopted.get().epoch());
   }
 
@@ -225,18 +225,18 @@ final class OwnershipMachine {
       return;
     }
     if (adopted.isEmpty()) {
-      youngUntilNanos = nowNanos + settings.formation().toNanos();
+      formingUntilNanos = nowNanos + settings.formation().toNanos();
     }
     Optional<RangeTable> base = base();
     base.ifPresent(table -> leaveOutIdle(candidates, table));
     boolean asked = merging || !base.equals(adopted) || isBehindOthers();
-    Basis basis = new Basis(base, List.copyOf(candidates), maxMoves(nowNanos));
-    if (!asked && basis.equals(settled)) {
+    PlanInputs inputs = new PlanInputs(base, List.copyOf(candidates), maxMoves(nowNanos));
+    if (!asked && inputs.equals(settled)) {
       return;
     }
-    RangeTable next = placement.next(base, nextEpoch(nowNanos), candidates, basis.maxMoves);
+    RangeTable next = placement.next(base, nextEpoch(nowNanos), candidates, inputs.maxMoves);
     boolean changed = base.isEmpty() || !next.equals(base.get().at(next.epoch()));
-    settled = changed ? null : basis;
+    settled = changed ? null : inputs;
     if (changed || asked) {
       if (base.isPresent() && sameRanges(base.get()) && next.movesSince(base.get()) > 0) {
         stepFromNanos = OptionalLong.of(nowNanos + settings.step().toNanos());
@@ -266,7 +266,7 @@ final class OwnershipMachine {
   }
 
   private int maxMoves(long nowNanos) {
-    if (young) {
+    if (forming) {
       return Integer.MAX_VALUE;
     }
     boolean waits = stepFromNanos.isPresent() && nowNanos - stepFromNanos.getAsLong() < 0;
@@ -275,7 +275,9 @@ final class OwnershipMachine {
 
   /** Whether a peer has seen a newer table. */
   private boolean isBehindOthers() {
-    return roster.cards().stream().flatMap(card -> card.seen().stream()).anyMatch(this::isNews);
+    return roster.records().stream()
+        .flatMap(record -> record.seen().stream())
+        .anyMatch(this::isNewer);
   }
 
   /** Returns the table to plan from: the larger side's after a merge, else the current one. */
@@ -303,13 +305,13 @@ final class OwnershipMachine {
    * above unknown tables from the other side of a partition.
    */
   private Epoch nextEpoch(long nowNanos) {
-    long time = firstNumber + TimeUnit.NANOSECONDS.toSeconds(nowNanos - bornNanos);
+    long time = firstNumber + TimeUnit.NANOSECONDS.toSeconds(nowNanos - startNanos);
     long highest =
         Stream.concat(
                 Stream.of(adopted, beforeMerge, inMap)
                     .flatMap(Optional::stream)
                     .map(RangeTable::epoch),
-                roster.cards().stream().flatMap(card -> card.seen().stream()))
+                roster.records().stream().flatMap(record -> record.seen().stream()))
             .mapToLong(Epoch::number)
             .max()
             .orElse(0);
@@ -319,7 +321,7 @@ final class OwnershipMachine {
   /** Whether this node plans: it is first in the view and has announced itself. */
   boolean isCoordinator() {
     return own.isPresent()
-        && roster.coordinator().equals(own.map(NodeCard::incarnation))
+        && roster.coordinator().equals(own.map(MemberRecord::incarnation))
         && roster.isPresent(node);
   }
 
@@ -333,13 +335,13 @@ final class OwnershipMachine {
   }
 
   /** Returns this node's record; empty until it is announced. */
-  Optional<NodeCard> own() {
+  Optional<MemberRecord> own() {
     return own;
   }
 
   /** Returns the records of all known members. */
-  List<NodeCard> cards() {
-    return roster.cards();
+  List<MemberRecord> records() {
+    return roster.records();
   }
 
   boolean isPresent(Member member) {

@@ -29,25 +29,25 @@ public record OwnershipStatus(
       Member member,
       NodeAddress admin,
       int weight,
-      Phase phase,
+      MemberPhase phase,
       boolean present,
       int owned,
       int standby) {}
 
   static OwnershipStatus of(OwnershipMachine machine) {
-    Holdings holdings = machine.adopted().map(Holdings::of).orElse(Holdings.NONE);
+    RangeCounts rangeCounts = machine.adopted().map(RangeCounts::of).orElse(RangeCounts.NONE);
     List<MemberStatus> members =
-        machine.cards().stream()
-            .map(card -> {
-              NodeId node = card.member().node();
+        machine.records().stream()
+            .map(record -> {
+              NodeId node = record.member().node();
               return new MemberStatus(
-                  card.member(),
-                  card.admin(),
-                  card.weight(),
-                  card.phase(),
-                  machine.isPresent(card.member()),
-                  holdings.owned(node),
-                  holdings.standby(node));
+                  record.member(),
+                  record.admin(),
+                  record.weight(),
+                  record.phase(),
+                  machine.isPresent(record.member()),
+                  rangeCounts.owned(node),
+                  rangeCounts.standby(node));
             })
             .toList();
     return new OwnershipStatus(

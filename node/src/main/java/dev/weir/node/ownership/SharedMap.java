@@ -18,7 +18,7 @@ public interface SharedMap extends AutoCloseable {
    */
   static SharedMap join(ClusterConfig config, Region region, NodeId node) {
     return config.discovery() instanceof ClusterConfig.Discovery.None
-        ? new LoneMap()
+        ? new SingleNodeMap()
         : InfinispanMap.join(config, region, node);
   }
 
@@ -44,7 +44,7 @@ public interface SharedMap extends AutoCloseable {
   void put(RangeTable table, long atMicros);
 
   /** Writes this node's record. Blocks like {@link #put(RangeTable, long)}. */
-  void put(NodeCard card);
+  void put(MemberRecord record);
 
   /** Removes a node's record. Blocks like {@link #put(RangeTable, long)}. */
   void remove(NodeId node);

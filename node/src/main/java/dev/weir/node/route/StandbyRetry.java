@@ -25,7 +25,7 @@ public final class StandbyRetry implements Room {
 
   private final Room next;
   private final NodeId self;
-  private final Peers peers;
+  private final PeerCalls peers;
   private final Supplier<Optional<RangeTable>> table;
   private final RetryBudget budget;
 
@@ -37,7 +37,7 @@ public final class StandbyRetry implements Room {
   public StandbyRetry(
       Room next,
       NodeId self,
-      Peers peers,
+      PeerCalls peers,
       Supplier<Optional<RangeTable>> table,
       RetryBudget budget) {
     this.next = next;
@@ -69,13 +69,13 @@ public final class StandbyRetry implements Room {
     if (standby.isEmpty()
         || QueuedCaller.wasForwarded(call)
         || call.caller().isGone()
-        || !budget.spend()) {
+        || !budget.tryWithdraw()) {
       return CompletableFuture.failedStage(failure);
     }
     CompletionStage<Served<A>> second =
         standby.get().equals(self)
             ? next.pass(request, call.forward())
-            : peers.ask(standby.get(), request, call.forward());
+            : peers.forward(standby.get(), request, call.forward());
     return second.exceptionallyCompose(again ->
         CompletableFuture.failedStage(
             request.isWrite() && !WeirException.of(again).code().isUndone()

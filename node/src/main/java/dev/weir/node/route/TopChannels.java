@@ -11,12 +11,12 @@ import java.util.Map;
 
 /**
  * Tracks the channels with the most events per second, in bounded memory. Thread-safe; locks are
- * held for nanoseconds. One thread calls {@link #keepTime} every few milliseconds.
+ * held for nanoseconds. One thread calls {@link #tick} every few milliseconds.
  */
 public final class TopChannels {
 
   private static final int STRIPES = 16;
-  private static final int PLACES = 64;
+  private static final int SLOTS = 64;
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
@@ -49,7 +49,7 @@ public final class TopChannels {
   }
 
   /** Closes the one-second window when it is over. */
-  public void keepTime() {
+  public void tick() {
     long passed = ticker.nanos() - sinceNanos;
     if (passed >= WINDOW_NANOS) {
       sinceNanos += passed;
@@ -81,7 +81,7 @@ public final class TopChannels {
   /** The current counts and last rates of the channels that share one lock. */
   private static final class Stripe {
 
-    private SpaceSaving counting = new SpaceSaving(PLACES);
+    private SpaceSavingCounter counting = new SpaceSavingCounter(SLOTS);
     private long total;
 
     /** Changed under the lock. */
@@ -98,14 +98,14 @@ public final class TopChannels {
 
     synchronized void roll(long passedNanos) {
       Map<Long, Long> latest = new HashMap<>();
-      for (SpaceSaving.Counted counted : counting.counted()) {
+      for (SpaceSavingCounter.Counted counted : counting.counted()) {
         long perSecond = (long) (counted.atLeast() * (double) WINDOW_NANOS / passedNanos);
         if (perSecond > 0) {
           latest.put(counted.key(), perSecond);
         }
       }
       rates = Map.copyOf(latest);
-      counting = new SpaceSaving(PLACES);
+      counting = new SpaceSavingCounter(SLOTS);
     }
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Routes requests to their channel's owner in at most one hop, and detects hot channels.
  *
- * <p>Start at {@link dev.weir.node.route.Route}. Any thread may call; nothing blocks.
+ * <p>Start at {@link dev.weir.node.route.OwnerRouting}. Any thread may call; nothing blocks.
  */
 @NullMarked
 package dev.weir.node.route;

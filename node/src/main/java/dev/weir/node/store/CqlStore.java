@@ -27,7 +27,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.eventloops.Loops;
-import dev.weir.node.overrides.OrderTable;
+import dev.weir.node.overrides.OverrideStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
@@ -245,7 +245,7 @@ public final class CqlStore implements Store, AutoCloseable {
   }
 
   /** Opens the table of region overrides. Blocks. */
-  public OrderTable regionOrders() {
+  public OverrideStore regionOrders() {
     return new RegionOrders(database, ticker, ORDER_TIMEOUT);
   }
 

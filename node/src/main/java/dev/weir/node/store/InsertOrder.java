@@ -2,7 +2,7 @@ package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.Call;
-import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.RegionOverride;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,16 +33,17 @@ final class InsertOrder {
                 + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?");
   }
 
-  CompletionStage<?> ask(Order order, Call call) {
-    Order.Evacuate none = new Order.Evacuate(List.of(1), Duration.ZERO);
-    Order.Evacuate steps = order.what() instanceof Order.Evacuate some ? some : none;
+  CompletionStage<?> ask(RegionOverride order, Call call) {
+    RegionOverride.Evacuate none = new RegionOverride.Evacuate(List.of(1), Duration.ZERO);
+    RegionOverride.Evacuate steps =
+        order.action() instanceof RegionOverride.Evacuate some ? some : none;
     return database.write(
         statement
             .bind()
             .setInt(0, DEPLOYMENT)
             .setString(1, order.region().name())
             .setInt(2, order.number())
-            .setString(3, kind(order.what()))
+            .setString(3, kind(order.action()))
             .setList(4, steps.steps(), Integer.class)
             .setLong(5, steps.each().toMillis())
             .setLong(6, order.revision())
@@ -53,11 +54,11 @@ final class InsertOrder {
         call);
   }
 
-  private static String kind(Order.What what) {
+  private static String kind(RegionOverride.Action what) {
     return switch (what) {
-      case Order.Serve _ -> SERVE;
-      case Order.Evacuate _ -> EVACUATE;
-      case Order.Lost _ -> LOST;
+      case RegionOverride.Serve _ -> SERVE;
+      case RegionOverride.Evacuate _ -> EVACUATE;
+      case RegionOverride.Lost _ -> LOST;
     };
   }
 }

@@ -3,14 +3,14 @@ package dev.weir.node.store;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Ticker;
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.OrderTable;
-import dev.weir.node.overrides.Orders;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.overrides.RegionOverride;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** The {@code region_orders} table, which holds the latest override of each region. */
-final class RegionOrders implements OrderTable {
+final class RegionOrders implements OverrideStore {
 
   private final SelectOrders select;
   private final InsertOrder insert;
@@ -26,12 +26,12 @@ final class RegionOrders implements OrderTable {
   }
 
   @Override
-  public CompletionStage<Orders> read() {
+  public CompletionStage<OverrideSet> read() {
     return select.ask(call());
   }
 
   @Override
-  public CompletionStage<?> write(Order order) {
+  public CompletionStage<?> write(RegionOverride order) {
     return insert.ask(order, call());
   }
 

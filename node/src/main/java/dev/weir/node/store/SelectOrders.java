@@ -3,8 +3,8 @@ package dev.weir.node.store;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.messages.Call;
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.Orders;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.RegionOverride;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,24 +32,24 @@ final class SelectOrders {
                 + InsertOrder.DEPLOYMENT);
   }
 
-  CompletionStage<Orders> ask(Call call) {
+  CompletionStage<OverrideSet> ask(Call call) {
     return database
         .rows(statement.bind(), call)
         .thenApply(found -> {
-          List<Order> orders = new ArrayList<>();
+          List<RegionOverride> orders = new ArrayList<>();
           for (Row row : found) {
             order(row).ifPresent(orders::add);
           }
-          return Orders.of(orders);
+          return OverrideSet.of(orders);
         });
   }
 
   /** An order, unless a newer version wrote what this one cannot read. */
-  private static Optional<Order> order(Row row) {
+  private static Optional<RegionOverride> order(Row row) {
     try {
       return what(row)
           .map(what ->
-              new Order(
+              new RegionOverride(
                   new Region(text(row, "region")),
                   row.getInt("number"),
                   what,
@@ -65,14 +65,14 @@ final class SelectOrders {
     }
   }
 
-  private static Optional<Order.What> what(Row row) {
+  private static Optional<RegionOverride.Action> what(Row row) {
     return switch (text(row, "kind")) {
-      case InsertOrder.SERVE -> Optional.of(new Order.Serve());
-      case InsertOrder.LOST -> Optional.of(new Order.Lost());
+      case InsertOrder.SERVE -> Optional.of(new RegionOverride.Serve());
+      case InsertOrder.LOST -> Optional.of(new RegionOverride.Lost());
       case InsertOrder.EVACUATE -> {
         List<Integer> steps = row.getList("steps", Integer.class);
         yield Optional.of(
-            new Order.Evacuate(
+            new RegionOverride.Evacuate(
                 steps == null ? List.of() : steps, Duration.ofMillis(row.getLong("step_millis"))));
       }
       default -> Optional.empty();

@@ -13,12 +13,12 @@ class ControlledDelayTest {
     ControlledDelay delay = new ControlledDelay();
     delay.waiting(0, 2_000);
     for (int i = 0; i < 2_000; i++) {
-      delay.turn(i * SECOND / 2_000);
+      delay.dequeued(i * SECOND / 2_000);
     }
     delay.waiting(SECOND, 0);
 
     delay.waiting(60 * SECOND, 3_000);
-    delay.turn(61 * SECOND);
+    delay.dequeued(61 * SECOND);
 
     assertThat(delay.mayWait(62 * SECOND, 3_000, 5 * SECOND)).isTrue();
   }

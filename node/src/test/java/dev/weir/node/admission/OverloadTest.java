@@ -42,7 +42,7 @@ class OverloadTest {
 
   private final RandomGenerator random = new SplittableRandom(SEED);
   private SimulatedDatabase database;
-  private DatabaseWork work;
+  private AdmissionControl work;
 
   OverloadTest() {
     database(SERVERS, SERVICE_NANOS, true);
@@ -53,21 +53,22 @@ class OverloadTest {
         new SimulatedDatabase(servers, serviceNanos, new SplittableRandom(SEED + 1));
     database = behind;
     work =
-        new DatabaseWork(
+        new AdmissionControl(
             behind,
             0,
             new AdmissionLimits(4_096, adaptive, 16, 1, 0),
             SECOND,
-            new DatabaseWork.Means(behind::nowNanos, new Random(SEED), (priority, reason) -> {}));
-    keepTime(work);
+            new AdmissionControl.Dependencies(
+                behind::nowNanos, new Random(SEED), (priority, reason) -> {}));
+    tick(work);
   }
 
-  private void keepTime(DatabaseWork kept) {
+  private void tick(AdmissionControl kept) {
     database.after(
         20e6,
         () -> {
-          kept.keepTime();
-          keepTime(kept);
+          kept.tick();
+          tick(kept);
         });
   }
 

@@ -1,7 +1,7 @@
 package dev.weir.node.bridge;
 
-import dev.weir.node.overrides.InMemoryOrders;
-import dev.weir.node.overrides.OrderBook;
+import dev.weir.node.overrides.InMemoryOverrideStore;
+import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
@@ -25,8 +25,8 @@ final class BridgeProcess {
   /** Exits when standard input closes, so that it never outlives the test. */
   public static void main(String... arguments) throws IOException {
     int port = Integer.parseInt(arguments[1]);
-    try (OrderBook book = book(region(arguments[0]), new InMemoryOrders());
-        Bridge bridge = bridge(arguments[0], port, book)) {
+    try (RegionOverrides book = book(region(arguments[0]), new InMemoryOverrideStore());
+        RegionBridge bridge = bridge(arguments[0], port, book)) {
       while (System.in.read() >= 0) {
         Thread.onSpinWait();
       }
@@ -34,18 +34,18 @@ final class BridgeProcess {
   }
 
   /** Starts the bridge of node 1 or 2 of a region. The nodes have consecutive ports. */
-  static Bridge bridge(String node, int basePort, OrderBook book) {
-    return Bridge.start(
+  static RegionBridge bridge(String node, int basePort, RegionOverrides book) {
+    return RegionBridge.start(
         config(node, basePort),
         new NodeId(node),
-        new FakeHome(new NodeId(node)),
+        new FakeLocalRegionSource(new NodeId(node)),
         book,
-        new Bridge.Clocks(System::nanoTime, InstantSource.system()),
+        new RegionBridge.Clocks(System::nanoTime, InstantSource.system()),
         new SimpleMeterRegistry());
   }
 
   static BridgeConfig config(String node, int basePort) {
-    Map<Region, BridgeConfig.Peer> regions =
+    Map<Region, BridgeConfig.RegionMembers> regions =
         Map.of(
             new Region("eu"), peer("eu", basePort),
             new Region("us"), peer("us", basePort));
@@ -58,8 +58,8 @@ final class BridgeProcess {
         Duration.ofSeconds(2));
   }
 
-  private static BridgeConfig.Peer peer(String region, int basePort) {
-    return new BridgeConfig.Peer(
+  private static BridgeConfig.RegionMembers peer(String region, int basePort) {
+    return new BridgeConfig.RegionMembers(
         OptionalInt.empty(),
         List.of(address(region + "-1", basePort), address(region + "-2", basePort)));
   }
@@ -73,8 +73,8 @@ final class BridgeProcess {
     return new Region(node.substring(0, node.indexOf('-')));
   }
 
-  static OrderBook book(Region home, InMemoryOrders table) {
-    return OrderBook.open(
+  static RegionOverrides book(Region home, InMemoryOverrideStore table) {
+    return RegionOverrides.open(
         home,
         table,
         InstantSource.system(),

@@ -11,7 +11,7 @@ class RetryBudgetTest {
 
   private int spendAll() {
     int spent = 0;
-    while (budget.spend()) {
+    while (budget.tryWithdraw()) {
       spent++;
     }
     return spent;
@@ -21,10 +21,10 @@ class RetryBudgetTest {
   void creditFirst_thenATenthOfWhatIsTried() {
     assertThat(spendAll()).isEqualTo(3);
     for (int i = 0; i < 19; i++) {
-      budget.tried();
+      budget.deposit();
     }
     assertThat(spendAll()).isEqualTo(1);
-    budget.tried();
+    budget.deposit();
     assertThat(spendAll()).isEqualTo(1);
     assertThat(budget.spent()).isEqualTo(5);
   }
@@ -32,7 +32,7 @@ class RetryBudgetTest {
   @Test
   void nothingIsSaved_beyondTheCredit() {
     for (int i = 0; i < 1_000; i++) {
-      budget.tried();
+      budget.deposit();
     }
     assertThat(budget.left()).isEqualTo(3);
     assertThat(spendAll()).isEqualTo(3);
@@ -48,8 +48,8 @@ class RetryBudgetTest {
   void noCredit_isForNobody() {
     RetryBudget none = new RetryBudget(0);
     for (int i = 0; i < 1_000; i++) {
-      none.tried();
+      none.deposit();
     }
-    assertThat(none.spend()).isFalse();
+    assertThat(none.tryWithdraw()).isFalse();
   }
 }

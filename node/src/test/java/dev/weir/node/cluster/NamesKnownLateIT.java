@@ -64,7 +64,7 @@ class NamesKnownLateIT {
   }
 
   private JChannel channel(String host, int port, Discovery discovery) throws Exception {
-    return ClusterStack.channel(
+    return JGroupsStack.channel(
         new ClusterConfig(
             new NodeAddress(host, port), discovery, Optional.empty(), Duration.ofSeconds(2)),
         List.of(),
@@ -74,7 +74,7 @@ class NamesKnownLateIT {
   @Test
   void nameThatIsNoLongerKnown_keepsItsAddress() throws Exception {
     known.put("one.test", InetAddress.getByName("127.0.0.1"));
-    HostNames names = new HostNames(List.of(ONE, TWO), this::resolve);
+    MemberAddressResolver names = new MemberAddressResolver(List.of(ONE, TWO), this::resolve);
     PhysicalAddress first = new IpAddress(InetAddress.getByName("127.0.0.1"), ONE.port());
     assertThat(names.addresses()).containsExactly(first);
     known.clear();
@@ -85,8 +85,8 @@ class NamesKnownLateIT {
   void lookupThatHangs_holdsUpNoOtherName() throws Exception {
     known.put("one.test", InetAddress.getByName("127.0.0.1"));
     CountDownLatch answer = new CountDownLatch(1);
-    HostNames names =
-        new HostNames(
+    MemberAddressResolver names =
+        new MemberAddressResolver(
             List.of(TWO, ONE),
             host -> {
               if (host.equals(TWO.host())) {

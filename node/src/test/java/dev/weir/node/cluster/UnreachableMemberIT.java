@@ -58,7 +58,7 @@ class UnreachableMemberIT {
 
   private static JChannel channel(int number) throws Exception {
     List<NodeAddress> all = List.of(address(0), address(1), address(2));
-    return ClusterStack.channel(
+    return JGroupsStack.channel(
         new ClusterConfig(
             address(number),
             new ClusterConfig.Discovery.Fixed(all),

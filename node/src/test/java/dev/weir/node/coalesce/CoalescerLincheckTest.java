@@ -60,7 +60,8 @@ class CoalescerLincheckTest {
     }
 
     private static Found found(int version) {
-      Message message = Message.created(Tower.id(1), version, Tower.append().body());
+      Message message =
+          Message.created(CoalescerFixture.id(1), version, CoalescerFixture.append().body());
       return new Found(Optional.of(message));
     }
   }
@@ -104,14 +105,14 @@ class CoalescerLincheckTest {
 
     @Operation
     public long read() {
-      Get get = new Get(Tower.CHANNEL, Tower.id(1));
+      Get get = new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(1));
       Served<Found> served = room.pass(get, call()).toCompletableFuture().join();
       return served.answer().message().orElseThrow().author();
     }
 
     @Operation
     public void write() {
-      var _ = room.pass(Tower.append(), call()).toCompletableFuture().join();
+      var _ = room.pass(CoalescerFixture.append(), call()).toCompletableFuture().join();
     }
 
     private static Call call() {
@@ -125,7 +126,7 @@ class CoalescerLincheckTest {
           new Coalescer(
               new Counter(),
               1,
-              new Whereabouts(new NodeId("eu-1"), Optional::empty),
+              new OwnershipView(new NodeId("eu-1"), Optional::empty),
               FlightSettings.DEFAULT,
               new RetryBudget(10),
               () -> 0,

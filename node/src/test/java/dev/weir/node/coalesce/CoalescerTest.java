@@ -17,7 +17,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.WeirException;
-import dev.weir.node.coalesce.Tower.Query;
+import dev.weir.node.coalesce.CoalescerFixture.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,133 +26,136 @@ import org.junit.jupiter.api.Test;
 
 class CoalescerTest {
 
-  private static final Get GET = new Get(Tower.CHANNEL, Tower.id(1));
+  private static final Get GET = new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(1));
 
-  private final Tower tower = new Tower();
+  private final CoalescerFixture fixture = new CoalescerFixture();
 
   @Test
   void identicalReads_shareOneQuery_andTheSameAnswer() {
     List<CompletableFuture<Served<Page>>> readers = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      readers.add(tower.ask(Tower.LATEST));
+      readers.add(fixture.send(CoalescerFixture.LATEST));
     }
-    assertThat(tower.queries).hasSize(1);
-    assertThat(tower.coalescer.waiters()).isEqualTo(100);
-    Page page = Tower.page(9, 1);
-    Token token = tower.land(tower.queries.getFirst(), page);
+    assertThat(fixture.queries).hasSize(1);
+    assertThat(fixture.coalescer.waiters()).isEqualTo(100);
+    Page page = CoalescerFixture.page(9, 1);
+    Token token = fixture.complete(fixture.queries.getFirst(), page);
     assertThat(readers)
         .allSatisfy(reader -> {
           assertThat(reader.join().answer()).isSameAs(page);
           assertThat(reader.join().receipt().token()).contains(token);
         });
-    assertThat(tower.coalescer.waiters()).isZero();
-    assertThat(tower.roles).containsEntry(Role.LED, 1).containsEntry(Role.FOLLOWED, 99);
+    assertThat(fixture.coalescer.waiters()).isZero();
+    assertThat(fixture.roles).containsEntry(Role.LED, 1).containsEntry(Role.FOLLOWED, 99);
   }
 
   @Test
   void answers_areNotKept() {
-    tower.ask(Tower.LATEST);
-    tower.land(tower.queries.getFirst(), Page.EMPTY);
-    assertThat(tower.ask(Tower.LATEST)).isNotDone();
-    assertThat(tower.queries).hasSize(2);
+    fixture.send(CoalescerFixture.LATEST);
+    fixture.complete(fixture.queries.getFirst(), Page.EMPTY);
+    assertThat(fixture.send(CoalescerFixture.LATEST)).isNotDone();
+    assertThat(fixture.queries).hasSize(2);
   }
 
   @Test
   void absence_isNotKept() {
-    tower.ask(GET);
-    tower.land(tower.queries.getFirst(), new Found(Optional.empty()));
-    tower.ask(GET);
-    assertThat(tower.queries).hasSize(2);
+    fixture.send(GET);
+    fixture.complete(fixture.queries.getFirst(), new Found(Optional.empty()));
+    fixture.send(GET);
+    assertThat(fixture.queries).hasSize(2);
   }
 
   @Test
   void otherRequests_haveTheirOwnQueries() {
-    tower.ask(Tower.LATEST);
-    tower.ask(GET);
-    tower.ask(new Get(Tower.CHANNEL, Tower.id(2)));
-    tower.ask(new Channels(Optional.empty(), 1));
-    assertThat(tower.queries).hasSize(4);
+    fixture.send(CoalescerFixture.LATEST);
+    fixture.send(GET);
+    fixture.send(new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(2)));
+    fixture.send(new Channels(Optional.empty(), 1));
+    assertThat(fixture.queries).hasSize(4);
   }
 
   @Test
   void failure_isToldToAll_andNotKept() {
-    CompletableFuture<?> one = tower.ask(Tower.LATEST);
-    CompletableFuture<?> other = tower.ask(Tower.LATEST);
-    tower.fail(tower.queries.getFirst(), ErrorCode.OVERLOADED);
+    CompletableFuture<?> one = fixture.send(CoalescerFixture.LATEST);
+    CompletableFuture<?> other = fixture.send(CoalescerFixture.LATEST);
+    fixture.fail(fixture.queries.getFirst(), ErrorCode.OVERLOADED);
     assertFailed(one, ErrorCode.OVERLOADED);
     assertFailed(other, ErrorCode.OVERLOADED);
-    assertThat(tower.ask(Tower.LATEST)).isNotDone();
+    assertThat(fixture.send(CoalescerFixture.LATEST)).isNotDone();
   }
 
   @Test
   void strongReads_joinNobody_andNobodyJoinsThem() {
-    tower.ask(Tower.LATEST, tower.call().at(ReadLevel.STRONG));
-    tower.ask(Tower.LATEST);
-    tower.ask(Tower.LATEST, tower.call().at(ReadLevel.STRONG));
-    assertThat(tower.queries).hasSize(3);
-    assertThat(tower.queries.get(2).call().level()).isEqualTo(ReadLevel.STRONG);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.STRONG));
+    fixture.send(CoalescerFixture.LATEST);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.STRONG));
+    assertThat(fixture.queries).hasSize(3);
+    assertThat(fixture.queries.get(2).call().level()).isEqualTo(ReadLevel.STRONG);
   }
 
   @Test
   void certainReads_doNotJoinUncertainOnes_butTheOtherWayRound() {
-    tower.ask(Tower.LATEST, tower.call().at(ReadLevel.EVENTUAL));
-    tower.ask(Tower.LATEST);
-    tower.ask(Tower.LATEST, tower.call().at(ReadLevel.EVENTUAL));
-    assertThat(tower.queries).hasSize(2);
-    assertThat(tower.refusals).containsOnlyKeys(Refusal.WEAKER);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.EVENTUAL));
+    fixture.send(CoalescerFixture.LATEST);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.EVENTUAL));
+    assertThat(fixture.queries).hasSize(2);
+    assertThat(fixture.refusals).containsOnlyKeys(JoinRefusal.WEAKER);
   }
 
   @Test
   void lateWaiter_leavesByItsOwnDeadline_andHurtsNobody() {
-    CompletableFuture<?> hurried = tower.ask(Tower.LATEST);
-    tower.passMillis(200);
-    CompletableFuture<?> patient = tower.ask(Tower.LATEST);
-    tower.passMillis(900);
-    tower.coalescer.takeOver();
+    CompletableFuture<?> hurried = fixture.send(CoalescerFixture.LATEST);
+    fixture.advanceMillis(200);
+    CompletableFuture<?> patient = fixture.send(CoalescerFixture.LATEST);
+    fixture.advanceMillis(900);
+    fixture.coalescer.expireWaiters();
     assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(patient).isNotDone();
-    assertThat(tower.queries.getFirst().call().caller().isGone()).isFalse();
-    tower.land(tower.queries.getFirst(), Page.EMPTY);
+    assertThat(fixture.queries.getFirst().call().caller().isGone()).isFalse();
+    fixture.complete(fixture.queries.getFirst(), Page.EMPTY);
     assertThat(patient).isCompleted();
   }
 
   @Test
   void lastWaiter_leaves_andTheFlightEnds() {
     boolean[] gone = {false};
-    CompletableFuture<?> left = tower.ask(Tower.LATEST, tower.call().with(() -> gone[0]));
-    tower.coalescer.takeOver();
-    Query query = tower.queries.getFirst();
+    CompletableFuture<?> left =
+        fixture.send(CoalescerFixture.LATEST, fixture.call().with(() -> gone[0]));
+    fixture.coalescer.expireWaiters();
+    Query query = fixture.queries.getFirst();
     assertThat(query.call().caller().isGone()).isFalse();
     gone[0] = true;
-    tower.coalescer.takeOver();
+    fixture.coalescer.expireWaiters();
     assertThat(left).isCompletedExceptionally();
     assertThat(query.call().caller().isGone()).isTrue();
-    assertThat(tower.abandoned).isEqualTo(1);
-    assertThat(tower.coalescer.flights()).isZero();
+    assertThat(fixture.abandoned).isEqualTo(1);
+    assertThat(fixture.coalescer.flights()).isZero();
   }
 
   @Test
   void abandonedFlight_thatEndsLate_doesNotEndTheNextOne() {
     boolean[] gone = {false};
-    tower.ask(Tower.LATEST, tower.call().with(() -> gone[0]));
+    fixture.send(CoalescerFixture.LATEST, fixture.call().with(() -> gone[0]));
     gone[0] = true;
-    tower.coalescer.takeOver();
-    CompletableFuture<Served<Page>> next = tower.ask(Tower.LATEST);
-    tower.land(tower.queries.get(0), Page.EMPTY);
+    fixture.coalescer.expireWaiters();
+    CompletableFuture<Served<Page>> next = fixture.send(CoalescerFixture.LATEST);
+    fixture.complete(fixture.queries.get(0), Page.EMPTY);
     assertThat(next).isNotDone();
-    tower.ask(Tower.LATEST);
-    assertThat(tower.queries).as("the next one still takes followers").hasSize(2);
-    tower.land(tower.queries.get(1), Tower.page(2, 1));
+    fixture.send(CoalescerFixture.LATEST);
+    assertThat(fixture.queries).as("the next one still takes followers").hasSize(2);
+    fixture.complete(fixture.queries.get(1), CoalescerFixture.page(2, 1));
     assertThat(next.join().answer().messages()).hasSize(2);
   }
 
   @Test
   void explanation_saysWhoLedAndWhoFollowed() {
-    CompletableFuture<Served<Page>> led = tower.ask(Tower.LATEST, tower.call().explain());
-    tower.nowNanos += 5_000;
-    CompletableFuture<Served<Page>> followed = tower.ask(Tower.LATEST, tower.call().explain());
-    CompletableFuture<Served<Page>> silent = tower.ask(Tower.LATEST);
-    tower.land(tower.queries.getFirst(), Page.EMPTY);
+    CompletableFuture<Served<Page>> led =
+        fixture.send(CoalescerFixture.LATEST, fixture.call().explain());
+    fixture.nowNanos += 5_000;
+    CompletableFuture<Served<Page>> followed =
+        fixture.send(CoalescerFixture.LATEST, fixture.call().explain());
+    CompletableFuture<Served<Page>> silent = fixture.send(CoalescerFixture.LATEST);
+    fixture.complete(fixture.queries.getFirst(), Page.EMPTY);
     assertThat(step(led).role()).isEqualTo(Role.LED);
     assertThat(step(followed).role()).isEqualTo(Role.FOLLOWED);
     assertThat(step(followed).ageMicros()).isEqualTo(5);
@@ -162,47 +165,54 @@ class CoalescerTest {
 
   @Test
   void readersOfAnotherRegion_shareAmongThemselves() {
-    Tokens tokens = Tokens.of(new Token(Tower.REGION + 1, 3, 3));
-    tower.ask(Tower.LATEST);
-    tower.ask(Tower.LATEST, tower.call().after(tokens));
-    assertThat(tower.queries).hasSize(2);
-    assertThat(tower.queries.get(1).call().tokens()).isEqualTo(tokens);
-    tower.ask(Tower.LATEST, tower.call().after(tokens));
-    tower.ask(Tower.LATEST, tower.call().after(Tokens.of(new Token(Tower.REGION + 1, 3, 2))));
-    assertThat(tower.queries).as("who has seen no more joins").hasSize(2);
-    tower.ask(Tower.LATEST, tower.call().after(tokens).at(ReadLevel.EVENTUAL));
-    assertThat(tower.queries).as("who does not care joins").hasSize(2);
-    tower.ask(Tower.LATEST, tower.call().after(Tokens.of(new Token(Tower.REGION + 1, 3, 4))));
-    assertThat(tower.queries).as("who has seen more does not").hasSize(3);
+    Tokens tokens = Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 3));
+    fixture.send(CoalescerFixture.LATEST);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().after(tokens));
+    assertThat(fixture.queries).hasSize(2);
+    assertThat(fixture.queries.get(1).call().tokens()).isEqualTo(tokens);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().after(tokens));
+    fixture.send(
+        CoalescerFixture.LATEST,
+        fixture.call().after(Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 2))));
+    assertThat(fixture.queries).as("who has seen no more joins").hasSize(2);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().after(tokens).at(ReadLevel.EVENTUAL));
+    assertThat(fixture.queries).as("who does not care joins").hasSize(2);
+    fixture.send(
+        CoalescerFixture.LATEST,
+        fixture.call().after(Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 4))));
+    assertThat(fixture.queries).as("who has seen more does not").hasSize(3);
   }
 
   @Test
   void whatReadersBringFromAnotherRegion_isNoBurdenForThoseWhoStayed() {
-    tower.ask(Tower.LATEST, tower.call().after(Tokens.of(new Token(Tower.REGION + 1, 3, 3))));
-    tower.ask(Tower.LATEST);
-    assertThat(tower.queries).hasSize(2);
-    assertThat(tower.queries.get(1).call().tokens()).isEqualTo(Tokens.NONE);
+    fixture.send(
+        CoalescerFixture.LATEST,
+        fixture.call().after(Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 3))));
+    fixture.send(CoalescerFixture.LATEST);
+    assertThat(fixture.queries).hasSize(2);
+    assertThat(fixture.queries.get(1).call().tokens()).isEqualTo(Tokens.NONE);
   }
 
   @Test
   void readersOfAnotherRegion_comeAfterThisOnesWrites() {
-    Tokens tokens = Tokens.of(new Token(Tower.REGION + 1, 3, 3));
-    tower.ask(Tower.LATEST, tower.call().after(tokens));
-    Token written = tower.write();
-    tower.ask(Tower.LATEST, tower.call().after(tokens));
-    assertThat(tower.queries).hasSize(3);
-    assertThat(tower.queries.get(2).call().tokens()).isEqualTo(tokens.and(written));
+    Tokens tokens = Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 3));
+    fixture.send(CoalescerFixture.LATEST, fixture.call().after(tokens));
+    Token written = fixture.write();
+    fixture.send(CoalescerFixture.LATEST, fixture.call().after(tokens));
+    assertThat(fixture.queries).hasSize(3);
+    assertThat(fixture.queries.get(2).call().tokens()).isEqualTo(tokens.and(written));
   }
 
   @Test
   void followersFromAnotherRegion_gatherAmongThemselves() {
-    Tokens tokens = Tokens.of(new Token(Tower.REGION + 1, 3, 3));
+    Tokens tokens = Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 3));
     for (int i = 1; i <= 10; i++) {
-      History after = new History(Tower.CHANNEL, Slice.after(Tower.id(i)), 50);
-      tower.ask(after);
-      tower.ask(after, tower.call().after(tokens));
+      History after =
+          new History(CoalescerFixture.CHANNEL, Slice.after(CoalescerFixture.id(i)), 50);
+      fixture.send(after);
+      fixture.send(after, fixture.call().after(tokens));
     }
-    assertThat(tower.queries).hasSize(2);
+    assertThat(fixture.queries).hasSize(2);
   }
 
   private static Step step(CompletableFuture<Served<Page>> reader) {

@@ -11,17 +11,17 @@ class ConformanceMatrixTest {
 
   @Test
   void ours_getsEverySituationRight() {
-    assertThat(Situations.wrongWith(new OurDesign())).isEmpty();
+    assertThat(ConformanceScenarios.wrongWith(new ProductionDesign())).isEmpty();
   }
 
   @Test
   void withoutMistakes_theNaiveOneDoes_too() {
-    assertThat(Situations.wrongWith(new NaiveDesign(NaiveDesign.Flaw.NONE))).isEmpty();
+    assertThat(ConformanceScenarios.wrongWith(new NaiveDesign(NaiveDesign.Flaw.NONE))).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource(value = NaiveDesign.Flaw.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void eachKnownMistake_isNoticed(NaiveDesign.Flaw flaw) {
-    assertThat(Situations.wrongWith(new NaiveDesign(flaw))).isNotEmpty();
+    assertThat(ConformanceScenarios.wrongWith(new NaiveDesign(flaw))).isNotEmpty();
   }
 }

@@ -19,66 +19,68 @@ import org.junit.jupiter.api.Test;
 
 class FlightLimitsTest {
 
-  private final Tower tower = new Tower(new FlightSettings(Duration.ofMillis(250), 3, 5, 8, 2, 64));
+  private final CoalescerFixture fixture =
+      new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 3, 5, 8, 2, 64));
 
   @Test
   void fullFlight_hasASecondOneBesideIt() {
     ask(4);
-    assertThat(tower.queries).hasSize(2);
-    assertThat(tower.refusals).containsEntry(Refusal.FULL, 1);
+    assertThat(fixture.queries).hasSize(2);
+    assertThat(fixture.refusals).containsEntry(JoinRefusal.FULL, 1);
   }
 
   /** Otherwise each new read would lead its own flight while flights keep failing. */
   @Test
   void thoseWhoseFlightFailed_takeNobodysSeat() {
-    Tower wide = new Tower(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
+    CoalescerFixture wide =
+        new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
     for (int i = 0; i < 10; i++) {
-      wide.ask(Tower.LATEST);
+      wide.send(CoalescerFixture.LATEST);
     }
     for (int i = 0; i < 3; i++) {
       wide.fail(wide.queries.get(i), ErrorCode.UNAVAILABLE);
     }
-    wide.ask(Tower.LATEST);
-    wide.ask(Tower.LATEST);
+    wide.send(CoalescerFixture.LATEST);
+    wide.send(CoalescerFixture.LATEST);
     assertThat(wide.queries).as("the fourth has one reader, and two more seats").hasSize(4);
     assertThat(wide.coalescer.fullest()).isEqualTo(3);
-    wide.ask(Tower.LATEST);
+    wide.send(CoalescerFixture.LATEST);
     assertThat(wide.queries).hasSize(5);
-    wide.land(wide.queries.get(3), Page.EMPTY);
+    wide.complete(wide.queries.get(3), Page.EMPTY);
     assertThat(wide.coalescer.waiters()).isEqualTo(1);
   }
 
   @Test
   void fullChannel_isOverload_andOthersAreNotConcerned() {
     ask(5);
-    CompletableFuture<?> refused = tower.ask(Tower.LATEST);
+    CompletableFuture<?> refused = fixture.send(CoalescerFixture.LATEST);
     CoalescerTest.assertFailed(refused, ErrorCode.OVERLOADED);
-    assertThat(tower.ask(latest(43))).isNotDone();
-    tower.land(tower.queries.getFirst(), Page.EMPTY);
-    assertThat(tower.ask(Tower.LATEST)).isNotDone();
+    assertThat(fixture.send(latest(43))).isNotDone();
+    fixture.complete(fixture.queries.getFirst(), Page.EMPTY);
+    assertThat(fixture.send(CoalescerFixture.LATEST)).isNotDone();
   }
 
   @Test
   void fullNode_isOverload() {
     ask(5);
     for (int i = 0; i < 3; i++) {
-      tower.ask(latest(43));
+      fixture.send(latest(43));
     }
-    CoalescerTest.assertFailed(tower.ask(latest(44)), ErrorCode.OVERLOADED);
-    tower.passMillis(2_000);
-    tower.coalescer.takeOver();
-    assertThat(tower.coalescer.waiters()).isZero();
-    assertThat(tower.ask(latest(44))).isNotDone();
+    CoalescerTest.assertFailed(fixture.send(latest(44)), ErrorCode.OVERLOADED);
+    fixture.advanceMillis(2_000);
+    fixture.coalescer.expireWaiters();
+    assertThat(fixture.coalescer.waiters()).isZero();
+    assertThat(fixture.send(latest(44))).isNotDone();
   }
 
   @Test
   void manyDifferentReads_areServed_butNotOfferedToOthers() {
     for (int i = 0; i < 3; i++) {
-      tower.ask(new Get(Tower.CHANNEL, Tower.id(i)));
-      tower.ask(new Get(Tower.CHANNEL, Tower.id(i)));
+      fixture.send(new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(i)));
+      fixture.send(new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(i)));
     }
-    assertThat(tower.queries).hasSize(4);
-    assertThat(tower.coalescer.flights()).isEqualTo(2);
+    assertThat(fixture.queries).hasSize(4);
+    assertThat(fixture.coalescer.flights()).isEqualTo(2);
   }
 
   /**
@@ -87,19 +89,20 @@ class FlightLimitsTest {
    */
   @Test
   void channelThatIsWrittenTo_hasNoMoreFlightsThanItMay() {
-    Tower busy = new Tower(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 4, 64));
+    CoalescerFixture busy =
+        new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 4, 64));
     List<CompletableFuture<?>> readers = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      readers.add(busy.ask(Tower.LATEST));
+      readers.add(busy.send(CoalescerFixture.LATEST));
       busy.write();
     }
     assertThat(reads(busy)).hasSize(4);
     assertThat(busy.coalescer.flights()).isEqualTo(4);
     assertThat(readers).as("nobody is refused").noneMatch(CompletableFuture::isDone);
 
-    busy.land(reads(busy).getFirst(), Page.EMPTY);
+    busy.complete(reads(busy).getFirst(), Page.EMPTY);
     assertThat(reads(busy)).as("one for all who wait for a place").hasSize(5);
-    busy.land(reads(busy).getLast(), Page.EMPTY);
+    busy.complete(reads(busy).getLast(), Page.EMPTY);
     assertThat(readers).allMatch(CompletableFuture::isDone);
     assertThat(busy.coalescer.flights()).isZero();
     assertThat(busy.coalescer.waiters()).isZero();
@@ -107,27 +110,29 @@ class FlightLimitsTest {
 
   @Test
   void whoeverWaitsForAPlace_hasOneAfterTheCutOff_whateverIsStuck() {
-    Tower busy = new Tower(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 1, 64));
-    busy.ask(Tower.LATEST);
+    CoalescerFixture busy =
+        new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 1, 64));
+    busy.send(CoalescerFixture.LATEST);
     busy.write();
-    CompletableFuture<?> waits = busy.ask(Tower.LATEST);
-    busy.passMillis(250);
-    busy.coalescer.takeOver();
+    CompletableFuture<?> waits = busy.send(CoalescerFixture.LATEST);
+    busy.advanceMillis(250);
+    busy.coalescer.expireWaiters();
     assertThat(reads(busy)).hasSize(1);
-    busy.passMillis(1);
-    busy.coalescer.takeOver();
-    busy.land(reads(busy).getLast(), Page.EMPTY);
+    busy.advanceMillis(1);
+    busy.coalescer.expireWaiters();
+    busy.complete(reads(busy).getLast(), Page.EMPTY);
     assertThat(waits).isCompleted();
   }
 
   @Test
   void whoeverWaitsForAPlace_leavesByItsDeadline() {
-    Tower busy = new Tower(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
-    busy.ask(Tower.LATEST);
+    CoalescerFixture busy =
+        new CoalescerFixture(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
+    busy.send(CoalescerFixture.LATEST);
     busy.write();
-    CompletableFuture<?> waits = busy.ask(Tower.LATEST);
-    busy.passMillis(1_001);
-    busy.coalescer.takeOver();
+    CompletableFuture<?> waits = busy.send(CoalescerFixture.LATEST);
+    busy.advanceMillis(1_001);
+    busy.coalescer.expireWaiters();
     CoalescerTest.assertFailed(waits, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(reads(busy)).hasSize(1);
     assertThat(busy.coalescer.waiters()).isZero();
@@ -136,72 +141,75 @@ class FlightLimitsTest {
   /** Otherwise reads with short deadlines would pile up queries behind a slow one. */
   @Test
   void queryWhoseReadersHaveLeft_keepsItsPlace_untilItEnds() {
-    Tower busy = new Tower(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
-    busy.ask(Tower.LATEST);
-    busy.passMillis(1_001);
-    busy.coalescer.takeOver();
+    CoalescerFixture busy =
+        new CoalescerFixture(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
+    busy.send(CoalescerFixture.LATEST);
+    busy.advanceMillis(1_001);
+    busy.coalescer.expireWaiters();
     assertThat(busy.abandoned).isEqualTo(1);
-    CompletableFuture<?> next = busy.ask(Tower.LATEST);
-    busy.coalescer.takeOver();
+    CompletableFuture<?> next = busy.send(CoalescerFixture.LATEST);
+    busy.coalescer.expireWaiters();
     assertThat(reads(busy)).as("queries that run").hasSize(1);
 
     busy.fail(reads(busy).getFirst(), ErrorCode.DEADLINE_EXCEEDED);
     assertThat(reads(busy)).hasSize(2);
-    busy.land(reads(busy).getLast(), Page.EMPTY);
+    busy.complete(reads(busy).getLast(), Page.EMPTY);
     assertThat(next).isCompleted();
   }
 
   @Test
   void queryThatWasOvertaken_keepsItsPlace_untilItEnds() {
-    Tower busy = new Tower(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 2, 64));
-    busy.ask(Tower.LATEST);
-    busy.passMillis(251);
-    busy.ask(Tower.LATEST);
-    busy.land(reads(busy).getLast(), Page.EMPTY);
+    CoalescerFixture busy =
+        new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 2, 64));
+    busy.send(CoalescerFixture.LATEST);
+    busy.advanceMillis(251);
+    busy.send(CoalescerFixture.LATEST);
+    busy.complete(reads(busy).getLast(), Page.EMPTY);
     assertThat(busy.coalescer.waiters()).as("one answer for both").isZero();
 
-    busy.ask(Tower.LATEST);
+    busy.send(CoalescerFixture.LATEST);
     busy.write();
-    busy.ask(Tower.LATEST);
+    busy.send(CoalescerFixture.LATEST);
     assertThat(reads(busy)).as("the first, and one behind it").hasSize(3);
-    busy.land(reads(busy).getFirst(), Page.EMPTY);
+    busy.complete(reads(busy).getFirst(), Page.EMPTY);
     assertThat(reads(busy)).hasSize(4);
   }
 
-  private static List<Tower.Query> reads(Tower tower) {
-    return tower.queries.stream().filter(query -> query.isFor(Tower.LATEST)).toList();
+  private static List<CoalescerFixture.Query> reads(CoalescerFixture fixture) {
+    return fixture.queries.stream().filter(query -> query.isFor(CoalescerFixture.LATEST)).toList();
   }
 
   /** At the owner it may find a flight older than the tokens observed here. */
   @Test
   void readBeyondTheLimit_saysWhatItComesAfter() {
-    Token written = tower.write();
+    Token written = fixture.write();
     for (int i = 0; i < 3; i++) {
-      tower.ask(new Get(Tower.CHANNEL, Tower.id(i)));
+      fixture.send(new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(i)));
     }
-    tower.ask(Tower.LATEST, tower.call().at(ReadLevel.EVENTUAL));
-    assertThat(tower.queries.get(3).call().tokens()).isEqualTo(Tokens.of(written));
-    assertThat(tower.queries.get(4).call().tokens()).isEqualTo(Tokens.NONE);
+    fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.EVENTUAL));
+    assertThat(fixture.queries.get(3).call().tokens()).isEqualTo(Tokens.of(written));
+    assertThat(fixture.queries.get(4).call().tokens()).isEqualTo(Tokens.NONE);
   }
 
   @Test
   void idleChannels_areForgotten_beyondTheLimit() {
     for (int i = 0; i < 1_000; i++) {
-      tower.ask(latest(i));
-      tower.land(tower.queries.getLast(), Page.EMPTY);
+      fixture.send(latest(i));
+      fixture.complete(fixture.queries.getLast(), Page.EMPTY);
     }
-    assertThat(tower.coalescer.channels()).isBetween(1, 64);
+    assertThat(fixture.coalescer.channels()).isBetween(1, 64);
   }
 
   @Test
   void moreFollowersThanAFlightCarries_leaveOneFlightAfterTheOther() {
-    Tower wide = new Tower(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
+    CoalescerFixture wide =
+        new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
     for (int i = 8; i > 0; i--) {
-      wide.ask(new History(Tower.CHANNEL, Slice.after(Tower.id(i)), 50));
+      wide.send(new History(CoalescerFixture.CHANNEL, Slice.after(CoalescerFixture.id(i)), 50));
     }
     for (int queries = 1; queries <= 4; queries++) {
       assertThat(wide.queries).hasSize(queries);
-      wide.land(wide.queries.getLast(), Page.EMPTY);
+      wide.complete(wide.queries.getLast(), Page.EMPTY);
     }
     assertThat(wide.queries).hasSize(4);
     assertThat(wide.coalescer.waiters()).isZero();
@@ -209,7 +217,7 @@ class FlightLimitsTest {
 
   private void ask(int readers) {
     for (int i = 0; i < readers; i++) {
-      tower.ask(Tower.LATEST);
+      fixture.send(CoalescerFixture.LATEST);
     }
   }
 

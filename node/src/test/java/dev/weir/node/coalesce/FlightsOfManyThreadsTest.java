@@ -48,7 +48,7 @@ class FlightsOfManyThreadsTest {
       new Coalescer(
           new Queries(),
           1,
-          new Whereabouts(new NodeId("eu-1"), Optional::empty),
+          new OwnershipView(new NodeId("eu-1"), Optional::empty),
           FlightSettings.DEFAULT,
           new RetryBudget(10),
           nowNanos::get,
@@ -60,7 +60,7 @@ class FlightsOfManyThreadsTest {
     @SuppressWarnings("unchecked") // The answer type matches the request.
     public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
       CompletableFuture<Served<A>> outcome = new CompletableFuture<>();
-      Answer answer = request instanceof History ? Tower.page(3, 1) : new Acknowledged();
+      Answer answer = request instanceof History ? CoalescerFixture.page(3, 1) : new Acknowledged();
       queries.add(() -> {
         long point = sequence.incrementAndGet();
         if (point % 8 == 0) {
@@ -99,11 +99,11 @@ class FlightsOfManyThreadsTest {
   private void work(RandomGenerator dice) {
     for (int i = 0; i < STEPS; i++) {
       switch (dice.nextInt(10)) {
-        case 0, 1, 2, 3 -> ask(new History(Tower.CHANNEL, anySlice(dice), 2), dice);
-        case 4 -> ask(Tower.append(), dice);
+        case 0, 1, 2, 3 -> ask(new History(CoalescerFixture.CHANNEL, anySlice(dice), 2), dice);
+        case 4 -> ask(CoalescerFixture.append(), dice);
         case 5 -> {
           nowNanos.addAndGet(1_000_000L * dice.nextInt(20));
-          coalescer.takeOver();
+          coalescer.expireWaiters();
         }
         default -> endOne();
       }
@@ -117,7 +117,7 @@ class FlightsOfManyThreadsTest {
 
   private static Slice anySlice(RandomGenerator dice) {
     int number = dice.nextInt(4);
-    return number == 0 ? Slice.newest() : Slice.after(Tower.id(number));
+    return number == 0 ? Slice.newest() : Slice.after(CoalescerFixture.id(number));
   }
 
   private boolean endOne() {

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /** Minimal coalescing with one known flaw at a time, to prove that the tests detect each. */
-record NaiveDesign(Flaw flaw) implements World.Design {
+record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
 
   /** The known flaws. */
   enum Flaw {
@@ -52,17 +52,17 @@ record NaiveDesign(Flaw flaw) implements World.Design {
     Room tokens = new Tokening(store, region, incarnation, sequence);
     return flaw == Flaw.OTHER_REGIONS_IGNORED
         ? tokens
-        : new OtherRegions(tokens, region, new NoOtherRegion(), 64, Duration.ZERO, () -> 0);
+        : new CrossRegionReads(tokens, region, new NoRemoteRegions(), 64, Duration.ZERO, () -> 0);
   }
 
   @Override
   public Room retrying(Room origin) {
-    return flaw == Flaw.ERRORS_FANNED_OUT ? origin : World.Design.super.retrying(origin);
+    return flaw == Flaw.ERRORS_FANNED_OUT ? origin : TwoRegionFixture.Design.super.retrying(origin);
   }
 
   @Override
-  public Room sharing(Room next, int region, Whereabouts whereabouts) {
-    return new Sharing(next, region, whereabouts);
+  public Room sharing(Room next, int region, OwnershipView ownership) {
+    return new Sharing(next, region, ownership);
   }
 
   private final class Tokening implements Room {
@@ -100,14 +100,14 @@ record NaiveDesign(Flaw flaw) implements World.Design {
   private final class Sharing implements Room {
     private final Room next;
     private final int region;
-    private final Whereabouts whereabouts;
+    private final OwnershipView ownership;
     private final Map<Key, Run> runs = new HashMap<>();
     private Tokens witnessed = Tokens.NONE;
 
-    Sharing(Room next, int region, Whereabouts whereabouts) {
+    Sharing(Room next, int region, OwnershipView ownership) {
       this.next = next;
       this.region = region;
-      this.whereabouts = whereabouts;
+      this.ownership = ownership;
     }
 
     @Override
@@ -120,7 +120,7 @@ record NaiveDesign(Flaw flaw) implements World.Design {
       if (call.level() == ReadLevel.STRONG || (foreign && flaw != Flaw.OTHER_REGIONS_IGNORED)) {
         return next.pass(request, call).thenApply(this::witness);
       }
-      boolean here = call.forwarded() || whereabouts.isHere(request.routingKey().orElseThrow());
+      boolean here = call.forwarded() || ownership.isHere(request.routingKey().orElseThrow());
       boolean apart = here && flaw != Flaw.SENT_ON_IN_CIRCLES;
       Key key = new Key(keyOf(request), call.level(), apart);
       Run run = runs.get(key);

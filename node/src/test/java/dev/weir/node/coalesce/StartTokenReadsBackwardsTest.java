@@ -22,20 +22,20 @@ import org.junit.jupiter.api.Test;
  */
 class StartTokenReadsBackwardsTest {
 
-  private final Tower tower = new Tower();
+  private final CoalescerFixture fixture = new CoalescerFixture();
 
   @Test
   void readerOfASlowFlight_doesNotJoinAFasterOneThatReadBefore() {
-    final CompletableFuture<Served<Page>> slow = tower.ask(Tower.LATEST);
-    tower.write();
-    tower.ask(Tower.LATEST);
-    tower.land(tower.queries.getFirst(), Tower.page(2, 1));
+    final CompletableFuture<Served<Page>> slow = fixture.send(CoalescerFixture.LATEST);
+    fixture.write();
+    fixture.send(CoalescerFixture.LATEST);
+    fixture.complete(fixture.queries.getFirst(), CoalescerFixture.page(2, 1));
     Token seen = slow.join().receipt().token().orElseThrow();
 
-    CompletableFuture<Served<Page>> again = tower.askAfter(seen);
-    tower.land(tower.queries.get(2), Tower.page(1, 1));
+    CompletableFuture<Served<Page>> again = fixture.askAfter(seen);
+    fixture.complete(fixture.queries.get(2), CoalescerFixture.page(1, 1));
     assertThat(again).as("flight 2 may have read before flight 1 did").isNotDone();
-    tower.land(tower.queries.getLast(), Tower.page(2, 1));
+    fixture.complete(fixture.queries.getLast(), CoalescerFixture.page(2, 1));
     assertThat(again.join().answer().messages()).hasSize(2);
   }
 }

@@ -12,8 +12,8 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.budget.RetryBudget;
-import dev.weir.node.route.Peers;
-import dev.weir.node.route.Route;
+import dev.weir.node.route.OwnerRouting;
+import dev.weir.node.route.PeerCalls;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -37,22 +37,27 @@ class TwoNodesTest {
 
   private final Map<NodeId, RangeTable> tables = new HashMap<>();
   private final Map<NodeId, Coalescer> nodes = new HashMap<>();
-  private final Tower database = new Tower();
+  private final CoalescerFixture database = new CoalescerFixture();
 
   TwoNodesTest() {
     for (Member member : List.of(A, B)) {
       NodeId self = member.node();
       tables.put(self, ownedBy(A, B));
-      Whereabouts whereabouts = new Whereabouts(self, () -> table(self));
-      Route route =
-          new Route(
-              self, database, () -> nodes.get(self), new OtherNode(), () -> table(self), way -> {});
+      OwnershipView ownership = new OwnershipView(self, () -> table(self));
+      OwnerRouting ownerRouting =
+          new OwnerRouting(
+              self,
+              database,
+              () -> nodes.get(self),
+              new OtherNode(),
+              () -> table(self),
+              outcome -> {});
       nodes.put(
           self,
           new Coalescer(
-              route,
-              Tower.REGION,
-              whereabouts,
+              ownerRouting,
+              CoalescerFixture.REGION,
+              ownership,
               FlightSettings.DEFAULT,
               new RetryBudget(10),
               () -> database.nowNanos,
@@ -64,9 +69,9 @@ class TwoNodesTest {
     return Optional.of(tables.get(node));
   }
 
-  private final class OtherNode implements Peers {
+  private final class OtherNode implements PeerCalls {
     @Override
-    public <A extends Answer> CompletionStage<Served<A>> ask(
+    public <A extends Answer> CompletionStage<Served<A>> forward(
         NodeId node, Request<A> request, Call call) {
       return nodes.get(node).pass(request, call);
     }
@@ -79,8 +84,8 @@ class TwoNodesTest {
       readers.add(read(i % 2 == 0 ? A : B));
     }
     assertThat(database.queries).hasSize(1);
-    Page page = Tower.page(3, 1);
-    database.land(database.queries.getFirst(), page);
+    Page page = CoalescerFixture.page(3, 1);
+    database.complete(database.queries.getFirst(), page);
     assertThat(readers).allSatisfy(reader -> assertThat(reader.join().answer()).isEqualTo(page));
   }
 
@@ -91,7 +96,7 @@ class TwoNodesTest {
     List<CompletableFuture<Served<Page>>> readers = List.of(read(A), read(B), read(A), read(B));
     assertThat(database.queries).as("neither waits for the other").isNotEmpty();
     for (int i = 0; i < database.queries.size(); i++) {
-      database.land(database.queries.get(i), Page.EMPTY);
+      database.complete(database.queries.get(i), Page.EMPTY);
     }
     assertThat(readers).allMatch(CompletableFuture::isDone);
   }
@@ -100,16 +105,16 @@ class TwoNodesTest {
   void whatOneNodeWitnessed_isDemandedOfTheOther() {
     read(A);
     // B has observed a write unknown to A, perhaps through another owner.
-    Token elsewhere = new Token(Tower.REGION, 99, 5);
+    Token elsewhere = new Token(CoalescerFixture.REGION, 99, 5);
     CompletableFuture<Served<Page>> reader =
         nodes
             .get(B.node())
-            .pass(Tower.LATEST, database.call().after(Tokens.of(elsewhere)))
+            .pass(CoalescerFixture.LATEST, database.call().after(Tokens.of(elsewhere)))
             .toCompletableFuture();
     assertThat(database.queries).as("the owner's open flight does not do").hasSize(2);
-    database.land(database.queries.get(0), Page.EMPTY);
+    database.complete(database.queries.get(0), Page.EMPTY);
     assertThat(reader).isNotDone();
-    database.land(database.queries.get(1), Page.EMPTY);
+    database.complete(database.queries.get(1), Page.EMPTY);
     assertThat(reader).isCompleted();
   }
 
@@ -117,8 +122,8 @@ class TwoNodesTest {
   void write_throughTheOtherNode_closesTheFlightsOfBoth() {
     read(A);
     read(B);
-    nodes.get(B.node()).pass(Tower.append(), database.call());
-    database.land(database.queries.get(1), new Acknowledged());
+    nodes.get(B.node()).pass(CoalescerFixture.append(), database.call());
+    database.complete(database.queries.get(1), new Acknowledged());
     read(A);
     read(B);
     assertThat(database.queries).as("one more read, for both").hasSize(3);
@@ -128,8 +133,11 @@ class TwoNodesTest {
   void explanation_hasBothSteps() {
     read(A);
     CompletableFuture<Served<Page>> reader =
-        nodes.get(B.node()).pass(Tower.LATEST, database.call().explain()).toCompletableFuture();
-    database.land(database.queries.getFirst(), Page.EMPTY);
+        nodes
+            .get(B.node())
+            .pass(CoalescerFixture.LATEST, database.call().explain())
+            .toCompletableFuture();
+    database.complete(database.queries.getFirst(), Page.EMPTY);
     var steps = reader.join().receipt().explanation().orElseThrow().steps();
     assertThat(steps).extracting(step -> step.node().name()).containsExactly("b", "a");
     assertThat(steps).extracting(step -> step.role()).containsExactly(Role.LED, Role.FOLLOWED);
@@ -137,7 +145,10 @@ class TwoNodesTest {
   }
 
   private CompletableFuture<Served<Page>> read(Member node) {
-    return nodes.get(node.node()).pass(Tower.LATEST, database.call()).toCompletableFuture();
+    return nodes
+        .get(node.node())
+        .pass(CoalescerFixture.LATEST, database.call())
+        .toCompletableFuture();
   }
 
   private static RangeTable ownedBy(Member owner, Member standby) {

@@ -49,7 +49,7 @@ class CatchUpRepairTest {
   private final CatchUpRepair repair =
       new CatchUpRepair(
           store,
-          new CatchUpRepair.HomeDatabase(new RecordingReplicas(), () -> well, () -> true),
+          new CatchUpRepair.LocalDatabase(new RecordingReplicas(), () -> well, () -> true),
           clocks);
 
   private final class RecordingReplicas implements Room {
@@ -91,7 +91,7 @@ class CatchUpRepairTest {
     well = databaseIsWell;
     for (long i = 0; i < 50 * seconds; i++) {
       nowNanos += 20_000_000;
-      repair.keepTime();
+      repair.tick();
     }
   }
 
@@ -156,7 +156,7 @@ class CatchUpRepairTest {
     pass(false, 1);
     List<MessageId> early = append(1_000, Duration.ZERO);
     for (int i = 0; i < 2; i++) {
-      pass(true, CatchUpRepair.LASTS.toSeconds() * 2 / 3);
+      pass(true, CatchUpRepair.REPAIR_PERIOD.toSeconds() * 2 / 3);
       pass(false, 1);
     }
     ask(repair, READ);
@@ -170,7 +170,7 @@ class CatchUpRepairTest {
     for (int i = 0; i < CatchUpRepair.MAX_REMEMBERED + 10; i++) {
       ask(repair, new History(new ChannelId(100 + i), Slice.newest(), 1));
     }
-    pass(true, CatchUpRepair.LASTS.toSeconds() + 1);
+    pass(true, CatchUpRepair.REPAIR_PERIOD.toSeconds() + 1);
     ask(repair, READ);
     pass(true, 10);
     assertThat(reads).isEqualTo(CatchUpRepair.MAX_REMEMBERED);

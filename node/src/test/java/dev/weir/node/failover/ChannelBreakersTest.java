@@ -20,7 +20,7 @@ class ChannelBreakersTest {
     for (int i = 0; i < times; i++) {
       nowNanos++;
       if (breakers.admits(channel(number))) {
-        breakers.settle(channel(number), Verdict.FAILED, 1);
+        breakers.recordOutcome(channel(number), AttemptOutcome.FAILED, 1);
       }
     }
   }
@@ -41,12 +41,12 @@ class ChannelBreakersTest {
     nowNanos += 1_100_000_000;
     assertThat(breakers.admits(channel(1))).isTrue();
     assertThat(breakers.admits(channel(1))).isFalse();
-    breakers.settle(channel(1), Verdict.FAILED, 1);
+    breakers.recordOutcome(channel(1), AttemptOutcome.FAILED, 1);
     nowNanos += 900_000_000;
     assertThat(breakers.admits(channel(1))).isFalse();
     nowNanos += 200_000_000;
     assertThat(breakers.admits(channel(1))).isTrue();
-    breakers.settle(channel(1), Verdict.GOOD, 1);
+    breakers.recordOutcome(channel(1), AttemptOutcome.GOOD, 1);
     assertThat(breakers.admits(channel(1))).isTrue();
     assertThat(breakers.size()).as("what is well is not watched").isZero();
   }
@@ -67,7 +67,7 @@ class ChannelBreakersTest {
     fail(1, 5);
     nowNanos += 1_100_000_000;
     assertThat(breakers.admits(channel(1))).isTrue();
-    breakers.settle(channel(1), Verdict.NEUTRAL, 1);
+    breakers.recordOutcome(channel(1), AttemptOutcome.NEUTRAL, 1);
     assertThat(breakers.admits(channel(1))).isTrue();
   }
 
@@ -101,32 +101,32 @@ class ChannelBreakersTest {
 
   @Test
   void poisonousChannel_goesElsewhere_andTheRegionIsNotBlamed() {
-    Stage stage = new Stage("us");
-    stage.us().answering();
-    stage.eu.failing(ErrorCode.UNAVAILABLE);
+    FailoverFixture fixture = new FailoverFixture("us");
+    fixture.us().answering();
+    fixture.eu.failing(ErrorCode.UNAVAILABLE);
     for (int i = 0; i < 40; i++) {
-      assertThat(stage.read()).isCompleted();
+      assertThat(fixture.read()).isCompleted();
     }
-    assertThat(stage.eu.asked).hasSize(5);
-    assertThat(stage.home().state()).isEqualTo(BreakerState.CLOSED);
-    assertThat(stage.failover.status().openChannels()).isEqualTo(1);
-    stage.eu.answering();
-    assertThat(stage.readOf(7)).isCompleted();
-    assertThat(stage.eu.asked).as("another channel stays").hasSize(6);
-    stage.pass(1_100);
-    assertThat(stage.read()).isCompleted();
-    assertThat(stage.read()).isCompleted();
-    assertThat(stage.eu.asked).as("and this one is back").hasSize(8);
+    assertThat(fixture.eu.asked).hasSize(5);
+    assertThat(fixture.home().state()).isEqualTo(BreakerState.CLOSED);
+    assertThat(fixture.failover.status().openChannels()).isEqualTo(1);
+    fixture.eu.answering();
+    assertThat(fixture.readOf(7)).isCompleted();
+    assertThat(fixture.eu.asked).as("another channel stays").hasSize(6);
+    fixture.pass(1_100);
+    assertThat(fixture.read()).isCompleted();
+    assertThat(fixture.read()).isCompleted();
+    assertThat(fixture.eu.asked).as("and this one is back").hasSize(8);
   }
 
   @Test
   void poisonousChannel_withNowhereToGo_failsFast() {
-    Stage alone = new Stage();
+    FailoverFixture alone = new FailoverFixture();
     alone.eu.failing(ErrorCode.UNAVAILABLE);
     for (int i = 0; i < 6; i++) {
       alone.write();
     }
-    var refused = Stage.exceptionOf(alone.write());
+    var refused = FailoverFixture.exceptionOf(alone.write());
     assertThat(refused.code()).isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(refused.retryAfter()).isEqualTo(ChannelBreakers.RETRY);
     assertThat(alone.eu.asked).hasSize(5);
@@ -134,14 +134,14 @@ class ChannelBreakersTest {
 
   @Test
   void regionThatIsLeft_acquitsItsChannels() {
-    Stage stage = new Stage("us");
-    stage.us().answering();
-    stage.eu.failing(ErrorCode.UNAVAILABLE);
+    FailoverFixture fixture = new FailoverFixture("us");
+    fixture.us().answering();
+    fixture.eu.failing(ErrorCode.UNAVAILABLE);
     for (int i = 0; i < 6; i++) {
-      stage.read();
+      fixture.read();
     }
-    assertThat(stage.failover.status().openChannels()).isEqualTo(1);
-    stage.leaveHome();
-    assertThat(stage.failover.status().openChannels()).isZero();
+    assertThat(fixture.failover.status().openChannels()).isEqualTo(1);
+    fixture.stallLocalDatabase();
+    assertThat(fixture.failover.status().openChannels()).isZero();
   }
 }

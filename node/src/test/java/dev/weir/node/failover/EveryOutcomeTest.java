@@ -45,46 +45,46 @@ class EveryOutcomeTest {
   void oneOutcomeEach_inTime(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     int credit = 1 + random.nextInt(200);
-    Stage stage = new Stage(FailoverSettings.DEFAULT, credit, "us", "ap");
+    FailoverFixture fixture = new FailoverFixture(FailoverSettings.DEFAULT, credit, "us", "ap");
     for (int step = 0; step < 1_500; step++) {
-      move(stage, random);
-      stage.pass(10);
+      move(fixture, random);
+      fixture.pass(10);
       for (Sent one : sent) {
-        if (stage.nowNanos >= one.deadlineNanos()) {
+        if (fixture.nowNanos >= one.deadlineNanos()) {
           assertThat(one.end()).as("seed %d, step %d", seed, step).isDone();
         }
       }
     }
-    stage.pass(3_010);
+    fixture.pass(3_010);
     assertThat(sent).hasSizeGreaterThan(500);
     assertThat(sent).allMatch(one -> one.end().isDone() && one.outcomes().get() == 1);
-    assertThat(stage.failover.underWay()).isZero();
-    assertThat(stage.hedged + stage.retried).isLessThanOrEqualTo(credit + sent.size() / 10);
-    all(stage).forEach(asked -> finish(asked, random));
-    assertThat(stage.failover.status().regions()).allMatch(region -> region.inFlight() == 0);
-    assertThat(stage.answers).isEqualTo(all(stage).size());
+    assertThat(fixture.failover.inFlight()).isZero();
+    assertThat(fixture.hedged + fixture.retried).isLessThanOrEqualTo(credit + sent.size() / 10);
+    all(fixture).forEach(asked -> finish(asked, random));
+    assertThat(fixture.failover.status().regions()).allMatch(region -> region.inFlight() == 0);
+    assertThat(fixture.answers).isEqualTo(all(fixture).size());
   }
 
-  private void move(Stage stage, SplittableRandom random) {
+  private void move(FailoverFixture fixture, SplittableRandom random) {
     if (random.nextInt(50) == 0) {
-      stage.pulse = Stage.Pulse.values()[random.nextInt(3)];
-      stage.away = random.nextInt(3) == 0 ? random.nextInt(101) : 0;
-      stage.peers.forEach(peer -> peer.reachable = random.nextInt(4) != 0);
-      for (Stage.FakeRegion region : regions(stage)) {
+      fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.values()[random.nextInt(3)];
+      fixture.away = random.nextInt(3) == 0 ? random.nextInt(101) : 0;
+      fixture.peers.forEach(peer -> peer.reachable = random.nextInt(4) != 0);
+      for (FailoverFixture.FakeRegion region : regions(fixture)) {
         mood(region, random);
       }
     }
     if (random.nextInt(2) == 0) {
-      send(stage, random);
+      send(fixture, random);
     }
-    for (Stage.Asked asked : all(stage)) {
+    for (FailoverFixture.Asked asked : all(fixture)) {
       if (!asked.outcome().isDone() && random.nextInt(40) == 0) {
         finish(asked, random);
       }
     }
   }
 
-  private static void mood(Stage.FakeRegion region, SplittableRandom random) {
+  private static void mood(FailoverFixture.FakeRegion region, SplittableRandom random) {
     switch (random.nextInt(3)) {
       case 0 -> region.answering();
       case 1 -> region.failing(FAILURES[random.nextInt(FAILURES.length)]);
@@ -92,33 +92,33 @@ class EveryOutcomeTest {
     }
   }
 
-  private void send(Stage stage, SplittableRandom random) {
+  private void send(FailoverFixture fixture, SplittableRandom random) {
     long millis = random.nextInt(3_000);
-    Call call = stage.call(millis);
+    Call call = fixture.call(millis);
     call = random.nextInt(5) == 0 ? call.stay() : call;
     call = random.nextInt(5) == 0 ? call.at(ReadLevel.STRONG) : call;
     call = random.nextInt(5) == 0 ? call.kept(Durability.EVERY_REGION) : call;
     ChannelId channel = new ChannelId(random.nextInt(30));
     CompletableFuture<?> end =
         random.nextBoolean()
-            ? stage.ask(new History(channel, Slice.newest(), 50), call)
-            : stage.ask(Stage.append(), call);
+            ? fixture.send(new History(channel, Slice.newest(), 50), call)
+            : fixture.send(FailoverFixture.append(), call);
     AtomicInteger outcomes = new AtomicInteger();
     sent.add(new Sent(end, call.deadline().atNanos(), outcomes));
     end.whenComplete((value, failure) -> outcomes.incrementAndGet());
   }
 
-  private static List<Stage.FakeRegion> regions(Stage stage) {
-    List<Stage.FakeRegion> all = new ArrayList<>(stage.peers);
-    all.add(stage.eu);
+  private static List<FailoverFixture.FakeRegion> regions(FailoverFixture fixture) {
+    List<FailoverFixture.FakeRegion> all = new ArrayList<>(fixture.peers);
+    all.add(fixture.eu);
     return all;
   }
 
-  private static List<Stage.Asked> all(Stage stage) {
-    return regions(stage).stream().flatMap(region -> region.asked.stream()).toList();
+  private static List<FailoverFixture.Asked> all(FailoverFixture fixture) {
+    return regions(fixture).stream().flatMap(region -> region.asked.stream()).toList();
   }
 
-  private static void finish(Stage.Asked asked, SplittableRandom random) {
+  private static void finish(FailoverFixture.Asked asked, SplittableRandom random) {
     if (random.nextBoolean()) {
       asked.succeed();
     } else {

@@ -19,29 +19,30 @@ import org.junit.jupiter.api.Test;
 /** When all regions are slow, the best one still serves. */
 class EverythingSlowTest {
 
-  private Stage stage = new Stage("us");
-  private final Set<Stage.Asked> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+  private FailoverFixture fixture = new FailoverFixture("us");
+  private final Set<FailoverFixture.Asked> seen =
+      Collections.newSetFromMap(new IdentityHashMap<>());
 
   /** Sends 20 requests per second. The given regions answer after 900 ms. */
-  private List<CompletableFuture<?>> askFor(int seconds, Stage.FakeRegion... slow) {
+  private List<CompletableFuture<?>> askFor(int seconds, FailoverFixture.FakeRegion... slow) {
     List<CompletableFuture<?>> all = new ArrayList<>();
     for (int i = 0; i < 20 * seconds; i++) {
       History read = new History(new ChannelId(i), Slice.newest(), 50);
-      all.add(stage.ask(read, stage.call(5_000)));
-      pass(slow);
+      all.add(fixture.send(read, fixture.call(5_000)));
+      advance(slow);
     }
     for (int i = 0; i < 100; i++) {
-      pass(slow);
+      advance(slow);
     }
     return all;
   }
 
-  private void pass(Stage.FakeRegion... slow) {
-    stage.pass(50);
-    for (Stage.FakeRegion region : slow) {
-      for (Stage.Asked asked : region.asked) {
+  private void advance(FailoverFixture.FakeRegion... slow) {
+    fixture.pass(50);
+    for (FailoverFixture.FakeRegion region : slow) {
+      for (FailoverFixture.Asked asked : region.asked) {
         if (seen.add(asked)) {
-          stage.after(850, asked::succeed);
+          fixture.after(850, asked::succeed);
         }
       }
     }
@@ -53,28 +54,28 @@ class EverythingSlowTest {
 
   @Test
   void slowDatabase_withTheOtherOneDead_isWaitedFor() {
-    stage.pulse = Stage.Pulse.SLOW;
-    stage.us().failing(ErrorCode.UNAVAILABLE);
-    assertThat(failed(askFor(30, stage.eu))).isZero();
-    assertThat(stage.home().state()).isNotEqualTo(BreakerState.CLOSED);
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SLOW;
+    fixture.us().failing(ErrorCode.UNAVAILABLE);
+    assertThat(failed(askFor(30, fixture.eu))).isZero();
+    assertThat(fixture.home().state()).isNotEqualTo(BreakerState.CLOSED);
   }
 
   @Test
   void slowDatabase_servesThoseWhoseOwnIsDead() {
-    stage.pulse = Stage.Pulse.SLOW;
-    stage.pass(5_000);
-    assertThat(stage.home().state()).isEqualTo(BreakerState.OPEN);
-    var read = stage.ask(Stage.READ, stage.call(3_000).stay());
-    stage.pass(900);
-    stage.eu.last().succeed();
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SLOW;
+    fixture.pass(5_000);
+    assertThat(fixture.home().state()).isEqualTo(BreakerState.OPEN);
+    var read = fixture.send(FailoverFixture.READ, fixture.call(3_000).stay());
+    fixture.pass(900);
+    fixture.eu.last().succeed();
     assertThat(read).isCompleted();
   }
 
   @Test
   void deadDatabase_leavesItsRequestsToASlowOne() {
-    stage.pulse = Stage.Pulse.FAILING;
-    stage.eu.failing(ErrorCode.UNAVAILABLE);
-    assertThat(failed(askFor(30, stage.us()))).isZero();
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.FAILING;
+    fixture.eu.failing(ErrorCode.UNAVAILABLE);
+    assertThat(failed(askFor(30, fixture.us()))).isZero();
   }
 
   /**
@@ -82,29 +83,29 @@ class EverythingSlowTest {
    * us}.
    */
   private int sentAwayOfSixty(LongSupplier homeMillis, LongSupplier otherMillis) {
-    stage.pulse = Stage.Pulse.SLOW;
-    stage.slowMillis = homeMillis;
-    stage.eu.answering();
-    stage.us().answering().probe = _ -> stage.answeredAfter(otherMillis.getAsLong());
-    stage.pass(3_000);
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SLOW;
+    fixture.slowMillis = homeMillis;
+    fixture.eu.answering();
+    fixture.us().answering().probe = _ -> fixture.answeredAfter(otherMillis.getAsLong());
+    fixture.pass(3_000);
     for (int i = 0; i < 60; i++) {
-      assertThat(stage.readOf(i)).isCompleted();
-      stage.pass(1_000);
+      assertThat(fixture.readOf(i)).isCompleted();
+      fixture.pass(1_000);
     }
-    return stage.us().asked.size();
+    return fixture.us().asked.size();
   }
 
   @Test
   void regionThatIsAsSlow_getsNoRequestOfAQuietNode() {
     assertThat(sentAwayOfSixty(() -> 500, () -> 520)).isZero();
-    assertThat(stage.home().state()).isEqualTo(BreakerState.OPEN);
+    assertThat(fixture.home().state()).isEqualTo(BreakerState.OPEN);
   }
 
   @Test
   void regionThatStallsAsOften_getsNoRequest() {
-    LongSupplier restOfStall = () -> Math.max(0, 600 - stage.nowNanos / 1_000_000 % 790);
+    LongSupplier restOfStall = () -> Math.max(0, 600 - fixture.nowNanos / 1_000_000 % 790);
     assertThat(sentAwayOfSixty(restOfStall, restOfStall)).isZero();
-    assertThat(stage.moves).isNotEmpty();
+    assertThat(fixture.moves).isNotEmpty();
   }
 
   @Test
@@ -121,48 +122,48 @@ class EverythingSlowTest {
 
   @Test
   void thirdRegionThatIsWell_getsAllRequests() {
-    stage = new Stage("us", "ap");
-    stage.ap().answering();
+    fixture = new FailoverFixture("us", "ap");
+    fixture.ap().answering();
     assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isZero();
-    assertThat(stage.ap().asked).hasSize(60);
+    assertThat(fixture.ap().asked).hasSize(60);
   }
 
   @Test
   void requestThatFailsOrHangsAtHome_goesToARegionThatIsAsSlow() {
-    stage = new Stage("us", "ap");
-    stage.ap().reachable = false;
+    fixture = new FailoverFixture("us", "ap");
+    fixture.ap().reachable = false;
     assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isZero();
-    stage.eu.failing(ErrorCode.UNAVAILABLE);
-    assertThat(stage.write()).isCompleted();
-    stage.eu.silent();
-    var hanging = stage.write();
-    stage.pass(2_100);
+    fixture.eu.failing(ErrorCode.UNAVAILABLE);
+    assertThat(fixture.write()).isCompleted();
+    fixture.eu.silent();
+    var hanging = fixture.write();
+    fixture.pass(2_100);
     assertThat(hanging).isCompleted();
   }
 
   @Test
   void evacuation_goesToARegionThatIsAsSlow() {
-    stage.away = 100;
+    fixture.away = 100;
     assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isEqualTo(60);
   }
 
   @Test
   void slowHomeThatDies_isLeftForTheRegionThatWasNoBetter() {
     sentAwayOfSixty(() -> 500, () -> 500);
-    stage.pulse = Stage.Pulse.SILENT;
-    stage.eu.silent();
-    var waiting = stage.write();
-    stage.pass(2_000);
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
+    fixture.eu.silent();
+    var waiting = fixture.write();
+    fixture.pass(2_000);
     assertThat(waiting).isCompleted();
-    assertThat(stage.read()).isCompleted();
+    assertThat(fixture.read()).isCompleted();
   }
 
   @Test
   void regionThatIsAsSlow_isNoRefuge() {
-    stage.pulse = Stage.Pulse.SLOW;
-    assertThat(failed(askFor(10, stage.eu, stage.us()))).isZero();
-    int sentAway = stage.us().asked.size();
-    assertThat(failed(askFor(20, stage.eu, stage.us()))).isZero();
-    assertThat(stage.us().asked.size() - sentAway).isLessThan(20 * 20 / 4);
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SLOW;
+    assertThat(failed(askFor(10, fixture.eu, fixture.us()))).isZero();
+    int sentAway = fixture.us().asked.size();
+    assertThat(failed(askFor(20, fixture.eu, fixture.us()))).isZero();
+    assertThat(fixture.us().asked.size() - sentAway).isLessThan(20 * 20 / 4);
   }
 }

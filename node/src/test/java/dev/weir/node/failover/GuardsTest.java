@@ -27,68 +27,70 @@ class GuardsTest {
         Durability.REGION);
   }
 
-  private final Stage stage = new Stage(places(2, 2), 1_000, "us", "ap");
+  private final FailoverFixture fixture = new FailoverFixture(places(2, 2), 1_000, "us", "ap");
 
   @Test
   void deadlineThatHasPassed_refusesBeforeTheBulkhead() {
-    stage.write();
-    stage.write();
-    var late = stage.ask(Stage.append(), stage.call(0));
-    assertThat(Stage.failureOf(late)).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+    fixture.write();
+    fixture.write();
+    var late = fixture.send(FailoverFixture.append(), fixture.call(0));
+    assertThat(FailoverFixture.failureOf(late)).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
   }
 
   @Test
   void fullBulkhead_refusesBeforeTheOpenBreaker() {
-    stage.write();
-    stage.write();
-    stage.leaveHome();
-    var full = stage.ask(Stage.append(), stage.call(1_000).stay());
-    assertThat(Stage.failureOf(full)).as("not UNAVAILABLE").isEqualTo(ErrorCode.OVERLOADED);
-    stage.eu.asked.forEach(Stage.Asked::succeed);
-    var open = stage.ask(Stage.append(), stage.call(1_000).stay());
-    assertThat(Stage.failureOf(open)).isEqualTo(ErrorCode.UNAVAILABLE);
+    fixture.write();
+    fixture.write();
+    fixture.stallLocalDatabase();
+    var full = fixture.send(FailoverFixture.append(), fixture.call(1_000).stay());
+    assertThat(FailoverFixture.failureOf(full))
+        .as("not UNAVAILABLE")
+        .isEqualTo(ErrorCode.OVERLOADED);
+    fixture.eu.asked.forEach(FailoverFixture.Asked::succeed);
+    var open = fixture.send(FailoverFixture.append(), fixture.call(1_000).stay());
+    assertThat(FailoverFixture.failureOf(open)).isEqualTo(ErrorCode.UNAVAILABLE);
   }
 
   @Test
   void openBreaker_refusesBeforeTheTimeLimitRuns_andWithoutACall() {
-    stage.leaveHome();
-    int asked = stage.eu.asked.size();
-    stage.us().answering();
-    assertThat(stage.write()).as("at once, not after 700 ms").isCompleted();
-    assertThat(stage.eu.asked).hasSize(asked);
+    fixture.stallLocalDatabase();
+    int asked = fixture.eu.asked.size();
+    fixture.us().answering();
+    assertThat(fixture.write()).as("at once, not after 700 ms").isCompleted();
+    assertThat(fixture.eu.asked).hasSize(asked);
   }
 
   @Test
   void timeLimit_runsFromTheCall() {
-    stage.write();
-    assertThat(stage.eu.asked).hasSize(1);
-    stage.pass(700);
-    assertThat(stage.us().asked).hasSize(1);
+    fixture.write();
+    assertThat(fixture.eu.asked).hasSize(1);
+    fixture.pass(700);
+    assertThat(fixture.us().asked).hasSize(1);
   }
 
   @Test
   void homeThatIsFull_isOverload_andNotCarriedToOtherRegions() {
-    stage.write();
-    stage.write();
-    var third = stage.write();
-    assertThat(Stage.failureOf(third)).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(Stage.exceptionOf(third).retryAfter()).isPositive();
-    assertThat(stage.us().asked).isEmpty();
+    fixture.write();
+    fixture.write();
+    var third = fixture.write();
+    assertThat(FailoverFixture.failureOf(third)).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(FailoverFixture.exceptionOf(third).retryAfter()).isPositive();
+    assertThat(fixture.us().asked).isEmpty();
   }
 
   @Test
   void otherRegionThatIsFull_isPassedOver_andOverloadAtLast() {
-    stage.leaveHome();
+    fixture.stallLocalDatabase();
     for (int i = 0; i < 4; i++) {
-      stage.write();
+      fixture.write();
     }
-    assertThat(stage.us().asked).hasSize(2);
-    assertThat(stage.ap().asked).hasSize(2);
-    var fifth = stage.write();
-    assertThat(Stage.failureOf(fifth)).isEqualTo(ErrorCode.OVERLOADED);
-    assertThat(Stage.exceptionOf(fifth).retryAfter()).isPositive();
-    stage.us().asked.forEach(Stage.Asked::succeed);
-    stage.write();
-    assertThat(stage.us().asked).hasSize(3);
+    assertThat(fixture.us().asked).hasSize(2);
+    assertThat(fixture.ap().asked).hasSize(2);
+    var fifth = fixture.write();
+    assertThat(FailoverFixture.failureOf(fifth)).isEqualTo(ErrorCode.OVERLOADED);
+    assertThat(FailoverFixture.exceptionOf(fifth).retryAfter()).isPositive();
+    fixture.us().asked.forEach(FailoverFixture.Asked::succeed);
+    fixture.write();
+    assertThat(fixture.us().asked).hasSize(3);
   }
 }

@@ -8,86 +8,86 @@ import org.junit.jupiter.api.Test;
 /** Hedging of slow reads to a remote region. */
 class HedgeTest {
 
-  private final Stage stage = new Stage("us");
+  private final FailoverFixture fixture = new FailoverFixture("us");
 
   @Test
   void slowRead_isSentToAnotherRegion_too_andTheFirstSuccessWins() {
-    var read = stage.read();
-    stage.pass(240);
-    assertThat(stage.us().asked).isEmpty();
-    stage.pass(10);
-    assertThat(stage.hedged).isEqualTo(1);
-    stage.us().last().succeed();
+    var read = fixture.read();
+    fixture.pass(240);
+    assertThat(fixture.us().asked).isEmpty();
+    fixture.pass(10);
+    assertThat(fixture.hedged).isEqualTo(1);
+    fixture.us().last().succeed();
     assertThat(read).isCompleted();
-    assertThat(stage.hedgesWon).isEqualTo(1);
+    assertThat(fixture.hedgesWon).isEqualTo(1);
   }
 
   @Test
   void slowWrite_isNotRaced() {
-    stage.write();
-    stage.pass(400);
-    assertThat(stage.us().asked).isEmpty();
+    fixture.write();
+    fixture.pass(400);
+    assertThat(fixture.us().asked).isEmpty();
   }
 
   @Test
   void answerThatMayLackSomething_waitsUntilHomeHasFailed() {
-    var read = stage.read();
-    stage.pass(250);
-    stage.us().last().succeedDegraded();
+    var read = fixture.read();
+    fixture.pass(250);
+    fixture.us().last().succeedDegraded();
     assertThat(read).isNotDone();
-    stage.eu.last().fail(ErrorCode.UNAVAILABLE);
+    fixture.eu.last().fail(ErrorCode.UNAVAILABLE);
     assertThat(read.join().receipt().degraded()).isPresent();
   }
 
   @Test
   void answerThatMayLackSomething_makesRoomForAWholeOne() {
-    var read = stage.read();
-    stage.pass(250);
-    stage.us().last().succeedDegraded();
-    stage.pass(300);
-    stage.eu.last().succeed();
+    var read = fixture.read();
+    fixture.pass(250);
+    fixture.us().last().succeedDegraded();
+    fixture.pass(300);
+    fixture.eu.last().succeed();
     assertThat(read.join().receipt().degraded()).isEmpty();
   }
 
   @Test
   void answerThatMayLackSomething_isGivenAtTheTimeLimit() {
-    var read = stage.read();
-    stage.pass(250);
-    stage.us().last().succeedDegraded();
-    stage.pass(440);
+    var read = fixture.read();
+    fixture.pass(250);
+    fixture.us().last().succeedDegraded();
+    fixture.pass(440);
     assertThat(read).isNotDone();
-    stage.pass(20);
+    fixture.pass(20);
     assertThat(read.join().receipt().degraded()).isPresent();
   }
 
   @Test
   void answerThatMayLackSomething_isGivenWhenHomeIsLeft() {
-    stage.pulse = Stage.Pulse.SILENT;
-    var read = stage.read();
-    stage.readOf(1);
-    stage.readOf(2);
-    stage.pass(250);
-    stage.us().asked.forEach(Stage.Asked::succeedDegraded);
+    fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
+    var read = fixture.read();
+    fixture.readOf(1);
+    fixture.readOf(2);
+    fixture.pass(250);
+    fixture.us().asked.forEach(FailoverFixture.Asked::succeedDegraded);
     assertThat(read).isNotDone();
-    stage.pass(160);
-    assertThat(stage.home().state()).isEqualTo(BreakerState.OPEN);
+    fixture.pass(160);
+    assertThat(fixture.home().state()).isEqualTo(BreakerState.OPEN);
     assertThat(read.join().receipt().degraded()).isPresent();
   }
 
   @Test
   void failureOfTheSecond_leavesTheFirstAlone() {
-    var read = stage.read();
-    stage.pass(250);
-    stage.us().last().fail(ErrorCode.OVERLOADED);
+    var read = fixture.read();
+    fixture.pass(250);
+    fixture.us().last().fail(ErrorCode.OVERLOADED);
     assertThat(read).isNotDone();
-    stage.eu.last().succeed();
+    fixture.eu.last().succeed();
     assertThat(read).isCompleted();
-    assertThat(stage.us().asked).hasSize(1);
+    assertThat(fixture.us().asked).hasSize(1);
   }
 
   @Test
   void withoutBudget_nothingIsRaced_andItIsCountedOnce() {
-    Stage poor = new Stage(FailoverSettings.DEFAULT, 1, "us");
+    FailoverFixture poor = new FailoverFixture(FailoverSettings.DEFAULT, 1, "us");
     poor.readOf(1);
     poor.readOf(2);
     poor.pass(400);
@@ -98,15 +98,15 @@ class HedgeTest {
   @Test
   void databaseThatIsAlwaysSlow_isRacedLater() {
     for (int i = 0; i < 20; i++) {
-      stage.readOf(i);
-      stage.pass(200);
-      stage.eu.last().succeed();
+      fixture.readOf(i);
+      fixture.pass(200);
+      fixture.eu.last().succeed();
     }
-    stage.pass(500);
-    stage.read();
-    stage.pass(390);
-    assertThat(stage.us().asked).isEmpty();
-    stage.pass(20);
-    assertThat(stage.us().asked).hasSize(1);
+    fixture.pass(500);
+    fixture.read();
+    fixture.pass(390);
+    assertThat(fixture.us().asked).isEmpty();
+    fixture.pass(20);
+    assertThat(fixture.us().asked).hasSize(1);
   }
 }

@@ -42,7 +42,7 @@ class HeldUpPutsTest {
           OwnershipSettings.of(12, 1, Duration.ofSeconds(60), Duration.ofSeconds(10)),
           new Region("eu"),
           NODE,
-          new Ownership.Surroundings(
+          new Ownership.Dependencies(
               map,
               Executors.newSingleThreadScheduledExecutor(),
               Executors.newSingleThreadExecutor(),
@@ -59,16 +59,16 @@ class HeldUpPutsTest {
 
   @AfterEach
   void leave() {
-    map.cards.open();
+    map.records.open();
     map.puts.open();
     ownership.close();
   }
 
   @Test
   void cardThatWaits_holdsUpNoTable() {
-    map.cards.close();
+    map.records.close();
     ownership.drain(true);
-    await().until(() -> map.cards.waiting() == 1);
+    await().until(() -> map.records.waiting() == 1);
     Epoch epoch = planAnother();
     await().until(() -> map.tables.getLast().equals(epoch));
   }
@@ -135,11 +135,11 @@ class HeldUpPutsTest {
   /** A single-node map whose writes can be blocked. */
   private static final class HoldingMap implements SharedMap {
 
-    private final Gate cards = new Gate();
+    private final Gate records = new Gate();
     private final Gate puts = new Gate();
     private final List<Epoch> tables = new CopyOnWriteArrayList<>();
     private final UUID incarnation = new UUID(0, 1);
-    private volatile Optional<NodeCard> card = Optional.empty();
+    private volatile Optional<MemberRecord> record = Optional.empty();
     private volatile Optional<RangeTable> table = Optional.empty();
     private volatile Consumer<OwnershipEvent.ViewSeen> views = view -> {};
 
@@ -160,7 +160,7 @@ class HeldUpPutsTest {
 
     @Override
     public OwnershipEvent.MapSeen read() {
-      return new OwnershipEvent.MapSeen(card.stream().toList(), table);
+      return new OwnershipEvent.MapSeen(record.stream().toList(), table);
     }
 
     @Override
@@ -171,14 +171,14 @@ class HeldUpPutsTest {
     }
 
     @Override
-    public void put(NodeCard newer) {
-      cards.pass();
-      card = Optional.of(newer);
+    public void put(MemberRecord newer) {
+      records.pass();
+      record = Optional.of(newer);
     }
 
     @Override
     public void remove(NodeId node) {
-      card = Optional.empty();
+      record = Optional.empty();
     }
 
     @Override

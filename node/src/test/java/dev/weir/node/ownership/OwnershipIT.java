@@ -203,7 +203,7 @@ class OwnershipIT {
             settings,
             EU,
             node(number),
-            new Ownership.Surroundings(
+            new Ownership.Dependencies(
                 SharedMap.join(cluster, EU, node(number)),
                 Executors.newSingleThreadScheduledExecutor(),
                 Executors.newSingleThreadExecutor(),

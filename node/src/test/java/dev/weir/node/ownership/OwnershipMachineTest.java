@@ -30,7 +30,7 @@ class OwnershipMachineTest {
   @MethodSource("dialogues")
   void dialogue_isTheReviewedOne(Path file) throws IOException {
     String reviewed = Files.readString(file);
-    String said = Dialogue.replay(reviewed);
+    String said = OwnershipScript.replay(reviewed);
     if ("write".equals(System.getProperty("weir.dialogues"))) {
       Files.writeString(file, said);
     }

@@ -22,7 +22,7 @@ class TopChannelsTest {
     for (int i = 0; i < 100_000; i++) {
       top.add(i % 10 == 0 ? HOT : new ChannelId(random.nextLong()));
     }
-    pass(1);
+    advance(1);
     TopChannels.Rate first = top.top(1).getFirst();
     assertThat(first.channel()).isEqualTo(HOT);
     assertThat(first.perSecond()).isBetween(9_000L, 10_000L);
@@ -33,20 +33,20 @@ class TopChannelsTest {
   void rates_areOfTheLastWholeSecond() {
     add(HOT, 30);
     assertThat(top.perSecond(HOT)).isZero();
-    pass(1);
+    advance(1);
     assertThat(top.perSecond(HOT)).isEqualTo(30);
     add(HOT, 5);
     assertThat(top.perSecond(HOT)).isEqualTo(30);
-    pass(1);
+    advance(1);
     assertThat(top.perSecond(HOT)).isEqualTo(5);
-    pass(1);
+    advance(1);
     assertThat(top.perSecond(HOT)).isZero();
   }
 
   @Test
   void silence_isNotMeasuredAsARate() {
     add(HOT, 30);
-    pass(60);
+    advance(60);
     assertThat(top.perSecond(HOT)).isZero();
     assertThat(top.top(10)).isEmpty();
   }
@@ -56,7 +56,7 @@ class TopChannelsTest {
     for (int channel = 1; channel <= 5; channel++) {
       add(new ChannelId(channel), 10 * channel);
     }
-    pass(1);
+    advance(1);
     assertThat(top.top(2))
         .isEqualTo(
             List.of(
@@ -66,25 +66,26 @@ class TopChannelsTest {
 
   @Test
   void rarestKey_givesItsPlace_andItsCountIsTheNewOnesError() {
-    SpaceSaving counts = new SpaceSaving(2);
+    SpaceSavingCounter counts = new SpaceSavingCounter(2);
     for (long key : new long[] {1, 1, 1, 2, 3}) {
       counts.add(key);
     }
     assertThat(counts.counted())
-        .containsExactly(new SpaceSaving.Counted(1, 3, 0), new SpaceSaving.Counted(3, 2, 1));
+        .containsExactly(
+            new SpaceSavingCounter.Counted(1, 3, 0), new SpaceSavingCounter.Counted(3, 2, 1));
   }
 
   @Test
   void total_isOfAllThatCame() {
     add(HOT, 30);
-    pass(1);
+    advance(1);
     add(new ChannelId(8), 5);
     assertThat(top.total()).isEqualTo(35);
   }
 
-  private void pass(int seconds) {
+  private void advance(int seconds) {
     nanos.addAndGet(seconds * SECOND);
-    top.keepTime();
+    top.tick();
   }
 
   private void add(ChannelId channel, int times) {

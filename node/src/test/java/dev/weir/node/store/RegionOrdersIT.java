@@ -2,9 +2,9 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.OrderTable;
-import dev.weir.node.overrides.Orders;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.overrides.RegionOverride;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,36 +20,37 @@ class RegionOrdersIT {
   void orders_comeBack_andTheLaterOneStays_whicheverIsWrittenLater() {
     try (CqlStore store =
         CqlStores.open(CqlStores.settings(), CqlStores.wall(), StoreEvents.NONE)) {
-      OrderTable table = store.regionOrders();
-      Order evacuate =
+      OverrideStore table = store.regionOrders();
+      RegionOverride evacuate =
           order(
               "eu-orders",
               20,
-              new Order.Evacuate(List.of(1, 25, 100), Duration.ofSeconds(30)),
+              new RegionOverride.Evacuate(List.of(1, 25, 100), Duration.ofSeconds(30)),
               Optional.of(NOON.plusSeconds(7_200)));
-      Order lost = order("us-orders", 10, new Order.Lost(), Optional.empty());
+      RegionOverride lost = order("us-orders", 10, new RegionOverride.Lost(), Optional.empty());
       write(table, evacuate);
       write(table, lost);
       assertThat(read(table).all()).containsExactly(evacuate, lost);
 
-      write(table, order("eu-orders", 19, new Order.Serve(), Optional.empty()));
+      write(table, order("eu-orders", 19, new RegionOverride.Serve(), Optional.empty()));
       assertThat(read(table).of(evacuate.region())).contains(evacuate);
-      Order serve = order("eu-orders", 21, new Order.Serve(), Optional.empty());
+      RegionOverride serve = order("eu-orders", 21, new RegionOverride.Serve(), Optional.empty());
       write(table, serve);
       assertThat(read(table).all()).containsExactly(serve, lost);
     }
   }
 
-  private static Order order(
-      String region, long revision, Order.What what, Optional<Instant> expires) {
-    return new Order(new Region(region), 3, what, revision, NOON, expires, "me at 127.0.0.1");
+  private static RegionOverride order(
+      String region, long revision, RegionOverride.Action what, Optional<Instant> expires) {
+    return new RegionOverride(
+        new Region(region), 3, what, revision, NOON, expires, "me at 127.0.0.1");
   }
 
-  private static void write(OrderTable table, Order order) {
+  private static void write(OverrideStore table, RegionOverride order) {
     table.write(order).toCompletableFuture().join();
   }
 
-  private static Orders read(OrderTable table) {
+  private static OverrideSet read(OverrideStore table) {
     return table.read().toCompletableFuture().join();
   }
 }

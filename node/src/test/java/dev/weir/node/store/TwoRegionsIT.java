@@ -249,12 +249,12 @@ final class TwoRegionsIT {
     CatchUpRepair repair =
         new CatchUpRepair(
             Room.of(eu),
-            new CatchUpRepair.HomeDatabase(us, well::get, us::spansRegions),
+            new CatchUpRepair.LocalDatabase(us, well::get, us::spansRegions),
             new Clocks(System::nanoTime, WALL));
     MessageId old = there.idAgo(Duration.ofDays(30), 0);
     there.ask(there.appendOf(old), there.call().kept(Durability.EVERY_REGION));
     database.kill("us-1");
-    repair.keepTime();
+    repair.tick();
     awaitKnownToBeAway();
     List<MessageId> missed = new ArrayList<>();
     for (int i = 0; i < 450; i++) {
@@ -275,7 +275,7 @@ final class TwoRegionsIT {
     await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(() -> {
-          repair.keepTime();
+          repair.tick();
           assertThat(here.ids(Slice.newest(), 500)).isEqualTo(missed);
         });
   }

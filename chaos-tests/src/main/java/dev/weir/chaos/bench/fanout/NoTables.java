@@ -1,9 +1,9 @@
 package dev.weir.chaos.bench.fanout;
 
 import dev.weir.messages.Call;
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.OrderTable;
-import dev.weir.node.overrides.Orders;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.store.LeaseOutcome;
 import dev.weir.node.store.LeaseRow;
 import dev.weir.node.store.LeaseTable;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tables for a single node: every lease is granted and no override exists. */
-final class NoTables implements LeaseTable, OrderTable {
+final class NoTables implements LeaseTable, OverrideStore {
 
   private static final LeaseOutcome GIVEN = new LeaseOutcome(true, Optional.empty());
 
@@ -38,12 +38,12 @@ final class NoTables implements LeaseTable, OrderTable {
   }
 
   @Override
-  public CompletionStage<Orders> read() {
-    return CompletableFuture.completedStage(Orders.NONE);
+  public CompletionStage<OverrideSet> read() {
+    return CompletableFuture.completedStage(OverrideSet.NONE);
   }
 
   @Override
-  public CompletionStage<?> write(Order order) {
+  public CompletionStage<?> write(RegionOverride order) {
     return CompletableFuture.completedStage(order);
   }
 }

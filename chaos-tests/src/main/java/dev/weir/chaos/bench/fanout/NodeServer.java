@@ -10,9 +10,9 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
-import dev.weir.node.Footing;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeCore;
+import dev.weir.node.NodePlatform;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.InMemoryStore;
@@ -69,7 +69,7 @@ public final class NodeServer {
     try (NodeCore core =
             NodeCore.start(
                 config,
-                new Footing(
+                new NodePlatform(
                     ground,
                     NodeServer::thread,
                     answeringLater(store, thread("store")),
@@ -80,7 +80,7 @@ public final class NodeServer {
                         config.identity().region(),
                         config.identity().node()),
                     new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
-        WeirServer server = new WeirServer(core.door())) {
+        WeirServer server = new WeirServer(core.acceptor())) {
       var address = server.start();
       core.announce(address, config.adminListen());
       Serving.serve(address.port());

@@ -14,7 +14,7 @@ import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.coalesce.Coalescer;
 import dev.weir.node.coalesce.FlightEvents;
 import dev.weir.node.coalesce.FlightSettings;
-import dev.weir.node.coalesce.Whereabouts;
+import dev.weir.node.coalesce.OwnershipView;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public class FlightBenchmark {
       new Coalescer(
           database,
           1,
-          new Whereabouts(new NodeId("eu-1"), Optional::empty),
+          new OwnershipView(new NodeId("eu-1"), Optional::empty),
           FlightSettings.DEFAULT,
           new RetryBudget(10),
           () -> 0,

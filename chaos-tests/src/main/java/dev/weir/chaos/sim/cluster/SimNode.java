@@ -13,9 +13,9 @@ import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.chaos.sim.kernel.Stream;
 import dev.weir.chaos.sim.kernel.Turns;
 import dev.weir.chaos.sim.membership.RegionGroup;
-import dev.weir.node.Footing;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeCore;
+import dev.weir.node.NodePlatform;
 import dev.weir.node.server.HandFedServer;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -150,7 +150,7 @@ public final class SimNode {
     NodeCore started =
         NodeCore.start(
             config,
-            new Footing(
+            new NodePlatform(
                 new SimGround(host, stage.network(), random.split()),
                 name -> new Turns(host, stage.agenda(), random.split(), stage.failures()),
                 store,
@@ -191,7 +191,7 @@ public final class SimNode {
     private final Turner turner;
 
     Serving(NodeCore started) {
-      this.server = new HandFedServer(started.door(), host.ticker(), this::wanted);
+      this.server = new HandFedServer(started.acceptor(), host.ticker(), this::wanted);
       this.turner = new Turner(host, this::turn, server::leftNanos);
     }
 

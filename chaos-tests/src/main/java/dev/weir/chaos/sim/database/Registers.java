@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.node.overrides.Order;
+import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.store.LeaseRow;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ final class Registers {
 
   private final Map<Integer, LeaseRow> leases = new TreeMap<>();
   private final List<String> shared = new ArrayList<>();
-  private final List<Order> orders = new ArrayList<>();
+  private final List<RegionOverride> orders = new ArrayList<>();
 
   /** The mutable lease rows, by worker number. */
   Map<Integer, LeaseRow> leases() {
@@ -27,7 +27,7 @@ final class Registers {
     return shared;
   }
 
-  List<Order> orders() {
+  List<RegionOverride> orders() {
     return orders;
   }
 }

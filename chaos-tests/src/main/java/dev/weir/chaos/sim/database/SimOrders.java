@@ -4,14 +4,14 @@ import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Ticker;
-import dev.weir.node.overrides.Order;
-import dev.weir.node.overrides.OrderTable;
-import dev.weir.node.overrides.Orders;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.overrides.RegionOverride;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /** The simulated table of operators' overrides. A write reaches all regions at once. */
-public final class SimOrders implements OrderTable {
+public final class SimOrders implements OverrideStore {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -26,16 +26,16 @@ public final class SimOrders implements OrderTable {
   }
 
   @Override
-  public CompletionStage<Orders> read() {
+  public CompletionStage<OverrideSet> read() {
     return statements.read(
         0,
         Call.by(Deadline.in(TIMEOUT, ticker)),
         ReadRound.Level.QUORUM,
-        merged -> Orders.of(database.registers(statements.region()).orders()));
+        merged -> OverrideSet.of(database.registers(statements.region()).orders()));
   }
 
   @Override
-  public CompletionStage<?> write(Order order) {
+  public CompletionStage<?> write(RegionOverride order) {
     return statements.change(
         Call.by(Deadline.in(TIMEOUT, ticker)),
         (coordinator, reply) -> {

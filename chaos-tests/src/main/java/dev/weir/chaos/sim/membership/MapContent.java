@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.membership;
 
-import dev.weir.node.ownership.NodeCard;
+import dev.weir.node.ownership.MemberRecord;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import java.util.Map;
@@ -10,11 +10,11 @@ import java.util.TreeMap;
 /** One member's copy of the shared map. */
 final class MapContent {
 
-  private final Map<NodeId, NodeCard> cards = new TreeMap<>();
+  private final Map<NodeId, MemberRecord> cards = new TreeMap<>();
   private Optional<RangeTable> table = Optional.empty();
   private long plannedMicros;
 
-  Map<NodeId, NodeCard> cards() {
+  Map<NodeId, MemberRecord> cards() {
     return cards;
   }
 
@@ -33,7 +33,7 @@ final class MapContent {
 
   /** Replaces all entries with those of {@code other}. */
   void become(MapContent other) {
-    Map<NodeId, NodeCard> theirs = new TreeMap<>(other.cards);
+    Map<NodeId, MemberRecord> theirs = new TreeMap<>(other.cards);
     cards.clear();
     cards.putAll(theirs);
     table = other.table;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.membership;
 
 import dev.weir.chaos.sim.kernel.Host;
-import dev.weir.node.ownership.NodeCard;
+import dev.weir.node.ownership.MemberRecord;
 import dev.weir.node.ownership.OwnershipEvent;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.topology.NodeId;
@@ -144,7 +144,7 @@ final class Member implements SharedMap {
   }
 
   @Override
-  public void put(NodeCard card) {
+  public void put(MemberRecord card) {
     content.cards().put(card.member().node(), card);
     group.tell(this, copy -> copy.cards().put(card.member().node(), card));
   }

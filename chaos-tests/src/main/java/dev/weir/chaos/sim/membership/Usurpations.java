@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.membership;
 
-import dev.weir.node.ownership.NodeCard;
-import dev.weir.node.ownership.Phase;
+import dev.weir.node.ownership.MemberPhase;
+import dev.weir.node.ownership.MemberRecord;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
@@ -31,8 +31,8 @@ final class Usurpations {
 
   /** A draining node may leave permanently, so it does not count towards a majority. */
   private static boolean isDraining(Member planner, NodeId node) {
-    NodeCard card = planner.content().cards().get(node);
-    return card != null && card.phase() == Phase.DRAINING;
+    MemberRecord card = planner.content().cards().get(node);
+    return card != null && card.phase() == MemberPhase.DRAINING;
   }
 
   /**

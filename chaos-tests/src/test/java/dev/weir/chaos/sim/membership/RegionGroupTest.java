@@ -6,9 +6,9 @@ import dev.weir.chaos.sim.kernel.Agenda;
 import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.chaos.sim.kernel.Network;
 import dev.weir.chaos.sim.kernel.Trace;
-import dev.weir.node.ownership.NodeCard;
+import dev.weir.node.ownership.MemberPhase;
+import dev.weir.node.ownership.MemberRecord;
 import dev.weir.node.ownership.OwnershipEvent.ViewSeen;
-import dev.weir.node.ownership.Phase;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.topology.Candidate;
 import dev.weir.topology.Epoch;
@@ -69,8 +69,9 @@ class RegionGroupTest {
     }
   }
 
-  private static NodeCard card(UUID incarnation, Host host) {
-    return new NodeCard(incarnation, member(host), ADMIN, 1, Phase.SERVING, Optional.empty());
+  private static MemberRecord card(UUID incarnation, Host host) {
+    return new MemberRecord(
+        incarnation, member(host), ADMIN, 1, MemberPhase.SERVING, Optional.empty());
   }
 
   private static dev.weir.topology.Member member(Host host) {

@@ -29,7 +29,7 @@ final class FailoverBugs {
                 "I12",
                 "I13",
                 "I17")
-            .in(NODE + "route.Route", "pass", callGives("Call.forwarded", Value.of(false))),
+            .in(NODE + "route.OwnerRouting", "pass", callGives("Call.forwarded", Value.of(false))),
         Bug.of(
                 "region-asks-back",
                 "A request that one region sent another is sent back.",
@@ -37,7 +37,7 @@ final class FailoverBugs {
                 "I13",
                 "I17")
             .in(
-                FAILOVER + "Journey",
+                FAILOVER + "FailoverRequest",
                 "attempt",
                 callGoesTo("Call.stay", Saboteur.class, "asItWas"),
                 2)
@@ -50,12 +50,18 @@ final class FailoverBugs {
                 "A write that is sent to another region gets a new id there.",
                 "I7",
                 "I8")
-            .in(FAILOVER + "Journey", "send", callGoesTo("Room.pass", Saboteur.class, "renamed")),
+            .in(
+                FAILOVER + "FailoverRequest",
+                "sendAttempt",
+                callGoesTo("Room.pass", Saboteur.class, "renamed")),
         Bug.of(
                 "unknown-told-as-failed",
                 "A write that may have been kept is told to have failed (trap 15).",
                 "I14")
-            .in(FAILOVER + "Failures", "told", callGives("Stream.anyMatch", Value.of(false))));
+            .in(
+                FAILOVER + "FailoverErrors",
+                "summarize",
+                callGives("Stream.anyMatch", Value.of(false))));
   }
 
   private static List<Bug> breakers() {

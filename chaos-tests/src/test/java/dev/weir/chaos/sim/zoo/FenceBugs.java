@@ -16,7 +16,7 @@ final class FenceBugs {
   private static final String COALESCE = "dev.weir.node.coalesce.";
   private static final String CHANNEL = COALESCE + "ChannelFlights";
   private static final String COALESCER = COALESCE + "Coalescer";
-  private static final String OTHER_REGIONS = COALESCE + "OtherRegions";
+  private static final String OTHER_REGIONS = COALESCE + "CrossRegionReads";
   private static final String NODE = "dev.weir.node.";
 
   private FenceBugs() {}
@@ -53,7 +53,7 @@ final class FenceBugs {
                 "I9")
             .in(
                 COALESCER,
-                "depart",
+                "startFlight",
                 fieldGives("Flight.claims", Value.constant(Tokens.class, "NONE"))),
         Bug.of(
                 "elder-answers-younger",
@@ -61,13 +61,13 @@ final class FenceBugs {
                 "I4",
                 "I5",
                 "I9")
-            .in(CHANNEL, "succeed", callGoesTo("Flight.elder", Saboteur.class, "younger"), 2)
+            .in(CHANNEL, "succeed", callGoesTo("Flight.older", Saboteur.class, "younger"), 2)
             .in(CHANNEL, "succeed", callGives("Flight.replaces", Value.of(true))),
         Bug.of(
                 "token-drawn-at-start",
                 "A read's token is drawn when it begins, though what it sees may be newer.",
                 "I5")
-            .in(COALESCE + "Origin", "pass", bodyIs(Saboteur.class, "tokenAtStart")),
+            .in(COALESCE + "TokenStamping", "pass", bodyIs(Saboteur.class, "tokenAtStart")),
         Bug.of(
                 "strong-joins",
                 "A STRONG read joins a flight that is under way, of SESSION reads as well.",
@@ -103,7 +103,10 @@ final class FenceBugs {
                 "I4",
                 "I5",
                 "I20")
-            .in(COALESCE + "Landing", "<init>", callGives("Receipt.degraded", Value.empty())),
+            .in(
+                COALESCE + "FlightCompletion",
+                "<init>",
+                callGives("Receipt.degraded", Value.empty())),
         Bug.of(
                 "degraded-always-said",
                 "Each answer claims that it may lack something, also one that lacks nothing.",
@@ -114,7 +117,10 @@ final class FenceBugs {
                 "A session that has seen another region gets a degraded answer at once: the"
                     + " replicas of the other regions are not asked.",
                 "I20")
-            .in(OTHER_REGIONS, "everywhere", callGives("Everywhere.mayBeAsked", Value.of(false))),
+            .in(
+                OTHER_REGIONS,
+                "everywhere",
+                callGives("AllRegionsGate.tryAcquire", Value.of(false))),
         Bug.of(
                 "one-region-is-enough",
                 "A write that every region must keep is acknowledged by one.",
@@ -122,7 +128,7 @@ final class FenceBugs {
                 "I3",
                 "I20")
             .in(
-                NODE + "failover.EveryRegion",
+                NODE + "failover.MultiRegionWrites",
                 "pass",
                 callGoesTo("Call.kept", Saboteur.class, "keptInOne")));
   }

@@ -26,15 +26,21 @@ final class FlightBugs {
     return List.of(
         Bug.of("never-shares", "No read joins another one's query.", "I17")
             .in(CHANNEL, "join", returns(Value.of(false)))
-            .in(CHANNEL, "gatherBehindOthers", returns(Value.of(false))),
+            .in(CHANNEL, "batchBehindTailReads", returns(Value.of(false))),
         Bug.of(
                 "leader-takes-all-along",
                 "When one waiter leaves a flight, all others are forgotten with it (trap 2).",
                 "I11",
                 "I12",
                 "I13")
-            .in(CHANNEL, "takeOver", callGoesTo("Flight.takeOver", Saboteur.class, "leave"))
-            .in(CHANNEL, "takeOver", callGoesTo("Flight.isOfNoUse", Saboteur.class, "hasLost")),
+            .in(
+                CHANNEL,
+                "expireWaiters",
+                callGoesTo("Flight.expireWaiters", Saboteur.class, "leave"))
+            .in(
+                CHANNEL,
+                "expireWaiters",
+                callGoesTo("Flight.isUnwanted", Saboteur.class, "hasLost")),
         Bug.of(
                 "removed-by-key-alone",
                 "An ended flight takes its successor out of the map (trap 3).",
@@ -50,7 +56,7 @@ final class FlightBugs {
                 "I4",
                 "I5",
                 "I6")
-            .in(COALESCER, "failed", callGoesTo("Airspace.fail", Saboteur.class, "failing"))
+            .in(COALESCER, "failed", callGoesTo("FlightTable.fail", Saboteur.class, "failing"))
             .in(
                 COALESCER,
                 "failed",
@@ -61,14 +67,14 @@ final class FlightBugs {
                     + " other (trap 10).",
                 "I12",
                 "I13")
-            .in(CHANNEL, "refusal", callGives("Moment.here", Value.of(false))),
+            .in(CHANNEL, "refusal", callGives("JoinContext.here", Value.of(false))),
         Bug.of(
                 "waiter-outlives-deadline",
                 "A node does not look at the deadlines of those who wait.",
                 "I12",
                 "I13")
-            .in(COALESCE + "Waiter", "isOver", neverJumps(1))
-            .in(COALESCE + "Waiter", "isOver", callGives("Caller.isGone", Value.of(false))));
+            .in(COALESCE + "Waiter", "isExpired", neverJumps(1))
+            .in(COALESCE + "Waiter", "isExpired", callGives("Caller.isGone", Value.of(false))));
   }
 
   private static List<Bug> pages() {
@@ -77,7 +83,7 @@ final class FlightBugs {
                 "smaller-page-joined",
                 "The latest 50 ride on the latest 25, and get 25 (trap 8).",
                 "I6")
-            .in(COALESCE + "Overlap", "mayHold", neverJumps(6)),
+            .in(COALESCE + "PageOverlap", "mayHold", neverJumps(6)),
         Bug.of(
                 "later-follower-joined",
                 "Whoever follows a channel from far back rides with one who begins later, and"
@@ -85,20 +91,23 @@ final class FlightBugs {
                 "I4",
                 "I5",
                 "I6")
-            .in(COALESCE + "Overlap", "mayHold", callGives("Overlap.isBelow", Value.of(false))),
+            .in(
+                COALESCE + "PageOverlap",
+                "mayHold",
+                callGives("PageOverlap.isBelow", Value.of(false))),
         Bug.of(
                 "part-that-is-not-there",
                 "A follower takes his part of a page that ended before it came to him.",
                 "I4",
                 "I5",
                 "I6")
-            .in(COALESCE + "Followers", "after", callGives("Followers.isWhole", Value.of(true)))
-            .in(COALESCE + "Followers", "since", callGives("Followers.isWhole", Value.of(true))),
+            .in(COALESCE + "TailReads", "after", callGives("TailReads.isWhole", Value.of(true)))
+            .in(COALESCE + "TailReads", "since", callGives("TailReads.isWhole", Value.of(true))),
         Bug.of(
                 "followers-forgotten",
                 "Followers who did not find their part on a page are never told anything.",
                 "I12",
                 "I13")
-            .in(COALESCER, "landed", callGives("Coalescer.again", Value.none())));
+            .in(COALESCER, "succeeded", callGives("Coalescer.rejoin", Value.none())));
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 final class LimitBugs {
 
   private static final String COALESCE = "dev.weir.node.coalesce.";
-  private static final String AIRSPACE = COALESCE + "Airspace";
+  private static final String AIRSPACE = COALESCE + "FlightTable";
   private static final String CHANNEL = COALESCE + "ChannelFlights";
   private static final String NODE = "dev.weir.node.";
 
@@ -26,22 +26,22 @@ final class LimitBugs {
                 "I12")
             .in(AIRSPACE, "counted", callGives("AtomicInteger.addAndGet", Value.of(0))),
         Bug.of("flight-without-limit", "A flight takes as many waiters as come.", "I11")
-            .in(CHANNEL, "refusal", callGives("Flight.boarded", Value.of(0))),
+            .in(CHANNEL, "refusal", callGives("Flight.joined", Value.of(0))),
         Bug.of("node-waits-without-limit", "A node lets as many wait as come.", "I11")
             .in(
                 AIRSPACE,
-                "board",
+                "joinOrLead",
                 callGives("FlightSettings.waiters", Value.of(Integer.MAX_VALUE)),
                 2),
         Bug.of("work-without-limit", "The database is given as much as comes.", "I11", "I12")
-            .in(NODE + "admission.DatabaseWork", "isFree", returns(Value.of(true))),
+            .in(NODE + "admission.AdmissionControl", "hasFreeSlot", returns(Value.of(true))),
         Bug.of("in-flight-without-limit", "A node begins as much work as comes.", "I11")
             .in(
-                NODE + "admission.InFlight",
+                NODE + "admission.InFlightLimitHandler",
                 "pass",
-                fieldGives("InFlight.most", Value.of(Integer.MAX_VALUE)),
+                fieldGives("InFlightLimitHandler.max", Value.of(Integer.MAX_VALUE)),
                 1),
         Bug.of("budget-ignored", "Everything is tried again, however much fails (trap 21).", "I17")
-            .in(NODE + "budget.RetryBudget", "spend", returns(Value.of(true))));
+            .in(NODE + "budget.RetryBudget", "tryWithdraw", returns(Value.of(true))));
   }
 }

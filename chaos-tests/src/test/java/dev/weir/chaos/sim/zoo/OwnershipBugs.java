@@ -18,13 +18,13 @@ final class OwnershipBugs {
   static List<Bug> all() {
     return List.of(
         Bug.of("stale-table-kept", "A node keeps its first range table for ever.", "I10", "I18")
-            .in(MACHINE, "isNews", callGives("Epoch.isNewerThan", Value.of(false))),
+            .in(MACHINE, "isNewer", callGives("Epoch.isNewerThan", Value.of(false))),
         Bug.of(
                 "epoch-goes-back",
                 "A node takes up whatever table it is shown, also an older one.",
                 "I10",
                 "I18")
-            .in(MACHINE, "isNews", returns(Value.of(true))),
+            .in(MACHINE, "isNewer", returns(Value.of(true))),
         Bug.of(
                 "epoch-not-beyond",
                 "A coordinator numbers its tables by its own time, not beyond all that it has"
@@ -38,7 +38,7 @@ final class OwnershipBugs {
                 "I10",
                 "I18",
                 "I19")
-            .in(PACKAGE + "Roster", "mayPlan", returns(Value.of(true))),
+            .in(PACKAGE + "MemberRoster", "mayPlan", returns(Value.of(true))),
         Bug.of(
                 "merge-not-noticed",
                 "After a merge nobody makes one table of two, not even when told of the other one.",

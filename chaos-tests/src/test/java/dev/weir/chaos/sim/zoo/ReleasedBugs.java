@@ -12,8 +12,8 @@ import java.util.List;
 final class ReleasedBugs {
 
   private static final String CLIENT = "dev.weir.client.";
-  private static final String ADMISSION = "dev.weir.node.admission.Admission";
-  private static final String GATHERINGS = "dev.weir.node.coalesce.Gatherings";
+  private static final String ADMISSION = "dev.weir.node.admission.RequestValidation";
+  private static final String GATHERINGS = "dev.weir.node.coalesce.TailReadBatches";
 
   private ReleasedBugs() {}
 
@@ -44,8 +44,8 @@ final class ReleasedBugs {
                     + " while people page forward there always is one.",
                 "I12",
                 "I23")
-            .in(GATHERINGS, "waitFor", fieldGives("Flight.turn", Value.of(0)))
-            .in(GATHERINGS, "waitFor", callGives("Gatherings.isFarBack", Value.of(false))),
+            .in(GATHERINGS, "mustWaitFor", fieldGives("Flight.sequence", Value.of(0)))
+            .in(GATHERINGS, "mustWaitFor", callGives("TailReadBatches.isFarBack", Value.of(false))),
         Bug.of(
                 "late-messages-missed",
                 "A follower never reads below its cursor, where slow appends arrive.",

@@ -1,0 +1,29 @@
+package dev.weir.node;
+
+import dev.weir.node.coalesce.AllRegionsGate;
+import dev.weir.node.failover.AllRegionsBreaker;
+import dev.weir.node.store.Store;
+
+/** The replicas of every region: asked if there are any elsewhere, and while they answer. */
+record AllRegionsAvailability(Store store, AllRegionsBreaker breaker) implements AllRegionsGate {
+
+  @Override
+  public boolean tryAcquire() {
+    return store.spansRegions() && breaker.tryAcquire();
+  }
+
+  @Override
+  public boolean isOpen() {
+    return breaker.isOpen();
+  }
+
+  @Override
+  public void answered(long nanos) {
+    breaker.answered(nanos);
+  }
+
+  @Override
+  public void failed(long nanos) {
+    breaker.failed(nanos);
+  }
+}

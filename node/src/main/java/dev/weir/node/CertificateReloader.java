@@ -1,0 +1,88 @@
+package dev.weir.node;
+
+import dev.weir.client.tls.Tls;
+import dev.weir.messages.WeirException;
+import dev.weir.node.auth.Protection;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reloads certificates, keys and revocations when their files change. While a file is unusable, its
+ * last good content stays in use. Needs its own thread, because it reads files.
+ */
+final class CertificateReloader {
+
+  private static final Logger log = LoggerFactory.getLogger(CertificateReloader.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private final BooleanSupplier refresh;
+  private String lastProblem = "";
+
+  private CertificateReloader(BooleanSupplier refresh) {
+    this.refresh = refresh;
+  }
+
+  /** Exports the seconds until the node's certificate expires. */
+  static void bindTo(MeterRegistry registry, Tls tls, InstantSource wall) {
+    Gauge.builder(
+            "weir.tls.certificate.left",
+            tls,
+            some ->
+                some.expiry()
+                    .map(expiry -> Duration.between(wall.instant(), expiry).toSeconds())
+                    .map(Long::doubleValue)
+                    .orElse(Double.NaN))
+        .description("Until the first certificate that the node proves itself by expires")
+        .baseUnit("seconds")
+        .register(registry);
+  }
+
+  /** Reloads the server's TLS and authentication files until {@code thread} is shut down. */
+  static void start(Protection serverSecurity, ScheduledExecutorService thread) {
+    serverSecurity.tls().ifPresent(tls -> start(tls, thread));
+    // A separate task, so that revocations apply while a certificate is broken.
+    start(
+        () -> {
+          serverSecurity.guard().refresh();
+          return false;
+        },
+        thread);
+  }
+
+  /** Reloads the files of {@code tls} until {@code thread} is shut down. */
+  static void start(Tls tls, ScheduledExecutorService thread) {
+    start(tls::refresh, thread);
+  }
+
+  private static void start(BooleanSupplier refresh, ScheduledExecutorService thread) {
+    CertificateReloader watch = new CertificateReloader(refresh);
+    var _ =
+        thread.scheduleWithFixedDelay(
+            watch::reload, INTERVAL.toNanos(), INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void reload() {
+    String problem = "";
+    try {
+      if (refresh.getAsBoolean()) {
+        log.info("new connections use the certificates that were just read");
+      }
+    } catch (WeirException e) {
+      problem = String.valueOf(e.getMessage());
+    } catch (RuntimeException e) {
+      // An escaping exception would cancel the task.
+      problem = e.toString();
+    }
+    if (!problem.isEmpty() && !problem.equals(lastProblem)) {
+      log.warn("what was read before counts on: {}", problem);
+    }
+    lastProblem = problem;
+  }
+}

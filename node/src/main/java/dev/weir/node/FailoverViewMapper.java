@@ -1,0 +1,47 @@
+package dev.weir.node;
+
+import dev.weir.node.admin.FailoverView;
+import dev.weir.node.failover.BreakerState;
+import dev.weir.node.failover.BreakerTransition;
+import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.failover.RegionStatus;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+
+/** Maps the failover status to its JSON view. */
+final class FailoverViewMapper {
+
+  private FailoverViewMapper() {}
+
+  static FailoverView of(FailoverStatus status) {
+    return new FailoverView(
+        status.regions().stream().map(FailoverViewMapper::target).toList(),
+        status.timeline().stream().map(FailoverViewMapper::change).toList());
+  }
+
+  private static FailoverView.Target target(RegionStatus region) {
+    return new FailoverView.Target(
+        region.region().name(),
+        region.reachable() ? word(region.state()) : "unreachable",
+        region.sharePercent(),
+        region.sinceMicros() == 0 ? "" : time(region.sinceMicros()),
+        region.lastReason());
+  }
+
+  private static FailoverView.Change change(BreakerTransition moved) {
+    return new FailoverView.Change(
+        time(moved.atMicros()),
+        moved.region().name(),
+        "%s → %s: %s".formatted(word(moved.from()), word(moved.to()), moved.why()));
+  }
+
+  /** Returns the state as operators see it, such as {@code half-open}. */
+  static String word(BreakerState state) {
+    return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  private static String time(long micros) {
+    return Instant.EPOCH.plus(micros, ChronoUnit.MICROS).toString();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.weir.node;
+
+import dev.weir.node.bridge.DatabaseHealth;
+import dev.weir.node.bridge.HotChannelRate;
+import dev.weir.node.bridge.LocalRegionSource;
+import dev.weir.node.bridge.NodeReport;
+import dev.weir.node.bridge.RegionDigest;
+import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
+import dev.weir.topology.Epoch;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.RangeTable;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Reports this node's state to the bridge.
+ *
+ * @param address where clients reach the node
+ * @param ready whether the node should get requests
+ * @param database the health of the local database, as this node sees it
+ */
+record LocalNodeReporter(
+    NodeId self,
+    NodeAddress address,
+    Membership membership,
+    RequestRateMeter rateMeter,
+    BooleanSupplier ready,
+    Supplier<DatabaseHealth> database)
+    implements LocalRegionSource {
+
+  @Override
+  public NodeReport report() {
+    int owned =
+        membership.status().members().stream()
+            .filter(member -> member.member().node().equals(self))
+            .mapToInt(MemberStatus::owned)
+            .sum();
+    return new NodeReport(
+        self,
+        address,
+        ready.getAsBoolean(),
+        membership.isDraining(),
+        owned,
+        rateMeter.sample(),
+        database.get());
+  }
+
+  @Override
+  public List<HotChannelRate> hot() {
+    return membership.clientReads().top(RegionDigest.MAX_HOT).stream()
+        .map(rate -> new HotChannelRate(rate.channel(), rate.perSecond()))
+        .toList();
+  }
+
+  @Override
+  public Optional<Epoch> epoch() {
+    return membership.table().map(RangeTable::epoch);
+  }
+}

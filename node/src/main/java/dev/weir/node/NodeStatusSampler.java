@@ -1,0 +1,53 @@
+package dev.weir.node;
+
+import dev.weir.node.admin.RecentRequests;
+import dev.weir.node.admin.RegionView;
+import dev.weir.node.admin.TrafficView;
+import dev.weir.node.bridge.DatabaseHealth;
+import dev.weir.node.store.CqlStore;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Provides the local database's health and the recent traffic for {@code weir status}. */
+final class NodeStatusSampler implements AutoCloseable {
+
+  private final CqlStore store;
+  private final Supplier<DatabaseHealth> breaker;
+  private final RecentRequests requests;
+  private final ScheduledExecutorService sampler =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("weir-monitor").factory());
+
+  /** Samples {@code requests} until {@link #close}. */
+  NodeStatusSampler(CqlStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
+    this.store = store;
+    this.breaker = breaker;
+    this.requests = requests;
+    long millis = RecentRequests.INTERVAL.toMillis();
+    var _ = sampler.scheduleWithFixedDelay(requests::sample, millis, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Unlike readiness, this ignores failover to remote regions. */
+  RegionView.Database database() {
+    if (store.connectedNodes() == 0) {
+      return new RegionView.Database(false, "no database node is connected");
+    }
+    DatabaseHealth health = breaker.get();
+    return store
+        .missing()
+        .or(store::shortage)
+        .map(problem -> new RegionView.Database(false, problem))
+        .orElseGet(() -> new RegionView.Database(health.healthy(), health.detail()));
+  }
+
+  TrafficView traffic() {
+    return requests.view();
+  }
+
+  @Override
+  public void close() {
+    sampler.shutdownNow();
+  }
+}

@@ -1,0 +1,95 @@
+package dev.weir.node;
+
+import dev.weir.node.admin.EpochView;
+import dev.weir.node.admin.OrderView;
+import dev.weir.node.admin.RegionView;
+import dev.weir.node.bridge.HotChannelRate;
+import dev.weir.node.bridge.NodeLoad;
+import dev.weir.node.bridge.NodeReport;
+import dev.weir.node.bridge.RegionCapacity;
+import dev.weir.node.bridge.RegionDigest;
+import dev.weir.node.bridge.RemoteRegionStatus;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.overrides.RegionOverride;
+import dev.weir.topology.Epoch;
+import dev.weir.topology.Region;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Maps region statuses and overrides to their JSON views.
+ *
+ * @param home the local region
+ */
+record RegionViewMapper(Region home, OverrideSet overrides, Instant now) {
+
+  RegionView of(RemoteRegionStatus region) {
+    Optional<RegionDigest> digest = region.digest();
+    boolean here = region.region().equals(home);
+    return new RegionView(
+        region.region().name(),
+        region.number().isPresent() ? Optional.of(region.number().getAsInt()) : Optional.empty(),
+        here ? RegionView.HERE : region.state().name().toLowerCase(Locale.ROOT),
+        digest.filter(known -> !here).map(known -> region.age().toMillis()),
+        region
+            .clock()
+            .map(clock -> new RegionView.Clock(clock.offsetMicros(), clock.errorMicros())),
+        digest
+            .map(RegionDigest::database)
+            .map(health -> new RegionView.Database(health.healthy(), health.detail())),
+        digest.flatMap(RegionDigest::epoch).map(RegionViewMapper::of),
+        digest.map(RegionDigest::nodes).orElse(List.of()).stream()
+            .map(RegionViewMapper::of)
+            .toList(),
+        digest.map(RegionDigest::hot).orElse(List.of()).stream().map(RegionViewMapper::of).toList(),
+        digest.map(known -> load(known.load(), RegionCapacity.of(known))),
+        overrides.of(region.region()).map(override -> of(override, now)));
+  }
+
+  private static EpochView of(Epoch epoch) {
+    return new EpochView(epoch.number(), epoch.coordinator().name());
+  }
+
+  private static RegionView.Node of(NodeReport node) {
+    return new RegionView.Node(
+        node.node().name(), node.address().toString(), node.ready(), node.draining(), node.owned());
+  }
+
+  private static RegionView.Hot of(HotChannelRate hot) {
+    return new RegionView.Hot(hot.channel().toString(), hot.readsPerSecond());
+  }
+
+  private static RegionView.Load load(NodeLoad load, RegionCapacity capacity) {
+    return new RegionView.Load(
+        load.requestsPerSecond(), load.inFlight(), load.limit(), capacity.carries());
+  }
+
+  static OrderView of(RegionOverride override, Instant now) {
+    Optional<RegionOverride.Evacuate> evacuation =
+        override.action() instanceof RegionOverride.Evacuate some
+            ? Optional.of(some)
+            : Optional.empty();
+    return new OrderView(
+        kind(override.action()),
+        !override.hasExpired(now) && !(override.action() instanceof RegionOverride.Serve),
+        evacuation.map(RegionOverride.Evacuate::steps).orElse(List.of()),
+        evacuation.map(some -> some.each().toMillis()).orElse(0L),
+        override.awayShare(now),
+        override.setAt().toString(),
+        override.expiresAt().map(Instant::toString),
+        override.expiresAt().map(at -> Math.max(0, Duration.between(now, at).toMillis())),
+        override.by(),
+        override.revision());
+  }
+
+  private static String kind(RegionOverride.Action action) {
+    return switch (action) {
+      case RegionOverride.Serve _ -> "serve";
+      case RegionOverride.Evacuate _ -> OrderView.EVACUATE;
+      case RegionOverride.Lost _ -> OrderView.LOST;
+    };
+  }
+}

@@ -1,0 +1,132 @@
+package dev.weir.node;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.HybridClock;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.MessageNamer;
+import dev.weir.messages.WeirException;
+import dev.weir.messages.WorkerLease;
+import dev.weir.node.admission.MessageIdService;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+
+/**
+ * Generates message ids for clients without a worker number, and recovers from clock steps.
+ *
+ * <p>Ids never go backwards, and a lease covers a span of wall time. A clock step larger than
+ * {@code limits.clock-drift} therefore invalidates both:
+ *
+ * <ol>
+ *   <li>After the step the node generates no ids, because the new time may be wrong.
+ *   <li>Once the clock is confirmed, the node starts over with a new lease.
+ * </ol>
+ *
+ * <p>Thread-safe.
+ */
+final class ServerSideMessageIds implements LongFunction<MessageId> {
+
+  /**
+   * The generator and lease in use between two clock steps.
+   *
+   * @param basisMillis wall time minus monotonic time; changes when the clock steps
+   */
+  private record Generation(MessageIdService idService, OwnWorkerLease lease, long basisMillis) {}
+
+  /** Clients reject ids that are further ahead, whatever drift the node allows. */
+  private static final long MAX_STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
+
+  private final NodePlatform nodePlatform;
+  private final OwnWorkerLease.Source source;
+  private final ScheduledExecutorService scheduler;
+  private final Duration drift;
+  private final CompletableFuture<WorkerLease> firstLease = new CompletableFuture<>();
+  private volatile Generation generation;
+
+  // Guarded by this.
+  private boolean stepped;
+  private boolean ended;
+
+  /**
+   * Requests the first lease.
+   *
+   * @param scheduler single-threaded; the caller shuts it down
+   */
+  ServerSideMessageIds(
+      NodePlatform nodePlatform,
+      OwnWorkerLease.Source source,
+      ScheduledExecutorService scheduler,
+      Duration drift) {
+    this.nodePlatform = nodePlatform;
+    this.source = source;
+    this.scheduler = scheduler;
+    this.drift = drift;
+    this.generation = begin();
+  }
+
+  private Generation begin() {
+    long basisMillis = basisMillis();
+    // Separate from the clock in responses, so one client's timestamps cannot shift others' ids.
+    HybridClock clock = new HybridClock(nodePlatform.wall());
+    MessageNamer namer = new MessageNamer(clock, nodePlatform.ticker());
+    MessageIdService idService = new MessageIdService(clock, namer, drift);
+    UUID holder = new UUID(nodePlatform.random().nextLong(), nodePlatform.random().nextLong());
+    OwnWorkerLease lease =
+        new OwnWorkerLease(
+            holder, namer, source, scheduler, nodePlatform.ticker(), nodePlatform.random());
+    var _ =
+        lease
+            .start()
+            .handle((first, failure) ->
+                failure == null
+                    ? firstLease.complete(first)
+                    : firstLease.completeExceptionally(failure));
+    return new Generation(idService, lease, basisMillis);
+  }
+
+  private long basisMillis() {
+    return nodePlatform.wall().millis()
+        - TimeUnit.NANOSECONDS.toMillis(nodePlatform.ticker().nanos());
+  }
+
+  private boolean hasSteppedSince(Generation since) {
+    return Math.abs(basisMillis() - since.basisMillis())
+        > Math.min(drift.toMillis(), MAX_STEP_MILLIS);
+  }
+
+  @Override
+  public MessageId apply(long seenMicros) {
+    Generation now = generation;
+    if (hasSteppedSince(now)) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE,
+          "this node's clock was just set; another node may name the message");
+    }
+    return now.idService().apply(seenMicros);
+  }
+
+  /** Takes the result of a clock comparison, and starts over after a confirmed step. */
+  synchronized void clockCompared(boolean right) {
+    stepped |= hasSteppedSince(generation);
+    if (stepped && right && !ended) {
+      stepped = false;
+      var _ = generation.lease().end();
+      generation = begin();
+    }
+  }
+
+  /** Fails if all worker numbers are taken; the node keeps trying. */
+  CompletionStage<WorkerLease> firstLease() {
+    return firstLease;
+  }
+
+  /** Stops generating ids and releases the worker number. */
+  synchronized CompletionStage<Void> end() {
+    ended = true;
+    return generation.lease().end();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.weir.node.admission;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Admits traffic from remote regions gradually, because a failover sends it all at once to cold
+ * caches. It follows TCP slow start with the window validation of RFC 7661.
+ *
+ * <p>The allowed share of the limit starts small. It doubles after each second that used more than
+ * half of it, so light traffic does not raise it. It halves after 30 seconds that used less than a
+ * quarter, and resets after 30 idle seconds. Thread-safe.
+ */
+final class FailoverRamp {
+
+  static final double FIRST_SHARE = 0.2;
+  private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final double lastShare;
+
+  /** Guards the fields below. */
+  private final Object lock = new Object();
+
+  private double share = FIRST_SHARE;
+  private boolean begun;
+  private long latestNanos;
+  private long stepNanos;
+  private long calmNanos;
+  private double stepPeak;
+  private double calmPeak;
+
+  /** Creates a ramp that ends at {@code lastShare}, from {@value #FIRST_SHARE} to 1. */
+  FailoverRamp(double lastShare) {
+    this.lastShare = lastShare;
+  }
+
+  /**
+   * Whether another request from a remote region may start.
+   *
+   * @param inFlight such requests already in flight
+   * @param limit the overall concurrency limit
+   */
+  boolean admits(long nowNanos, int inFlight, int limit) {
+    synchronized (lock) {
+      advance(nowNanos);
+      double wanted = (inFlight + 1) / (double) limit;
+      stepPeak = Math.max(stepPeak, wanted);
+      calmPeak = Math.max(calmPeak, wanted);
+      return inFlight < Math.max(1, (int) (share * limit));
+    }
+  }
+
+  /** The currently allowed share of the limit. */
+  double share() {
+    synchronized (lock) {
+      return share;
+    }
+  }
+
+  private void advance(long nowNanos) {
+    if (!begun || nowNanos - latestNanos >= CALM_NANOS) {
+      begun = true;
+      share = FIRST_SHARE;
+      step(nowNanos);
+      calm(nowNanos);
+    } else if (nowNanos - stepNanos >= STEP_NANOS) {
+      if (stepPeak > share / 2) {
+        share = Math.min(lastShare, 2 * share);
+        calm(nowNanos);
+      } else if (nowNanos - calmNanos >= CALM_NANOS) {
+        share = calmPeak < share / 4 ? Math.max(FIRST_SHARE, share / 2) : share;
+        calm(nowNanos);
+      }
+      step(nowNanos);
+    }
+    latestNanos = nowNanos;
+  }
+
+  private void step(long nowNanos) {
+    stepNanos = nowNanos;
+    stepPeak = 0;
+  }
+
+  private void calm(long nowNanos) {
+    calmNanos = nowNanos;
+    calmPeak = 0;
+  }
+}

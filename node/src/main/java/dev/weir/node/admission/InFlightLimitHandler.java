@@ -1,0 +1,80 @@
+package dev.weir.node.admission;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Limits unanswered requests to the database and to other nodes. Waiters cost no work and have
+ * their own limits.
+ */
+public final class InFlightLimitHandler implements Room {
+
+  /** The retry-after time of a refusal. */
+  static final Duration BACK_OFF = Duration.ofMillis(100);
+
+  private final Room next;
+  private final int max;
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger reentered = new AtomicInteger();
+
+  public InFlightLimitHandler(Room next, int max) {
+    this.next = next;
+    this.max = max;
+  }
+
+  /** Requests in flight. */
+  public int count() {
+    return inFlight.get();
+  }
+
+  @Override
+  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    if (inFlight.incrementAndGet() > max) {
+      inFlight.decrementAndGet();
+      return refused();
+    }
+    return next.pass(request, call).whenComplete((served, failure) -> inFlight.decrementAndGet());
+  }
+
+  private <T> CompletionStage<T> refused() {
+    return CompletableFuture.failedFuture(
+        new WeirException(
+            ErrorCode.OVERLOADED,
+            "%d requests are in flight, as many as this node takes".formatted(max),
+            BACK_OFF));
+  }
+
+  /**
+   * Returns a handler that sends an already counted request back to an earlier stage. The request
+   * may then be counted again or join a flight, so its first count is suspended. The limit is exact
+   * except for requests that finish simultaneously. Re-entered requests have an equal limit of
+   * their own, which ends routing loops.
+   */
+  public Room reentryAt(Room entry) {
+    return new Room() {
+      @Override
+      public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+        if (reentered.incrementAndGet() > max) {
+          reentered.decrementAndGet();
+          return refused();
+        }
+        inFlight.decrementAndGet();
+        return entry
+            .pass(request, call)
+            .whenComplete((served, failure) -> {
+              inFlight.incrementAndGet();
+              reentered.decrementAndGet();
+            });
+      }
+    };
+  }
+}

@@ -1,0 +1,162 @@
+package dev.weir.node.admission;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Append;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Channels;
+import dev.weir.messages.Delete;
+import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.Edit;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
+import dev.weir.messages.History;
+import dev.weir.messages.HybridClock;
+import dev.weir.messages.ImportChannels;
+import dev.weir.messages.ImportInto;
+import dev.weir.messages.ImportProgress;
+import dev.weir.messages.Message;
+import dev.weir.messages.NameChannels;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.messages.Token;
+import dev.weir.messages.Tokens;
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Refuses oversized messages and isolates session tokens from the future.
+ *
+ * <p>A write's timestamp does not advance the node's clock. Every response carries that clock, so
+ * one writer's wrong time would spread to all clients.
+ */
+public final class RequestValidation implements Room {
+
+  /** Odd, so that different sequences give different products. */
+  private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
+
+  private final Room next;
+  private final AdmissionLimits limits;
+  private final HybridClock clock;
+  private final Duration drift;
+
+  /**
+   * Creates the stage.
+   *
+   * @param drift how far a session token may be ahead of the clock
+   */
+  public RequestValidation(Room next, AdmissionLimits limits, HybridClock clock, Duration drift) {
+    this.next = next;
+    this.limits = limits;
+    this.clock = clock;
+    this.drift = drift;
+  }
+
+  @Override
+  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    Optional<WeirException> refusal = refusal(request);
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(refusal.get());
+    }
+    return switch (request) {
+      case History _, Get _ -> next.pass(request, isolateFutureTokens(call));
+      case Channels _,
+          Append _,
+          AppendAll _,
+          Edit _,
+          Delete _,
+          DeleteBulk _,
+          ImportInto _,
+          ImportProgress _,
+          ImportChannels _,
+          NameChannels _,
+          GetChannelNames _ ->
+          next.pass(request, call);
+    };
+  }
+
+  private Optional<WeirException> refusal(Request<?> request) {
+    return switch (request) {
+      case Append append -> tooLarge(append.body());
+      case Edit edit -> tooLarge(edit.body());
+      case AppendAll all -> tooLarge(all);
+      case History _,
+          Get _,
+          Delete _,
+          DeleteBulk _,
+          Channels _,
+          ImportInto _,
+          ImportProgress _,
+          ImportChannels _,
+          NameChannels _,
+          GetChannelNames _ ->
+          Optional.empty();
+    };
+  }
+
+  /**
+   * A node whose clock is ahead issues tokens from the future. A token covers all earlier ones of
+   * its incarnation, so such a token would cover writes yet to happen. Giving it a unique
+   * incarnation makes it cover only itself.
+   */
+  private Call isolateFutureTokens(Call call) {
+    if (call.tokens().isEmpty()) {
+      return call;
+    }
+    long latestMicros = clock.latestMicros() + drift.toNanos() / 1_000;
+    for (Token token : call.tokens().listed()) {
+      if (token.sequence() > latestMicros) {
+        return call.after(isolateAfter(latestMicros, call.tokens()));
+      }
+    }
+    return call;
+  }
+
+  private static Tokens isolateAfter(long latestMicros, Tokens tokens) {
+    Tokens all = new Tokens(List.of(), tokens.more());
+    for (Token token : tokens.listed()) {
+      long own = token.incarnation() + token.sequence() * SCATTER;
+      all =
+          all.and(
+              token.sequence() > latestMicros
+                  ? new Token(token.region(), own, token.sequence())
+                  : token);
+    }
+    return all;
+  }
+
+  private Optional<WeirException> tooLarge(AppendAll all) {
+    for (Message message : all.messages()) {
+      Optional<WeirException> refusal = tooLarge(message.body());
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<WeirException> tooLarge(Body body) {
+    int content = body.contentBytes();
+    if (content > limits.contentBytes()) {
+      return tooLarge("content", content, limits.contentBytes());
+    }
+    int payload = body.payload().size();
+    return payload > limits.payloadBytes()
+        ? tooLarge("payload", payload, limits.payloadBytes())
+        : Optional.empty();
+  }
+
+  private static Optional<WeirException> tooLarge(String what, int bytes, int limit) {
+    return Optional.of(
+        new WeirException(
+            ErrorCode.CONTENT_TOO_LARGE,
+            "%s of %d bytes, %d are allowed".formatted(what, bytes, limit)));
+  }
+}

@@ -1,0 +1,241 @@
+package dev.weir.node.bridge;
+
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.overrides.RegionOverrides;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Exchanges status between regions. Every node reports to its own region. The site master also
+ * sends the region's digest to all regions.
+ *
+ * <p>Call {@link #start} and {@link #close} from one thread; the rest is thread-safe and does not
+ * block. If joining fails, the node serves without the bridge and keeps trying.
+ */
+public final class RegionBridge implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(RegionBridge.class);
+  private static final Duration PUBLISH_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+  private final BridgeConfig config;
+  private final NodeId self;
+  private final LocalRegionSource source;
+  private final RegionOverrides overrides;
+  private final Ticker ticker;
+  private final InstantSource wall;
+  private final BridgeMetrics metrics;
+  private final long started;
+  private final RemoteRegionTracker tracker;
+  private final MemberReports reports = new MemberReports();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("weir-bridge").factory());
+
+  /** Confined to {@code thread}, as are the next two fields. */
+  private @Nullable RelayedChannel channel;
+
+  private long sequence;
+  private final Map<Region, RemoteRegionStatus.State> lastStates = new TreeMap<>();
+  private volatile Map<ChannelId, Long> expectedReads = Map.of();
+
+  private RegionBridge(
+      BridgeConfig config,
+      NodeId self,
+      LocalRegionSource source,
+      RegionOverrides overrides,
+      Ticker ticker,
+      InstantSource wall,
+      MeterRegistry registry) {
+    this.config = config;
+    this.self = self;
+    this.source = source;
+    this.overrides = overrides;
+    this.ticker = ticker;
+    this.wall = wall;
+    this.started = wall.millis();
+    this.tracker = new RemoteRegionTracker(config, self);
+    this.metrics = new BridgeMetrics(registry, this::remoteRegions);
+  }
+
+  /** The bridge's time sources. */
+  public record Clocks(Ticker ticker, InstantSource wall) {}
+
+  /**
+   * Starts joining the bridge in the background.
+   *
+   * @param source supplies this node's report
+   * @param overrides exchanged with the remote regions
+   * @throws WeirException {@code PORT_TAKEN}
+   */
+  public static RegionBridge start(
+      BridgeConfig config,
+      NodeId self,
+      LocalRegionSource source,
+      RegionOverrides overrides,
+      Clocks clocks,
+      MeterRegistry registry) {
+    RelayedChannel.requirePorts(config);
+    RegionBridge bridge =
+        new RegionBridge(config, self, source, overrides, clocks.ticker(), clocks.wall(), registry);
+    bridge.every(PUBLISH_INTERVAL, bridge::publish);
+    bridge.every(CHECK_INTERVAL, bridge::checkRegions);
+    return bridge;
+  }
+
+  /** Repeats a task, even after it throws. */
+  private void every(Duration interval, Runnable task) {
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> {
+              try {
+                task.run();
+              } catch (RuntimeException e) {
+                log.error("the bridge met a defect", e);
+              }
+            },
+            0,
+            interval.toMillis(),
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void publish() {
+    try {
+      RelayedChannel joined = channel;
+      if (joined == null) {
+        joined = RelayedChannel.connect(config, self, this::receive);
+        channel = joined;
+      }
+      joined.sendToLocalRegion(
+          BridgeCodec.of(new MemberReport(stamp(), source.report(), source.hot())));
+      if (joined.isSiteMaster()) {
+        joined.sendToAllRegions(BridgeCodec.of(digest(stamp(), tracker.echoes(ticker.nanos()))));
+      }
+    } catch (Exception e) {
+      log.warn("the bridge between regions is not there, it is tried again: {}", e.toString());
+    }
+  }
+
+  private SenderStamp stamp() {
+    return new SenderStamp(self, started, ++sequence, nowMicros());
+  }
+
+  private RegionDigest digest(SenderStamp stamp, List<ClockEcho> echoes) {
+    long nowNanos = ticker.nanos();
+    return new RegionDigest(
+        config.localRegion(),
+        config.number(),
+        stamp,
+        source.epoch(),
+        reports.nodes(nowNanos),
+        reports.hot(nowNanos),
+        echoes,
+        tracker.clocks(),
+        overrides.known());
+  }
+
+  private long nowMicros() {
+    Instant now = wall.instant();
+    return TimeUnit.SECONDS.toMicros(now.getEpochSecond())
+        + TimeUnit.NANOSECONDS.toMicros(now.getNano());
+  }
+
+  /** Runs on JGroups' threads. */
+  private void receive(byte[] bytes) {
+    long nowNanos = ticker.nanos();
+    if (BridgeCodec.isReport(bytes)) {
+      BridgeCodec.report(bytes)
+          .ifPresentOrElse(report -> reports.accept(report, nowNanos), metrics::malformed);
+      return;
+    }
+    BridgeCodec.digest(bytes)
+        .ifPresentOrElse(digest -> accept(digest, nowNanos), metrics::malformed);
+  }
+
+  private void accept(RegionDigest digest, long nowNanos) {
+    if (tracker.accept(digest, nowNanos, nowMicros())) {
+      metrics.received();
+      overrides.merge(digest.overrides());
+    } else {
+      metrics.malformed();
+    }
+  }
+
+  /** Updates the expected reads, and logs regions that become stale or fresh. */
+  private void checkRegions() {
+    RemoteRegionStatuses now = remoteRegions();
+    expectedReads = now.hot();
+    for (RemoteRegionStatus remote : now.all()) {
+      RemoteRegionStatus.State state = remote.state();
+      RemoteRegionStatus.State before = lastStates.put(remote.region(), state);
+      if (before != null && before != state) {
+        log.info("region {} is {} now, {} before", remote.region(), state, before);
+      }
+    }
+  }
+
+  /** Returns a snapshot of the remote regions. */
+  public RemoteRegionStatuses remoteRegions() {
+    return tracker.now(ticker.nanos());
+  }
+
+  /**
+   * Returns a channel's reads per second in stale regions, whose clients may fail over to this one.
+   * Almost always 0. Called for every answer, so it must be fast.
+   */
+  public long expectedReads(ChannelId channelOfThem) {
+    return expectedReads.getOrDefault(channelOfThem, 0L);
+  }
+
+  /** Returns the local region's status, as the site master would publish it. */
+  public RemoteRegionStatus localRegion() {
+    return new RemoteRegionStatus(
+        config.localRegion(),
+        OptionalInt.of(config.number()),
+        Optional.of(digest(new SenderStamp(self, started, 0, nowMicros()), List.of())),
+        Duration.ZERO,
+        Optional.empty());
+  }
+
+  /** Returns the local region's site master; empty until its first digest arrives. */
+  public Optional<NodeId> siteMaster() {
+    return tracker.siteMaster();
+  }
+
+  /** Leaves the bridge. Blocks for up to 3 s. */
+  @Override
+  public void close() {
+    thread.execute(() -> {
+      if (channel != null) {
+        channel.close();
+        channel = null;
+      }
+    });
+    thread.shutdown();
+    try {
+      if (!thread.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+        thread.shutdownNow();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.Ticker;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
+import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The circuit breaker for reads of all regions' replicas, which only time out while a region is
+ * down. When open, it allows one trial read per second. Thread-safe and non-blocking.
+ */
+public final class AllRegionsBreaker {
+
+  private static final float HALF = 50;
+  private static final int WINDOW = 10;
+  private static final int LEAST_CALLS = 4;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final CircuitBreaker breaker;
+  private final Ticker ticker;
+
+  /** When the last trial read started. */
+  private volatile long triedNanos;
+
+  /**
+   * Creates a closed breaker.
+   *
+   * @param slow answers this slow count as failures
+   */
+  public AllRegionsBreaker(Duration slow, Ticker ticker) {
+    this.ticker = ticker;
+    this.triedNanos = ticker.nanos();
+    TickerClock clock = new TickerClock(ticker, 1);
+    this.breaker =
+        CircuitBreaker.of(
+            "all-regions",
+            CircuitBreakerConfig.custom()
+                .slidingWindow(
+                    WINDOW,
+                    LEAST_CALLS,
+                    SlidingWindowType.COUNT_BASED,
+                    SlidingWindowSynchronizationStrategy.SYNCHRONIZED)
+                .failureRateThreshold(HALF)
+                .slowCallRateThreshold(HALF)
+                .slowCallDurationThreshold(slow)
+                .permittedNumberOfCallsInHalfOpenState(1)
+                .waitDurationInOpenState(PAUSE)
+                .automaticTransitionFromOpenToHalfOpenEnabled(false)
+                .clock(clock)
+                .currentTimestampFunction(ignored -> clock.nanos(), TimeUnit.NANOSECONDS)
+                .writableStackTraceEnabled(false)
+                .build());
+  }
+
+  /** If this returns true, the caller must report {@link #answered} or {@link #failed}. */
+  public boolean tryAcquire() {
+    if (breaker.tryAcquirePermission()) {
+      if (isHalfOpen()) {
+        triedNanos = ticker.nanos();
+      }
+      return true;
+    }
+    forgetLostTrial();
+    return false;
+  }
+
+  /**
+   * Reopens the breaker if a trial's outcome is never reported. Resilience4j's own timeout needs a
+   * thread and the system clock.
+   */
+  private void forgetLostTrial() {
+    if (isHalfOpen() && ticker.nanos() - triedNanos >= PAUSE.toNanos()) {
+      breaker.transitionToOpenState();
+    }
+  }
+
+  private boolean isHalfOpen() {
+    return breaker.getState() == CircuitBreaker.State.HALF_OPEN;
+  }
+
+  public boolean isOpen() {
+    return breaker.getState() == CircuitBreaker.State.OPEN;
+  }
+
+  /** Reports that all replicas answered. */
+  public void answered(long nanos) {
+    breaker.onSuccess(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Reports that a replica did not answer. */
+  public void failed(long nanos) {
+    breaker.onError(nanos, TimeUnit.NANOSECONDS, new BreakerSignal("not every region answered"));
+  }
+}

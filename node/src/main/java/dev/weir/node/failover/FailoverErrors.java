@@ -1,0 +1,123 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Classifies errors for failover, and builds the error for a request that no region served. */
+final class FailoverErrors {
+
+  private static final Duration BACK_OFF = Duration.ofMillis(200);
+
+  private FailoverErrors() {}
+
+  /**
+   * Whether another region may succeed. Invalid requests never fail over. Neither does overload,
+   * because that would spread it.
+   *
+   * @param over whether the caller's deadline has passed
+   */
+  static boolean allowsFailover(WeirException failure, boolean over) {
+    return switch (failure.code()) {
+      case CLIENT_CLOSED, TOO_MANY_REQUESTS -> true;
+      // These refer to this node's credentials; the client's were valid.
+      case UNAUTHENTICATED, FORBIDDEN -> true;
+      case DEADLINE_EXCEEDED -> !over;
+      default -> failure.code().isRetryable();
+    };
+  }
+
+  /** Whether every region would refuse the request. */
+  static boolean isOfRequest(WeirException failure) {
+    return switch (failure.code()) {
+      case INVALID_ARGUMENT, CONTENT_TOO_LARGE, FRAME_TOO_LARGE, MALFORMED_FRAME -> true;
+      default -> false;
+    };
+  }
+
+  /** The error for the client when no region is left to try. */
+  static WeirException summarize(List<RegionAttempt> attempts, boolean write) {
+    WeirException first = attempts.getFirst().failure;
+    if (attempts.size() == 1 && first != null && isMeantForClient(first)) {
+      return first;
+    }
+    boolean kept = write && attempts.stream().anyMatch(RegionAttempt::mayHaveWritten);
+    Optional<WeirException> definitiveError = kept ? Optional.empty() : definitiveError(attempts);
+    if (definitiveError.isPresent()) {
+      return definitiveError.get();
+    }
+    String details =
+        attempts.stream().map(RegionAttempt::describe).collect(Collectors.joining("; "));
+    return kept
+        ? new WeirException(
+            ErrorCode.OUTCOME_UNKNOWN, "the write may have been kept: " + details, hint(attempts))
+        : new WeirException(
+            ErrorCode.UNAVAILABLE, "no region could serve this: " + details, hint(attempts));
+  }
+
+  /** False for errors of the link between regions, which a client would mistake for its own. */
+  private static boolean isMeantForClient(WeirException failure) {
+    return switch (failure.code()) {
+      case UNAVAILABLE, OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> true;
+      default -> !allowsFailover(failure, false);
+    };
+  }
+
+  /** The first error that rules out failover, ignoring hedges. */
+  private static Optional<WeirException> definitiveError(List<RegionAttempt> attempts) {
+    return attempts.stream()
+        .filter(attempt -> !attempt.hedge)
+        .flatMap(attempt -> Optional.ofNullable(attempt.failure).stream())
+        .filter(failure -> !allowsFailover(failure, false))
+        .findFirst();
+  }
+
+  private static Duration hint(List<RegionAttempt> attempts) {
+    return attempts.stream()
+        .flatMap(attempt -> Optional.ofNullable(attempt.failure).stream())
+        .map(WeirException::retryAfter)
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
+  }
+
+  /** The deadline passed. A write may have been stored, as the error code's advice says. */
+  static WeirException late(List<RegionAttempt> attempts) {
+    return new WeirException(
+        ErrorCode.DEADLINE_EXCEEDED,
+        "the deadline passed before an answer was there"
+            + (attempts.isEmpty()
+                ? ""
+                : ": "
+                    + attempts.stream()
+                        .map(RegionAttempt::describe)
+                        .collect(Collectors.joining("; "))));
+  }
+
+  static WeirException full() {
+    return new WeirException(
+        ErrorCode.OVERLOADED,
+        "every region that could be asked has as much to do as it may",
+        BACK_OFF);
+  }
+
+  /** The error for a request that a remote region sent while the local breaker is open. */
+  static WeirException breakerOpen(GuardedRegion target) {
+    return new WeirException(
+        ErrorCode.UNAVAILABLE,
+        "region %s does not ask its database now: %s"
+            .formatted(target.region(), target.status().lastReason()),
+        BACK_OFF);
+  }
+
+  static WeirException channelBreakerOpen() {
+    return new WeirException(
+        ErrorCode.UNAVAILABLE,
+        "the channel failed again and again, and no other region is there; it is tried once a"
+            + " second",
+        ChannelBreakers.RETRY);
+  }
+}

@@ -1,0 +1,391 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Request;
+import dev.weir.messages.Served;
+import dev.weir.messages.WeirException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request's attempts across regions, ending in exactly one outcome. Each event (answer,
+ * failure, tick) is evaluated under the lock and yields a {@link NextStep}, which runs outside it.
+ * The first success wins. Only a degraded remote answer is held back while another attempt may do
+ * better.
+ *
+ * @param <A> the answer type
+ */
+final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A>> {
+
+  /** No retry with less than 10 ms left. */
+  private static final long MIN_RETRY_NANOS = 10_000_000;
+
+  private final int number;
+  private final Request<A> request;
+  private final Call call;
+  private final RequestTraits traits;
+  private final FailoverContext context;
+
+  /** Oldest first. This field and those below are guarded by this. */
+  private final List<RegionAttempt> attempts = new ArrayList<>(2);
+
+  private final RegionCandidates candidates;
+
+  /** A degraded answer from a remote region. */
+  private @Nullable Served<A> held;
+
+  /** Set by a failure that rules out further attempts. */
+  private boolean noFailover;
+
+  /** Set by a failure that every region would repeat, so no attempt is awaited. */
+  private boolean invalidRequest;
+
+  /** Whether the budget has refused a hedge. */
+  private boolean hedgeRefused;
+
+  /** Whether the budget has refused a retry. */
+  private boolean refused;
+
+  private boolean finished;
+
+  /** {@code number} distinguishes this request from others in flight. */
+  FailoverRequest(
+      int number, Request<A> request, Call call, RequestTraits traits, FailoverContext context) {
+    this.number = number;
+    this.request = request;
+    this.call = call;
+    this.traits = traits;
+    this.context = context;
+    this.candidates = new RegionCandidates(context, traits, attempts);
+  }
+
+  /** Avoids the identity hash, so that iteration order is the same in every simulator replay. */
+  @Override
+  public int hashCode() {
+    return number;
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return this == other;
+  }
+
+  /** Starts the first attempt. */
+  void begin() {
+    NextStep<A> step;
+    synchronized (this) {
+      step = first(context.ticker().nanos());
+    }
+    execute(step);
+  }
+
+  /** Checks timeouts and starts due hedges. Called every few milliseconds. */
+  void tick(long nowNanos) {
+    NextStep<A> step;
+    synchronized (this) {
+      step = timePassed(nowNanos);
+    }
+    execute(step);
+  }
+
+  private void answered(
+      RegionAttempt attempt, @Nullable Served<A> served, @Nullable Throwable thrown) {
+    long now = context.ticker().nanos();
+    Optional<WeirException> failure = Optional.ofNullable(thrown).map(WeirException::of);
+    NextStep<A> step;
+    synchronized (this) {
+      attempt.outstanding = false;
+      attempt.failure = failure.orElse(null);
+      attempt.recordOutcome(traits, verdict(attempt, now), now, attempt.describe());
+      step = finished ? new NextStep.Await<>() : ended(attempt, served, now);
+    }
+    attempt.target.release(traits);
+    context.events().answered(attempt.target.region(), failure.map(WeirException::code));
+    execute(step);
+  }
+
+  private AttemptOutcome verdict(RegionAttempt attempt, long now) {
+    if (attempt.failure == null) {
+      return AttemptOutcome.GOOD;
+    }
+    long slowNanos =
+        attempt.isLocal()
+            ? context.settings().slowCall().toNanos()
+            : context.settings().localLimit().toNanos();
+    boolean hadEnoughTime = attempt.isLate(now, slowNanos) && !call.caller().isGone();
+    return AttemptOutcome.of(attempt.failure, hadEnoughTime);
+  }
+
+  private void execute(NextStep<A> step) {
+    switch (step) {
+      case NextStep.Await<A> _ -> {}
+      case NextStep.Send<A>(RegionAttempt attempt) -> sendAttempt(attempt);
+      case NextStep.Succeed<A>(Served<A> served) -> {
+        context.inFlight().remove(this);
+        complete(served);
+      }
+      case NextStep.Fail<A>(WeirException failure) -> {
+        context.inFlight().remove(this);
+        completeExceptionally(failure);
+      }
+    }
+  }
+
+  private void sendAttempt(RegionAttempt attempt) {
+    CompletionStage<Served<A>> answer;
+    try {
+      answer = attempt.target.handler().pass(request, attempt.call);
+    } catch (RuntimeException e) {
+      answer = CompletableFuture.failedStage(e);
+    }
+    var _ = answer.whenComplete((served, failure) -> answered(attempt, served, failure));
+  }
+
+  // The methods below run under the lock.
+
+  private NextStep<A> first(long now) {
+    if (isLate(now)) {
+      return fail(FailoverErrors.late(attempts));
+    }
+    GuardedLocalRegion local = context.local();
+    AdmissionResult admission = AdmissionResult.OPEN;
+    if (traits.regional() || local.serves(traits.place())) {
+      admission = local.tryAcquire(traits);
+      if (admission == AdmissionResult.ADMITTED) {
+        return tryRegion(local, now, false, false);
+      }
+      if (admission == AdmissionResult.FULL) {
+        return fail(FailoverErrors.full());
+      }
+      if (traits.regional()) {
+        return admission == AdmissionResult.OPEN && local.mayBeLastResort()
+            ? tryLastResort(now)
+            : fail(
+                admission == AdmissionResult.OPEN
+                    ? FailoverErrors.breakerOpen(local)
+                    : FailoverErrors.channelBreakerOpen());
+      }
+    }
+    return firstRemote(now, admission == AdmissionResult.CHANNEL_OPEN);
+  }
+
+  private NextStep<A> firstRemote(long now, boolean channelOpen) {
+    boolean full = false;
+    for (GuardedRemoteRegion remote : candidates.remotesByPreference()) {
+      AdmissionResult admission = remote.tryAcquire(traits);
+      if (admission == AdmissionResult.ADMITTED) {
+        return tryRegion(remote, now, false, false);
+      }
+      full |= admission == AdmissionResult.FULL;
+    }
+    if (full) {
+      return fail(FailoverErrors.full());
+    }
+    if (channelOpen) {
+      return fail(FailoverErrors.channelBreakerOpen());
+    }
+    return tryLastResort(now);
+  }
+
+  /** All breakers are open: uses the first region that still answers, preferring the local one. */
+  private NextStep<A> tryLastResort(long now) {
+    Optional<GuardedRemoteRegion> remote = candidates.acquireRemoteAsLastResort();
+    if (remote.isPresent()) {
+      return tryRegion(remote.get(), now, false, false);
+    }
+    return context.local().acquireAsLastResort(traits) == AdmissionResult.ADMITTED
+        ? tryRegion(context.local(), now, false, true)
+        : fail(FailoverErrors.full());
+  }
+
+  private NextStep<A> ended(RegionAttempt attempt, @Nullable Served<A> served, long now) {
+    if (served != null) {
+      return succeeded(attempt, served);
+    }
+    WeirException failure = attempt.failure;
+    if (failure != null && !FailoverErrors.allowsFailover(failure, isLate(now))) {
+      noFailover |= !attempt.hedge;
+      invalidRequest |= !attempt.hedge && FailoverErrors.isOfRequest(failure);
+    }
+    return candidates.isAwaiting() ? new NextStep.Await<>() : retryOrFinish(now);
+  }
+
+  private NextStep<A> succeeded(RegionAttempt attempt, Served<A> served) {
+    boolean mayLack = served.receipt().degraded().isPresent() && !attempt.isLocal();
+    if (mayLack && candidates.isAwaiting()) {
+      held = served;
+      return new NextStep.Await<>();
+    }
+    if (attempt.hedge) {
+      context.events().hedgeWon(attempt.target.region());
+    }
+    return succeed(served);
+  }
+
+  private NextStep<A> timePassed(long now) {
+    if (finished || attempts.isEmpty()) {
+      // A tick may come before the first attempt has started.
+      return new NextStep.Await<>();
+    }
+    if (isLate(now)) {
+      return held == null ? fail(FailoverErrors.late(attempts)) : succeed(held);
+    }
+    for (RegionAttempt attempt : attempts) {
+      stopAwaiting(attempt, now);
+    }
+    return candidates.isAwaiting() ? hedge(now) : retryOrFinish(now);
+  }
+
+  private void stopAwaiting(RegionAttempt attempt, long now) {
+    if (!attempt.outstanding || !attempt.awaited || traits.regional()) {
+      return;
+    }
+    if (attempt.isLocal()) {
+      boolean failedOver = context.local().isFailedOver() && !attempt.lastResort;
+      boolean late = attempt.isLate(now, context.local().limitNanos());
+      if ((failedOver || (late && !traits.allRegions()))
+          && (held != null || candidates.hasOther(attempt))) {
+        attempt.awaited = false;
+        attempt.recordOutcome(
+            traits,
+            failedOver ? AttemptOutcome.NEUTRAL : AttemptOutcome.FAILED,
+            now,
+            "no answer in time");
+      }
+    } else if (attempt.isLate(now, context.settings().remoteLimit().toNanos())) {
+      attempt.recordOutcome(traits, AttemptOutcome.FAILED, now, "no answer in time");
+      attempt.awaited = held == null && !candidates.hasOther(attempt);
+    }
+  }
+
+  private boolean isLate(long now) {
+    return call.deadline().atNanos() - now <= 0;
+  }
+
+  private NextStep<A> hedge(long now) {
+    RegionAttempt only = attempts.getFirst();
+    if (hedgeRefused
+        || attempts.size() > 1
+        || !only.isLocal()
+        || !traits.isHedgeable()
+        || !only.isLate(now, context.local().hedgeAfterNanos())) {
+      return new NextStep.Await<>();
+    }
+    Optional<GuardedRemoteRegion> remote = candidates.acquireRemote();
+    if (remote.isEmpty()) {
+      return new NextStep.Await<>();
+    }
+    if (!context.budget().tryWithdraw()) {
+      hedgeRefused = true;
+      releaseUnused(remote.get());
+      return new NextStep.Await<>();
+    }
+    context.events().hedged(remote.get().region());
+    return tryRegion(remote.get(), now, true, false);
+  }
+
+  /** Called when no attempt is awaited. */
+  private NextStep<A> retryOrFinish(long now) {
+    if (held != null) {
+      return succeed(held);
+    }
+    Optional<RegionAttempt> next = mayRetry(now) ? next(now) : Optional.empty();
+    if (next.isPresent()) {
+      return new NextStep.Send<>(next.get());
+    }
+    for (RegionAttempt attempt : attempts) {
+      if (mayStillServe(attempt)) {
+        return new NextStep.Await<>();
+      }
+    }
+    return fail(
+        isLate(now)
+            ? FailoverErrors.late(attempts)
+            : FailoverErrors.summarize(attempts, traits.write()));
+  }
+
+  /** After a refusal, the request does not wait until its deadline for a failed-over database. */
+  private boolean mayStillServe(RegionAttempt attempt) {
+    return attempt.outstanding
+        && !invalidRequest
+        && !(noFailover && attempt.isLocal() && context.local().isFailedOver());
+  }
+
+  private boolean mayRetry(long now) {
+    return !noFailover
+        && !refused
+        && call.deadline().atNanos() - now > MIN_RETRY_NANOS
+        && !call.caller().isGone();
+  }
+
+  private Optional<RegionAttempt> next(long now) {
+    Optional<? extends GuardedRegion> target =
+        candidates.mayTryRemotes() ? candidates.acquireRemote() : Optional.empty();
+    if (target.isEmpty()) {
+      target = candidates.acquireLocal();
+    }
+    boolean lastResort = target.isEmpty();
+    if (lastResort) {
+      target = candidates.acquireLocalAsLastResort();
+    }
+    if (target.isEmpty()) {
+      target = candidates.acquireRemoteAsLastResort();
+      lastResort = false;
+    }
+    if (target.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!context.budget().tryWithdraw()) {
+      refused = true;
+      releaseUnused(target.get());
+      return Optional.empty();
+    }
+    context.events().retried(target.get().region());
+    return Optional.of(attempt(target.get(), now, false, lastResort));
+  }
+
+  private void releaseUnused(GuardedRegion target) {
+    context.events().refusedByBudget();
+    target.recordOutcome(traits, AttemptOutcome.NEUTRAL, 0, "");
+    target.release(traits);
+  }
+
+  private NextStep<A> tryRegion(GuardedRegion target, long now, boolean hedge, boolean lastResort) {
+    return new NextStep.Send<>(attempt(target, now, hedge, lastResort));
+  }
+
+  /** A remote attempt gets at most the remote limit if another region could follow it. */
+  private RegionAttempt attempt(GuardedRegion target, long now, boolean hedge, boolean lastResort) {
+    Call sent = call;
+    if (target instanceof GuardedRemoteRegion) {
+      long limit = now + context.settings().remoteLimit().toNanos();
+      boolean bounded =
+          call.deadline().atNanos() - limit > 0 && candidates.hasFallbackAfter(target);
+      sent = bounded ? call.stay().within(new Deadline(limit)) : call.stay();
+    }
+    RegionAttempt attempt = new RegionAttempt(target, sent, now, hedge, lastResort);
+    attempts.add(attempt);
+    return attempt;
+  }
+
+  private void end() {
+    finished = true;
+    attempts.forEach(attempt -> attempt.wanted = false);
+  }
+
+  private NextStep<A> succeed(Served<A> served) {
+    end();
+    return new NextStep.Succeed<>(served);
+  }
+
+  private NextStep<A> fail(WeirException failure) {
+    end();
+    return new NextStep.Fail<>(failure);
+  }
+}

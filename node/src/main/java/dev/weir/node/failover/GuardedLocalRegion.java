@@ -1,0 +1,234 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.Room;
+import dev.weir.messages.Ticker;
+import dev.weir.topology.Region;
+import io.github.resilience4j.bulkhead.Bulkhead;
+import java.time.Duration;
+import java.util.LongSummaryStatistics;
+import java.util.function.IntSupplier;
+
+/** The local region, protected by a bulkhead, the region's breaker and channel breakers. */
+final class GuardedLocalRegion implements GuardedRegion {
+
+  private static final int ALL = 100;
+  private static final long RENEW_NANOS = Duration.ofMillis(500).toNanos();
+
+  private final RegionTarget target;
+  private final FailoverSettings settings;
+  private final Ticker ticker;
+  private final IntSupplier awayShare;
+
+  /** Without remote regions, an open breaker would only turn slow answers into errors. */
+  private final boolean singleRegion;
+
+  private final Bulkhead bulkhead;
+  private final RegionBreaker breaker;
+  private final ChannelBreakers channels;
+  private final TimedProbe probe;
+  private final HealthProber prober;
+  private final RecentReadLatencies latencies = new RecentReadLatencies();
+
+  /** Whether all remote regions are equally slow. The breaker is then ignored. */
+  private volatile boolean bestRegion;
+
+  private boolean wasOpen;
+  private long renewNanos;
+
+  GuardedLocalRegion(
+      FailoverTargets targets,
+      FailoverSettings settings,
+      IntSupplier awayShare,
+      Clocks clocks,
+      TransitionLog timeline) {
+    this.target = targets.local();
+    this.singleRegion = targets.remotes().isEmpty();
+    this.settings = settings;
+    this.ticker = clocks.ticker();
+    this.awayShare = awayShare;
+    this.bulkhead = Bulkheads.of(target.region(), settings.localInFlight());
+    this.breaker = new RegionBreaker(target.region(), settings, clocks, timeline);
+    this.channels = new ChannelBreakers(settings.channels(), ticker);
+    this.probe = new TimedProbe(targets.probe(), ticker);
+    this.prober = new HealthProber(probe, breaker, settings, ticker);
+    this.renewNanos = ticker.nanos();
+  }
+
+  @Override
+  public Region region() {
+    return target.region();
+  }
+
+  @Override
+  public Room handler() {
+    return target.handler();
+  }
+
+  /**
+   * Whether channels at this {@linkplain RequestTraits#place place} are currently served locally.
+   */
+  boolean serves(int place) {
+    return place < share();
+  }
+
+  /** The percentage of channels that are neither evacuated nor failed over. */
+  private int share() {
+    return singleRegion ? ALL : admittedShare();
+  }
+
+  private int admittedShare() {
+    return Math.min(
+        bestRegion ? ALL : breaker.share(), ALL - Math.clamp(awayShare.getAsInt(), 0, ALL));
+  }
+
+  /** Whether the breaker is open and a remote region could do better. */
+  boolean isFailedOver() {
+    return !singleRegion && !bestRegion && breaker.isOpen();
+  }
+
+  void setBestRegion(boolean best) {
+    bestRegion = best;
+  }
+
+  /** Whether the database still answers, however slowly. */
+  boolean answers(long nowNanos) {
+    return breaker.answers(nowNanos);
+  }
+
+  LongSummaryStatistics probeTimes(long nowNanos) {
+    return probe.times(nowNanos);
+  }
+
+  /** Whether the region is failed over but its database still answers. */
+  boolean mayBeLastResort() {
+    return isFailedOver() && breaker.answers(ticker.nanos());
+  }
+
+  @Override
+  public boolean isUsable() {
+    return !isFailedOver() && Bulkheads.hasRoom(bulkhead);
+  }
+
+  @Override
+  public AdmissionResult tryAcquire(RequestTraits traits) {
+    if (!bulkhead.tryAcquirePermission()) {
+      return AdmissionResult.FULL;
+    }
+    if (isFailedOver()) {
+      bulkhead.releasePermission();
+      return AdmissionResult.OPEN;
+    }
+    if (isWatched(traits) && !channels.admits(traits.channel())) {
+      bulkhead.releasePermission();
+      return AdmissionResult.CHANNEL_OPEN;
+    }
+    began(traits);
+    return AdmissionResult.ADMITTED;
+  }
+
+  /** Checks only the bulkhead, because no other region is available. */
+  AdmissionResult acquireAsLastResort(RequestTraits traits) {
+    if (!bulkhead.tryAcquirePermission()) {
+      return AdmissionResult.FULL;
+    }
+    began(traits);
+    return AdmissionResult.ADMITTED;
+  }
+
+  private void began(RequestTraits traits) {
+    if (traits.healthSignal()) {
+      breaker.began();
+    }
+  }
+
+  /** Failures do not count against a channel while the region's breaker is open. */
+  private boolean isWatched(RequestTraits traits) {
+    return traits.healthSignal() && !breaker.isOpen();
+  }
+
+  @Override
+  public void recordOutcome(
+      RequestTraits traits, AttemptOutcome outcome, long tookNanos, String why) {
+    if (!traits.healthSignal()) {
+      return;
+    }
+    long now = ticker.nanos();
+    long counted = traits.bulk() ? 0 : tookNanos;
+    if (isWatched(traits)) {
+      channels.recordOutcome(traits.channel(), outcome, tookNanos);
+    }
+    switch (outcome) {
+      case GOOD -> {
+        breaker.succeeded(counted, now);
+        if (traits.read()) {
+          latencies.add(tookNanos);
+        }
+      }
+      case FAILED -> {
+        if (!channels.isOpen(traits.channel())) {
+          breaker.failed(counted, why, now);
+        }
+      }
+      case NEUTRAL -> {}
+    }
+  }
+
+  @Override
+  public void release(RequestTraits traits) {
+    bulkhead.releasePermission();
+    if (traits.healthSignal()) {
+      breaker.ended();
+    }
+  }
+
+  /** How long an attempt may take before it is retried in a remote region. */
+  long limitNanos() {
+    return (bestRegion ? settings.remoteLimit() : settings.localLimit()).toNanos();
+  }
+
+  /** How long a read may take before it is hedged. */
+  long hedgeAfterNanos() {
+    return bestRegion
+        ? Long.MAX_VALUE
+        : Math.max(settings.hedgeAfter().toNanos(), 2 * latencies.p99Nanos());
+  }
+
+  /**
+   * Drives probes, stall detection and the gradual return. One thread calls it every few
+   * milliseconds.
+   */
+  void tick(long nowNanos) {
+    prober.tick(nowNanos);
+    breaker.tick(nowNanos);
+    boolean open = breaker.isOpen();
+    if (open && !wasOpen) {
+      channels.forgetAll();
+    }
+    wasOpen = open;
+    if (nowNanos - renewNanos >= 0) {
+      renewNanos = nowNanos + RENEW_NANOS;
+      latencies.renew();
+    }
+  }
+
+  BreakerState state() {
+    return breaker.state();
+  }
+
+  ChannelBreakers channels() {
+    return channels;
+  }
+
+  @Override
+  public RegionStatus status() {
+    return new RegionStatus(
+        region(),
+        true,
+        breaker.state(),
+        admittedShare(),
+        breaker.sinceMicros(),
+        breaker.why(),
+        Bulkheads.inFlight(bulkhead),
+        target.isReachable());
+  }
+}

@@ -1,0 +1,26 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Room;
+import dev.weir.topology.Region;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A local or remote region that can serve requests. Its handler must complete every call by the
+ * deadline, or bulkhead permits leak.
+ */
+public interface RegionTarget {
+
+  Region region();
+
+  Room handler();
+
+  /** Probes the region's database. Does not block; completes by {@code deadline}. */
+  default CompletionStage<?> probe(Deadline deadline) {
+    return handler().pass(HealthProbe.NOTHING, Call.by(deadline).stay());
+  }
+
+  /** Whether a connection is up. Fast, thread-safe and non-blocking. */
+  boolean isReachable();
+}

@@ -1,0 +1,89 @@
+package dev.weir.node.failover;
+
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.Call;
+import dev.weir.messages.Channels;
+import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.Durability;
+import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
+import dev.weir.messages.History;
+import dev.weir.messages.ImportChannels;
+import dev.weir.messages.ImportInto;
+import dev.weir.messages.NameChannels;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Request;
+import dev.weir.topology.ChannelId;
+import java.util.Optional;
+
+/**
+ * The properties of a request that decide where it may be served.
+ *
+ * @param channel selects the channel breaker
+ * @param write whether it may change stored data
+ * @param regional whether it must stay in this region, as when a remote region sent it
+ * @param allRegions whether it needs all regions, so that failover does not help
+ * @param healthSignal whether its outcome reflects the local database's health
+ * @param bulk whether it may be slow on a healthy database
+ * @param read whether it is a message read, which is harmless to repeat
+ */
+record RequestTraits(
+    Optional<ChannelId> channel,
+    boolean write,
+    boolean regional,
+    boolean allRegions,
+    boolean healthSignal,
+    boolean bulk,
+    boolean read) {
+
+  /**
+   * Classifies a request.
+   *
+   * @param localRegion the local region's number. Reads with remote tokens depend on remote
+   *     regions, so they are no health signal
+   * @param usual the durability of writes that specify none
+   */
+  static RequestTraits of(Request<?> request, Call call, int localRegion, Durability usual) {
+    boolean read = request instanceof History || request instanceof Get;
+    boolean write = request.isWrite();
+    boolean allRegions =
+        write
+            ? call.durability().orElse(usual) == Durability.EVERY_REGION || deletesBefore(request)
+            : call.level() == ReadLevel.STRONG;
+    boolean crossRegion =
+        read && call.level() == ReadLevel.SESSION && !call.tokens().outside(localRegion).isEmpty();
+    boolean bulk =
+        request instanceof AppendAll
+            || request instanceof DeleteBulk
+            || request instanceof ImportInto
+            || request instanceof ImportChannels
+            || request instanceof NameChannels
+            || request instanceof GetChannelNames
+            || request instanceof Channels;
+    return new RequestTraits(
+        request.routingKey(),
+        write,
+        call.regional(),
+        allRegions,
+        !allRegions && !crossRegion,
+        bulk,
+        read);
+  }
+
+  /** A range delete queries all regions to find the messages. */
+  private static boolean deletesBefore(Request<?> request) {
+    return request instanceof DeleteBulk bulk && bulk.selection() instanceof DeleteBulk.Before;
+  }
+
+  boolean isHedgeable() {
+    return read && !allRegions && !regional;
+  }
+
+  /**
+   * The channel's fixed place, 0 to 99. A share of p percent covers all places below p. Requests
+   * without a channel are evacuated first and return last.
+   */
+  int place() {
+    return channel.map(ChannelId::place).orElse(99);
+  }
+}

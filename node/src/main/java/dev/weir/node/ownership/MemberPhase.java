@@ -1,0 +1,11 @@
+package dev.weir.node.ownership;
+
+/** The lifecycle phase that a node announces. */
+public enum MemberPhase {
+  /** The node takes its share of the ranges. */
+  SERVING,
+  /** The node gives its ranges away, and can be stopped when it has none. */
+  DRAINING,
+  /** The node keeps its ranges during a short absence; their standbys serve them. */
+  RESTARTING
+}

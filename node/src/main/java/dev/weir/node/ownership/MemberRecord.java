@@ -1,0 +1,49 @@
+package dev.weir.node.ownership;
+
+import dev.weir.topology.Epoch;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The record that a node publishes about itself in the shared map.
+ *
+ * @param incarnation its address in cluster views; changes with each start
+ * @param admin where operators reach it
+ * @param weight its share of the ranges, relative to other members
+ * @param seen the newest epoch that it has seen; set when the map may have lost that table
+ * @param cutOff whether it is isolated from the database and therefore gives its ranges away
+ */
+public record MemberRecord(
+    UUID incarnation,
+    Member member,
+    NodeAddress admin,
+    int weight,
+    MemberPhase phase,
+    Optional<Epoch> seen,
+    boolean cutOff) {
+
+  /** Creates the record of a node that reaches the database. */
+  public MemberRecord(
+      UUID incarnation,
+      Member member,
+      NodeAddress admin,
+      int weight,
+      MemberPhase phase,
+      Optional<Epoch> seen) {
+    this(incarnation, member, admin, weight, phase, seen, false);
+  }
+
+  MemberRecord withPhase(MemberPhase next) {
+    return new MemberRecord(incarnation, member, admin, weight, next, seen, cutOff);
+  }
+
+  MemberRecord withSeenEpoch(Epoch epoch) {
+    return new MemberRecord(incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff);
+  }
+
+  MemberRecord cutOff(boolean now) {
+    return new MemberRecord(incarnation, member, admin, weight, phase, seen, now);
+  }
+}

@@ -1,0 +1,146 @@
+package dev.weir.node.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Found;
+import dev.weir.messages.Get;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Receipt;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.messages.WeirException;
+import dev.weir.node.route.OwnerRouting;
+import dev.weir.node.route.PeerCalls;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.Epoch;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.RangeTable;
+import dev.weir.topology.Region;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+class InFlightLimitHandlerTest {
+
+  private static final Get GET = new Get(new ChannelId(1), MessageId.of(1, 0, 0, 0));
+  private static final Call CALL = Call.by(new Deadline(Long.MAX_VALUE));
+
+  private final Queue<CompletableFuture<Object>> behind = new ArrayDeque<>();
+  private final InFlightLimitHandler inFlight = new InFlightLimitHandler(new Waiting(), 2);
+
+  /** Keeps each request until the test answers it. */
+  private final class Waiting implements Room {
+    @Override
+    @SuppressWarnings("unchecked") // The answer is never inspected.
+    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+      CompletableFuture<Object> stage = new CompletableFuture<>();
+      behind.add(stage);
+      return (CompletionStage<Served<A>>) (CompletionStage<?>) stage;
+    }
+  }
+
+  @Test
+  void tooMany_areRefusedAtOnce_untilOneIsAnswered() {
+    CompletableFuture<?> first = ask();
+    ask();
+    assertThatThrownBy(ask()::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            WeirException.class,
+            e -> {
+              assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED);
+              assertThat(e.retryAfter()).isPositive();
+            });
+    assertThat(inFlight.count()).isEqualTo(2);
+    behind.remove().complete(Served.of(new Found(Optional.empty()), Receipt.NONE));
+    assertThat(first).isCompleted();
+    assertThat(ask()).isNotDone();
+  }
+
+  @Test
+  void failures_makeRoomToo() {
+    ask();
+    behind.remove().completeExceptionally(new IllegalStateException());
+    assertThat(inFlight.count()).isZero();
+  }
+
+  /** The owner of all channels is gone, so this node serves each request itself. */
+  @Test
+  void nodeThatServesForAnother_takesAsManyRequestsAsEver() {
+    NodeId owner = new NodeId("owner");
+    Member lost = new Member(owner, new NodeAddress("127.0.0.1", 1));
+    RangeTable table = RangeTable.ofOne(new Region("eu"), new Epoch(1, owner), lost, 64);
+    AtomicReference<Room> back = new AtomicReference<>();
+    OwnerRouting ownerRouting =
+        new OwnerRouting(
+            new NodeId("self"),
+            new Waiting(),
+            back::get,
+            new Lost(),
+            () -> Optional.of(table),
+            outcome -> {});
+    InFlightLimitHandler limit = new InFlightLimitHandler(ownerRouting, 10);
+    back.set(limit.reentryAt(limit));
+    List<CompletableFuture<?>> taken = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      taken.add(limit.pass(GET, CALL).toCompletableFuture());
+    }
+    assertThat(taken).noneMatch(CompletableFuture::isDone);
+    assertThat(limit.count()).isEqualTo(10);
+    assertThat(limit.pass(GET, CALL).toCompletableFuture()).isCompletedExceptionally();
+
+    behind.forEach(answer -> answer.complete(Served.of(new Found(Optional.empty()), Receipt.NONE)));
+    assertThat(taken).allMatch(CompletableFuture::isDone);
+    assertThat(limit.count()).isZero();
+  }
+
+  /** Each node considers the other the owner, so the request would loop forever. */
+  @Test
+  void requestThatGoesInCircles_isRefused() {
+    AtomicReference<Room> back = new AtomicReference<>();
+    InFlightLimitHandler limit =
+        new InFlightLimitHandler(
+            new Room() {
+              @Override
+              public <A extends Answer> CompletionStage<Served<A>> pass(
+                  Request<A> request, Call call) {
+                return back.get().pass(request, call);
+              }
+            },
+            10);
+    back.set(limit.reentryAt(limit));
+    assertThatThrownBy(limit.pass(GET, CALL).toCompletableFuture()::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
+    assertThat(limit.count()).isZero();
+  }
+
+  /** Unreachable peers. */
+  private static final class Lost implements PeerCalls {
+    @Override
+    public <A extends Answer> CompletionStage<Served<A>> forward(
+        NodeId node, Request<A> request, Call call) {
+      return CompletableFuture.failedFuture(
+          new WeirException(ErrorCode.NOT_CONNECTED, node + " cannot be reached"));
+    }
+  }
+
+  private CompletableFuture<?> ask() {
+    return inFlight.pass(GET, CALL).toCompletableFuture();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.weir.node.coalesce;
+
+/** Never allows a read of all regions. */
+final class NoRemoteRegions implements AllRegionsGate {
+
+  @Override
+  public boolean tryAcquire() {
+    return false;
+  }
+
+  @Override
+  public boolean isOpen() {
+    return true;
+  }
+
+  @Override
+  public void answered(long nanos) {
+    throw new AssertionError("nobody was asked");
+  }
+
+  @Override
+  public void failed(long nanos) {
+    throw new AssertionError("nobody was asked");
+  }
+}

@@ -1,0 +1,64 @@
+package dev.weir.node.coalesce;
+
+import dev.weir.messages.Room;
+import dev.weir.node.budget.RetryBudget;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** The production stages, in pipeline order. */
+final class ProductionDesign implements TwoRegionFixture.Design {
+
+  private final FlightSettings settings;
+  final List<Coalescer> coalescers = new ArrayList<>();
+  long nowNanos;
+
+  ProductionDesign() {
+    this(FlightSettings.DEFAULT);
+  }
+
+  ProductionDesign(FlightSettings settings) {
+    this.settings = settings;
+  }
+
+  @Override
+  public Room origin(GatedStore store, int region, long incarnation, LongSupplier sequence) {
+    TokenStamping tokenStamping =
+        new TokenStamping(
+            store,
+            region,
+            incarnation,
+            sequence,
+            level -> level.name(),
+            new OwnershipView(TwoRegionFixture.A.node(), Optional::empty));
+    Coalescer home =
+        new Coalescer(
+            tokenStamping,
+            region,
+            new OwnershipView(TwoRegionFixture.A.node(), Optional::empty),
+            settings,
+            new RetryBudget(0),
+            () -> nowNanos,
+            FlightEvents.NONE);
+    coalescers.add(home);
+    return new CrossRegionReads(
+        home, region, new NoRemoteRegions(), 64, Duration.ofMillis(500), () -> nowNanos);
+  }
+
+  @Override
+  public Room sharing(Room next, int region, OwnershipView ownership) {
+    Coalescer coalescer =
+        new Coalescer(
+            next,
+            region,
+            ownership,
+            settings,
+            new RetryBudget(10),
+            () -> nowNanos,
+            FlightEvents.NONE);
+    coalescers.add(coalescer);
+    return coalescer;
+  }
+}

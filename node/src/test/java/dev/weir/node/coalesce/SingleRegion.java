@@ -1,0 +1,38 @@
+package dev.weir.node.coalesce;
+
+import dev.weir.messages.Room;
+import dev.weir.messages.Ticker;
+import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.failover.Clocks;
+import dev.weir.node.failover.Failover;
+import dev.weir.node.failover.FailoverEvents;
+import dev.weir.node.failover.FailoverSettings;
+import dev.weir.node.failover.FailoverTargets;
+import dev.weir.node.failover.RegionTarget;
+import dev.weir.topology.Region;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Failover without remote regions, which only retries a failed read once. */
+record SingleRegion(Region region, Room handler) implements RegionTarget {
+
+  static Failover before(Room origin, Ticker ticker, RetryBudget budget) {
+    return new Failover(
+        new FailoverTargets(
+            new SingleRegion(new Region("eu"), origin),
+            CoalescerFixture.REGION,
+            deadline -> CompletableFuture.completedStage(true),
+            List.of()),
+        FailoverSettings.DEFAULT,
+        () -> 0,
+        budget,
+        new Clocks(ticker, InstantSource.system()),
+        FailoverEvents.NONE);
+  }
+
+  @Override
+  public boolean isReachable() {
+    return true;
+  }
+}
