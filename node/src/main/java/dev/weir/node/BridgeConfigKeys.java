@@ -8,7 +8,7 @@ import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.config.Key;
 import dev.weir.node.config.Keys;
 import dev.weir.node.config.Settings;
-import dev.weir.node.server.Identity;
+import dev.weir.node.server.NodeIdentity;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class BridgeConfigKeys {
    * @param cluster whose certificates and failure timeout the bridge takes over
    */
   static Optional<BridgeConfig> read(
-      Settings settings, Identity identity, int number, ClusterConfig cluster) {
+      Settings settings, NodeIdentity identity, int number, ClusterConfig cluster) {
     NodeAddress listen = settings.get(LISTEN);
     Map<Region, RegionMembers> members = new TreeMap<>();
     settings.get(MEMBERS).forEach((region, entry) -> members.put(region, at(entry, listen.port())));

@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -45,12 +45,12 @@ final class CertificateReloader {
   }
 
   /** Reloads the server's TLS and authentication files until {@code thread} is shut down. */
-  static void start(Protection serverSecurity, ScheduledExecutorService thread) {
+  static void start(ServerSecurity serverSecurity, ScheduledExecutorService thread) {
     serverSecurity.tls().ifPresent(tls -> start(tls, thread));
     // A separate task, so that revocations apply while a certificate is broken.
     start(
         () -> {
-          serverSecurity.guard().refresh();
+          serverSecurity.authenticator().refresh();
           return false;
         },
         thread);

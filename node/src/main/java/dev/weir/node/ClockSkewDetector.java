@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.Check;
-import dev.weir.node.server.Leasing;
+import dev.weir.node.server.LeaseHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,12 +84,12 @@ final class ClockSkewDetector {
   }
 
   /** Wraps a lease handler so that it fails while the clock is wrong. */
-  Leasing guardLeases(Leasing guardLeases) {
+  LeaseHandler guardLeases(LeaseHandler guardLeases) {
     return (query, deadline) -> answer(guardLeases, query, deadline);
   }
 
   private CompletionStage<Reply> answer(
-      Leasing guardLeases, Query.AboutWorker query, Deadline deadline) {
+      LeaseHandler guardLeases, Query.AboutWorker query, Deadline deadline) {
     return skewError()
         .<CompletionStage<Reply>>map(CompletableFuture::failedStage)
         .orElseGet(() -> guardLeases.answer(query, deadline));

@@ -21,7 +21,7 @@ import dev.weir.node.route.ReadCounting;
 import dev.weir.node.route.RouteOutcome;
 import dev.weir.node.route.StandbyRetry;
 import dev.weir.node.route.TopChannels;
-import dev.weir.node.server.Door;
+import dev.weir.node.server.ConnectionAcceptor;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -191,7 +191,7 @@ final class Membership implements AutoCloseable {
   }
 
   /** Announces that this node serves, and passes each new range table to the server. */
-  void announce(NodeAddress address, NodeAddress admin, Door acceptor) {
+  void announce(NodeAddress address, NodeAddress admin, ConnectionAcceptor acceptor) {
     ownership.announce(
         new Member(self, address),
         admin,

@@ -9,7 +9,7 @@ import dev.weir.node.admin.Check;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.bridge.RegionBridge;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.RegionStatus;
@@ -125,7 +125,7 @@ public final class Node implements AutoCloseable {
     adminAddress = new NodeAddress(config.adminListen().host(), admin.port());
     admin.starting("waiting for the database");
     closeOnStop(database.get());
-    Loops loops = closeOnStop(Loops.start("weir-server"));
+    EventLoops loops = closeOnStop(EventLoops.start("weir-server"));
     CqlStore store = closeOnStop(openStore(loops));
     admin.starting("joining the region's nodes");
     NodeCore core = closeOnStop(NodeCore.start(config, footing(store)));
@@ -155,7 +155,7 @@ public final class Node implements AutoCloseable {
             checks,
             monitor(core, store),
             ground.ticker()),
-        core.security().guard());
+        core.security().authenticator());
     new WarmUp(core.room(), loops, ground.ticker()).read(config.warmUp());
     core.announce(config.advertise().orElse(address), adminAddress);
     closeOnStop(ClockComparisonTask.start(core, store, ground));
@@ -269,7 +269,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** Opens the store. Retries transient errors for up to {@code database.wait}. */
-  private CqlStore openStore(Loops loops) {
+  private CqlStore openStore(EventLoops loops) {
     Ticker ticker = ground.ticker();
     long deadlineNanos = ticker.nanos() + config.databaseWait().toNanos();
     while (true) {
@@ -309,7 +309,7 @@ public final class Node implements AutoCloseable {
   private static List<Check> checks(NodeCore core, CqlStore store, WeirServer server) {
     return List.of(
         databaseCheck(store, core.failover()),
-        serverCheck(core, server.longestSilence()),
+        serverCheck(core, server.longestStall()),
         core.clock(),
         new Check("ranges", core.table().isPresent(), ranges(core.ownership())));
   }

@@ -12,7 +12,7 @@ import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.ownership.OwnershipConfig;
 import dev.weir.node.route.HotChannelSettings;
-import dev.weir.node.server.Identity;
+import dev.weir.node.server.NodeIdentity;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.node.store.ReadLimits;
 import dev.weir.node.store.StoreConnection;
@@ -46,7 +46,7 @@ import java.util.Optional;
  * @param security how the node and others prove who they are
  */
 public record NodeConfig(
-    Identity identity,
+    NodeIdentity identity,
     int workerRegion,
     ServerConfig server,
     Optional<NodeAddress> advertise,
@@ -75,8 +75,8 @@ public record NodeConfig(
   public static NodeConfig read(
       Optional<ConfigFile> file, Map<String, String> environment, Map<String, String> flags) {
     Settings settings = Settings.of(NodeConfigKeys.all(), file, environment, flags);
-    Identity identity =
-        new Identity(settings.get(NodeConfigKeys.ID), settings.get(NodeConfigKeys.REGION));
+    NodeIdentity identity =
+        new NodeIdentity(settings.get(NodeConfigKeys.ID), settings.get(NodeConfigKeys.REGION));
     ServerConfig server = server(settings);
     int region = settings.get(NodeConfigKeys.IDS_REGION);
     AdmissionLimits limits = limits(settings);
@@ -155,7 +155,7 @@ public record NodeConfig(
     return new AdmissionLimits(most, adaptive, Math.min(least, most), content, payload);
   }
 
-  private static StoreSettings store(Settings settings, Identity identity) {
+  private static StoreSettings store(Settings settings, NodeIdentity identity) {
     String datacenter = settings.get(DatabaseConfigKeys.LOCAL_DATACENTER);
     Duration timeout = settings.get(DatabaseConfigKeys.REQUEST_TIMEOUT);
     Duration drift = settings.get(NodeConfigKeys.LIMITS_CLOCK_DRIFT);

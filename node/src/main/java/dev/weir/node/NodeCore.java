@@ -7,13 +7,13 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.admin.Check;
 import dev.weir.node.admin.RequestTimes;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.node.ownership.OwnershipStatus;
-import dev.weir.node.server.Door;
-import dev.weir.node.server.Services;
+import dev.weir.node.server.ConnectionAcceptor;
+import dev.weir.node.server.ServerServices;
 import dev.weir.node.store.DatabaseTls;
 import dev.weir.node.store.WorkerLeases;
 import dev.weir.topology.ChannelId;
@@ -61,8 +61,8 @@ public final class NodeCore implements AutoCloseable {
   private final RegionOverrides overrides;
   private final RequestPipeline requestPipeline;
   private final RequestTimes times;
-  private final Protection serverSecurity;
-  private final Door acceptor;
+  private final ServerSecurity serverSecurity;
+  private final ConnectionAcceptor acceptor;
   private final ServerSideMessageIds idGenerator;
 
   private NodeCore(NodeConfig config, NodePlatform nodePlatform) {
@@ -102,17 +102,17 @@ public final class NodeCore implements AutoCloseable {
               scheduler,
               config.store().clockDrift());
       this.acceptor =
-          new Door(
+          new ConnectionAcceptor(
               config.server(),
               config.identity(),
-              new Services(
+              new ServerServices(
                   requestPipeline.door(),
                   clocks.guardIds(idGenerator),
                   clocks.guardLeases(leases),
                   membership::spread,
                   overrides::awayShare,
                   times::add),
-              serverSecurity.guard(),
+              serverSecurity.authenticator(),
               clock,
               nodePlatform.ticker());
       acceptor.bindTo(nodePlatform.registry());
@@ -127,8 +127,8 @@ public final class NodeCore implements AutoCloseable {
     return new NodeCore(config, nodePlatform);
   }
 
-  private Protection serverSecurity() {
-    Protection some = config.security().protection(nodePlatform.wall());
+  private ServerSecurity serverSecurity() {
+    ServerSecurity some = config.security().protection(nodePlatform.wall());
     Optional<DatabaseTls> database = config.store().connection().tls();
     if (some.tls().isPresent() || database.isPresent()) {
       ScheduledExecutorService thread = nodePlatform.thread("weir-keys");
@@ -182,7 +182,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the acceptor of client connections. */
-  public Door acceptor() {
+  public ConnectionAcceptor acceptor() {
     return acceptor;
   }
 
@@ -192,7 +192,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the TLS and authentication of the node's ports. */
-  Protection security() {
+  ServerSecurity security() {
     return serverSecurity;
   }
 

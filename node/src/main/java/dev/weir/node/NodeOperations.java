@@ -14,7 +14,7 @@ import dev.weir.node.admin.RegionsView;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.node.route.TopChannels;
-import dev.weir.node.server.Identity;
+import dev.weir.node.server.NodeIdentity;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeAddress;
@@ -39,7 +39,7 @@ final class NodeOperations implements Operations {
   /** Listen addresses that cannot be connected to. */
   private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
 
-  private final Identity identity;
+  private final NodeIdentity identity;
   private final Membership membership;
   private final RegionOperations regions;
   private final Supplier<List<Check>> checks;
@@ -47,7 +47,7 @@ final class NodeOperations implements Operations {
   private final Ticker ticker;
 
   NodeOperations(
-      Identity identity,
+      NodeIdentity identity,
       Membership membership,
       RegionOperations regions,
       Supplier<List<Check>> checks,

@@ -11,7 +11,7 @@ import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.bridge.RemoteRegionStatus;
 import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.overrides.RegionOverrides;
-import dev.weir.node.server.Identity;
+import dev.weir.node.server.NodeIdentity;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /** Lists the regions for operators and applies their overrides. Thread-safe. */
 final class RegionOperations {
 
-  private final Identity identity;
+  private final NodeIdentity identity;
   private final int number;
   private final Optional<RegionBridge> bridge;
   private final RegionOverrides overrides;
@@ -41,7 +41,7 @@ final class RegionOperations {
    * @param failover the node's current failover state
    */
   RegionOperations(
-      Identity identity,
+      NodeIdentity identity,
       int number,
       Optional<RegionBridge> bridge,
       RegionOverrides overrides,

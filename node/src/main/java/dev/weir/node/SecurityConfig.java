@@ -2,8 +2,8 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.Guard;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.ServerSecurity;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -30,7 +30,11 @@ record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
   }
 
   /** Loads the keys. Blocks while it reads the files. */
-  Protection protection(InstantSource wall) {
-    return new Protection(tls, access.map(some -> Guard.of(some, wall)).orElseGet(Guard::open));
+  ServerSecurity protection(InstantSource wall) {
+    return new ServerSecurity(
+        tls,
+        access
+            .map(some -> ClientAuthenticator.of(some, wall))
+            .orElseGet(ClientAuthenticator::open));
   }
 }

@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.Guard;
+import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.config.Key;
 import dev.weir.node.config.Keys;
 import dev.weir.node.config.Settings;
@@ -107,7 +107,7 @@ final class SecurityConfigKeys {
             settings.get(AUDIENCE),
             settings.get(LEEWAY),
             settings.get(LONGEST_LIFE));
-    check(settings, ISSUERS, () -> Guard.of(access, InstantSource.system()));
+    check(settings, ISSUERS, () -> ClientAuthenticator.of(access, InstantSource.system()));
     return access;
   }
 

@@ -25,7 +25,7 @@ final class StoreMetrics implements StoreEvents {
   }
 
   @Override
-  public void happened(StoreEvent event) {
+  public void record(StoreEvent event) {
     Counter counter = counters.get(event);
     if (counter != null) {
       counter.increment();

@@ -7,7 +7,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.Room;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;
@@ -38,11 +38,11 @@ final class WarmUp {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
   private final Room room;
-  private final Loops loops;
+  private final EventLoops loops;
   private final Ticker ticker;
   private final AtomicInteger reads = new AtomicInteger();
 
-  WarmUp(Room room, Loops loops, Ticker ticker) {
+  WarmUp(Room room, EventLoops loops, Ticker ticker) {
     this.room = room;
     this.loops = loops;
     this.ticker = ticker;

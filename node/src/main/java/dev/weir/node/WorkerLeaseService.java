@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
-import dev.weir.node.server.Leasing;
+import dev.weir.node.server.LeaseHandler;
 import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * Leases the local region's worker numbers to clients and nodes. Never forwards a request to a
  * remote region. Thread-safe.
  */
-final class WorkerLeaseService implements Leasing {
+final class WorkerLeaseService implements LeaseHandler {
 
   private final WorkerLeases numbers;
   private final ScheduledExecutorService scheduler;

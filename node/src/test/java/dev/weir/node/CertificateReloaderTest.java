@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.Payload;
 import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.Authority;
+import dev.weir.node.auth.AuthenticatedClient;
 import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.Guard;
-import dev.weir.node.auth.Pass;
-import dev.weir.node.auth.Protection;
-import dev.weir.node.auth.Rights;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
+import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.auth.TokenIssuer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,38 +39,38 @@ final class CertificateReloaderTest {
   @ValueSource(strings = {"node.pem", "node.key", "ca.pem", "issuers.pem"})
   void revocation_countsWithinTwoSeconds_whileAnotherFileIsHalfWritten(String name)
       throws IOException {
-    Authority authority = new Authority(directory, "ca");
-    Authority.Leaf leaf = authority.issue("node", true);
+    TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
+    TestCertificateAuthority.Leaf leaf = authority.issue("node", true);
     Tls tls = Tls.trusting(authority.certificate()).withCertificate(leaf.certificate(), leaf.key());
     tls.refresh();
     Path keys = directory.resolve("issuers.pem");
-    TokenIssuer issuer = new TokenIssuer(Authority.issuer(keys, "Ed25519"));
+    TokenIssuer issuer = new TokenIssuer(TestCertificateAuthority.issuer(keys, "Ed25519"));
     Path revoked = Files.createFile(directory.resolve("revoked"));
-    Guard authenticator =
-        Guard.of(
+    ClientAuthenticator authenticator =
+        ClientAuthenticator.of(
             new AccessConfig(
                 Optional.of(keys), Optional.of(revoked), "weir", Duration.ZERO, Duration.ofDays(1)),
             InstantSource.fixed(Instant.ofEpochSecond(100)));
     Payload stolen = token(issuer, "4711");
-    Pass principal = authenticator.admit(stolen, Optional.empty());
+    AuthenticatedClient principal = authenticator.authenticate(stolen, Optional.empty());
     try (ManualTimer timer = new ManualTimer()) {
-      CertificateReloader.start(new Protection(Optional.of(tls), authenticator), timer);
+      CertificateReloader.start(new ServerSecurity(Optional.of(tls), authenticator), timer);
       String whole = Files.readString(directory.resolve(name));
       Files.writeString(directory.resolve(name), whole.substring(0, whole.length() / 2));
       timer.passTwoSeconds();
       Files.writeString(revoked, "4711 # stolen\n");
       timer.passTwoSeconds();
     }
-    assertThatThrownBy(() -> authenticator.check(principal, stolen, Optional.empty()))
+    assertThatThrownBy(() -> authenticator.revalidate(principal, stolen, Optional.empty()))
         .hasMessageContaining("revoked");
-    assertThat(authenticator.admit(token(issuer, "4712"), Optional.empty()).subject())
+    assertThat(authenticator.authenticate(token(issuer, "4712"), Optional.empty()).subject())
         .isEqualTo("shop");
   }
 
   private static Payload token(TokenIssuer issuer, String id) {
     return Payload.of(
         issuer
-            .issue(id, "shop", "weir", new Rights(Set.of(Role.READ), ChannelScope.ALL), 1, 600)
+            .issue(id, "shop", "weir", new Permissions(Set.of(Role.READ), ChannelScope.ALL), 1, 600)
             .getBytes(UTF_8));
   }
 

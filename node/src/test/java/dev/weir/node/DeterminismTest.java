@@ -14,8 +14,8 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
-import dev.weir.node.server.FarEnd;
-import dev.weir.node.server.HandFedConnection;
+import dev.weir.node.server.InMemoryConnection;
+import dev.weir.node.server.InMemoryRemoteEnd;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.nio.ByteBuffer;
@@ -40,7 +40,7 @@ class DeterminismTest {
     private final VirtualTime time = new VirtualTime();
     private final SplittableRandom random;
     private final List<VirtualNode> nodes = new ArrayList<>();
-    private final List<HandFedConnection> clients = new ArrayList<>();
+    private final List<InMemoryConnection> clients = new ArrayList<>();
     private long heard = 17;
     private long frames;
 
@@ -61,10 +61,10 @@ class DeterminismTest {
       }
     }
 
-    private final class Ear implements FarEnd {
+    private final class Ear implements InMemoryRemoteEnd {
 
       @Override
-      public void take(ByteBuffer bytes) {
+      public void receive(ByteBuffer bytes) {
         heard = 31 * heard + time.nanos();
         while (bytes.hasRemaining()) {
           heard = 31 * heard + bytes.get();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.FakeOperations;
-import dev.weir.node.auth.Authority;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.config.ConfigFile;
 import dev.weir.topology.NodeAddress;
@@ -89,12 +89,12 @@ class KubernetesGuideTest {
 
   /** The configuration of the first pod; a key or variable that Weir does not know is refused. */
   private NodeConfig config() throws Exception {
-    Authority authority = new Authority(directory, "ca");
-    Authority.Leaf leaf = authority.issue("weir", true);
+    TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
+    TestCertificateAuthority.Leaf leaf = authority.issue("weir", true);
     Files.copy(authority.certificate(), directory.resolve("ca.crt"));
     Files.copy(leaf.certificate(), directory.resolve("tls.crt"));
     Files.copy(leaf.key(), directory.resolve("tls.key"));
-    Authority.issuer(directory.resolve("issuers.pem"), "Ed25519");
+    TestCertificateAuthority.issuer(directory.resolve("issuers.pem"), "Ed25519");
     String yaml = objects.get("ConfigMap").at("data", "node.yaml").text();
     String here =
         yaml.replace("/etc/weir/tls", directory.toString())
@@ -169,7 +169,8 @@ class KubernetesGuideTest {
   void probes_askWhatExists() throws Exception {
     try (AdminServer server =
             new FakeOperations("weir-0")
-                .served(Protection.NONE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+                .served(
+                    ServerSecurity.NONE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         HttpClient http = HttpClient.newHttpClient()) {
       for (String probe : List.of("livenessProbe", "readinessProbe")) {
         Part get = container().at(probe, "httpGet");

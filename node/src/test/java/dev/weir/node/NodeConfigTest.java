@@ -3,7 +3,7 @@ package dev.weir.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.weir.node.auth.Authority;
+import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;
@@ -86,9 +86,9 @@ class NodeConfigTest {
 
   @Test
   void beyondLoopback_withTlsAndSomebodyToJudge(@TempDir Path directory) {
-    Authority authority = new Authority(directory, "ca");
-    Authority.Leaf own = authority.issue("node", true);
-    Authority.issuer(directory.resolve("issuers.pem"), "Ed25519");
+    TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
+    TestCertificateAuthority.Leaf own = authority.issue("node", true);
+    TestCertificateAuthority.issuer(directory.resolve("issuers.pem"), "Ed25519");
     String tls =
         "listen: 0.0.0.0:7400\nserver:\n  tls:\n    certificate: %s\n    key: %s\n"
             .formatted(own.certificate(), own.key());
@@ -138,7 +138,8 @@ class NodeConfigTest {
     assertThat(problems("server:\n  tls:\n    certificate: a.pem\n"))
         .extracting(Problem::key)
         .containsExactly("server.tls.key");
-    Authority.Leaf own = new Authority(directory, "ca").issue("node", true);
+    TestCertificateAuthority.Leaf own =
+        new TestCertificateAuthority(directory, "ca").issue("node", true);
     assertThat(
             problems(
                 "auth:\n  keys: %s\nserver:\n  tls:\n    certificate: %s\n    key: %s\n"
@@ -152,8 +153,8 @@ class NodeConfigTest {
 
   @Test
   void encryptionOfTheDatabase_needsItsAuthorities_andBothFilesOrNone(@TempDir Path directory) {
-    Authority authority = new Authority(directory, "ca");
-    Authority.Leaf own = authority.issue("node", true);
+    TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
+    TestCertificateAuthority.Leaf own = authority.issue("node", true);
     String tls = "database: {tls: {%s}}\n";
     String authorities = "authorities: '%s'".formatted(authority.certificate());
     String pair = "certificate: '%s', key: '%s'".formatted(own.certificate(), own.key());

@@ -15,8 +15,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
-import dev.weir.node.server.FarEnd;
-import dev.weir.node.server.HandFedConnection;
+import dev.weir.node.server.InMemoryConnection;
+import dev.weir.node.server.InMemoryRemoteEnd;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.topology.ChannelId;
 import java.nio.ByteBuffer;
@@ -40,9 +40,9 @@ class NodeCoreTest {
   }
 
   /** Sends the test's frames and records the responses. */
-  private static final class RecordingPeer implements FarEnd {
+  private static final class RecordingPeer implements InMemoryRemoteEnd {
 
-    private final HandFedConnection connection;
+    private final InMemoryConnection connection;
     private final List<ResponseFrame> answers = new ArrayList<>();
     private boolean closed;
 
@@ -58,7 +58,7 @@ class NodeCoreTest {
     }
 
     @Override
-    public void take(ByteBuffer bytes) {
+    public void receive(ByteBuffer bytes) {
       while (bytes.hasRemaining()) {
         int size = bytes.getInt();
         answers.add(Codec.decodeResponse(bytes.slice(bytes.position(), size)));

@@ -4,8 +4,8 @@ import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Payload;
-import dev.weir.node.server.FarEnd;
-import dev.weir.node.server.HandFedConnection;
+import dev.weir.node.server.InMemoryConnection;
+import dev.weir.node.server.InMemoryRemoteEnd;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.OptionalInt;
@@ -15,18 +15,18 @@ import java.util.UUID;
  * Imitates the clients and region links of early releases, which send LeaseWorker right after
  * HELLO.
  */
-final class OlderClient implements FarEnd {
+final class OlderClient implements InMemoryRemoteEnd {
 
   private OlderClient() {}
 
   /** Connects and requests a worker number. */
   static void lease(VirtualNode node, UUID holder) {
-    HandFedConnection connection = node.accept("older", new OlderClient());
+    InMemoryConnection connection = node.accept("older", new OlderClient());
     say(connection, 1, new Query.Hello(1, 1, Payload.EMPTY, "older"));
     say(connection, 2, new Query.LeaseWorker(holder, OptionalInt.empty()));
   }
 
-  private static void say(HandFedConnection connection, long id, Query query) {
+  private static void say(InMemoryConnection connection, long id, Query query) {
     RequestFrame frame = new RequestFrame(id, Duration.ofSeconds(10), query);
     ByteBuffer bytes = ByteBuffer.allocate(Codec.sizeOf(frame));
     Codec.encode(frame, bytes);
@@ -34,7 +34,7 @@ final class OlderClient implements FarEnd {
   }
 
   @Override
-  public void take(ByteBuffer bytes) {
+  public void receive(ByteBuffer bytes) {
     bytes.position(bytes.limit());
   }
 

@@ -14,7 +14,7 @@ import dev.weir.node.overrides.InMemoryOverrideStore;
 import dev.weir.node.overrides.OverrideSet;
 import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.overrides.RegionOverrides;
-import dev.weir.node.server.Identity;
+import dev.weir.node.server.NodeIdentity;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.time.Duration;
@@ -45,7 +45,7 @@ class RegionOperationsTest {
   private final FailoverView failover = new FailoverView(List.of(), List.of());
   private final RegionOperations desk =
       new RegionOperations(
-          new Identity(new NodeId("eu-1"), EU),
+          new NodeIdentity(new NodeId("eu-1"), EU),
           3,
           Optional.empty(),
           book,

@@ -13,10 +13,10 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.admin.Documents;
 import dev.weir.node.admin.NodeView;
-import dev.weir.node.auth.Authority;
 import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.Rights;
+import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
+import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.auth.TokenIssuer;
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.topology.ChannelId;
@@ -58,8 +58,9 @@ class SecuredNodesIT {
 
   @Test
   void requests_areSentOn_whereverTheyCome() throws Exception {
-    Authority authority = new Authority(directory, "ca");
-    PrivateKey issuer = Authority.issuer(directory.resolve("issuers.pem"), "Ed25519");
+    TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
+    PrivateKey issuer =
+        TestCertificateAuthority.issuer(directory.resolve("issuers.pem"), "Ed25519");
     nodes.add(Node.start(config(authority, 1)));
     nodes.add(Node.start(config(authority, 2)));
     Node first = nodes.getFirst();
@@ -107,12 +108,13 @@ class SecuredNodesIT {
   private static String token(PrivateKey issuer, Role role) {
     long now = Instant.now().getEpochSecond();
     return new TokenIssuer(issuer)
-        .issue("1", "test", "weir", new Rights(Set.of(role), ChannelScope.ALL), now, now + 600);
+        .issue(
+            "1", "test", "weir", new Permissions(Set.of(role), ChannelScope.ALL), now, now + 600);
   }
 
-  private NodeConfig config(Authority authority, int number) {
+  private NodeConfig config(TestCertificateAuthority authority, int number) {
     SharedCassandra database = SharedCassandra.get();
-    Authority.Leaf own = authority.issue("eu-" + number, true);
+    TestCertificateAuthority.Leaf own = authority.issue("eu-" + number, true);
     Map<String, String> flags = new HashMap<>();
     flags.put("id", "eu-" + number);
     flags.put("listen", "127.0.0.1:0");

@@ -2,9 +2,9 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.messages.Ticker;
-import dev.weir.node.server.FarEnd;
-import dev.weir.node.server.HandFedConnection;
-import dev.weir.node.server.HandFedServer;
+import dev.weir.node.server.InMemoryConnection;
+import dev.weir.node.server.InMemoryRemoteEnd;
+import dev.weir.node.server.InMemoryServer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -34,7 +34,7 @@ final class VirtualNetwork implements Ground {
   private final VirtualTime time;
   private final RandomGenerator random;
   private Duration ahead;
-  private final Map<Integer, HandFedServer> servers;
+  private final Map<Integer, InMemoryServer> servers;
 
   VirtualNetwork(VirtualTime time, long seed) {
     this(time, new SplittableRandom(seed), Duration.ZERO, new HashMap<>());
@@ -44,7 +44,7 @@ final class VirtualNetwork implements Ground {
       VirtualTime time,
       RandomGenerator random,
       Duration ahead,
-      Map<Integer, HandFedServer> servers) {
+      Map<Integer, InMemoryServer> servers) {
     this.time = time;
     this.random = random;
     this.ahead = ahead;
@@ -62,7 +62,7 @@ final class VirtualNetwork implements Ground {
   }
 
   /** Binds a server to a port. */
-  void listen(int port, HandFedServer server) {
+  void listen(int port, InMemoryServer server) {
     servers.put(port, server);
   }
 
@@ -170,12 +170,12 @@ final class VirtualNetwork implements Ground {
   }
 
   /** The client's end of a connection. */
-  private final class VirtualSocket implements Socket, FarEnd {
+  private final class VirtualSocket implements Socket, InMemoryRemoteEnd {
 
     private final VirtualLoopDriver loopDriver;
     private final Watcher watcher;
     private final Queue<ByteBuffer> inbox = new ArrayDeque<>();
-    private Optional<HandFedConnection> server = Optional.empty();
+    private Optional<InMemoryConnection> server = Optional.empty();
     private boolean ended;
     private boolean open = true;
 
@@ -187,7 +187,7 @@ final class VirtualNetwork implements Ground {
     @Override
     public boolean connect(InetSocketAddress target) {
       later(() -> {
-        @Nullable HandFedServer there = servers.get(target.getPort());
+        @Nullable InMemoryServer there = servers.get(target.getPort());
         if (there == null) {
           watcher.failed(new ConnectException("nobody at " + target));
         } else {
@@ -210,7 +210,7 @@ final class VirtualNetwork implements Ground {
     }
 
     @Override
-    public void take(ByteBuffer bytes) {
+    public void receive(ByteBuffer bytes) {
       ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
       later(() -> {
         inbox.add(copy);
@@ -270,7 +270,7 @@ final class VirtualNetwork implements Ground {
     public void close() {
       if (open) {
         open = false;
-        time.after(WAY_NANOS, () -> server.ifPresent(HandFedConnection::end));
+        time.after(WAY_NANOS, () -> server.ifPresent(InMemoryConnection::end));
       }
     }
   }

@@ -1,8 +1,8 @@
 package dev.weir.node;
 
-import dev.weir.node.server.FarEnd;
-import dev.weir.node.server.HandFedConnection;
-import dev.weir.node.server.HandFedServer;
+import dev.weir.node.server.InMemoryConnection;
+import dev.weir.node.server.InMemoryRemoteEnd;
+import dev.weir.node.server.InMemoryServer;
 import dev.weir.node.store.Store;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -16,7 +16,7 @@ final class VirtualNode {
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
   private final VirtualTime time;
   private final NodeCore core;
-  private final HandFedServer server;
+  private final InMemoryServer server;
   private long plannedNanos = Long.MAX_VALUE;
 
   VirtualNode(
@@ -43,7 +43,7 @@ final class VirtualNode {
             config,
             new NodePlatform(
                 network, name -> time.scheduler(), store, region, region, region.join(), registry));
-    this.server = new HandFedServer(core.acceptor(), time, () -> plan(0));
+    this.server = new InMemoryServer(core.acceptor(), time, () -> plan(0));
     network.listen(address.port(), server);
     core.announce(address, address);
   }
@@ -59,7 +59,7 @@ final class VirtualNode {
         () -> {
           if (plannedNanos == atNanos) {
             plannedNanos = Long.MAX_VALUE;
-            server.turn();
+            server.runTasks();
             plan(server.leftNanos());
           }
         });
@@ -69,7 +69,7 @@ final class VirtualNode {
     return core;
   }
 
-  HandFedConnection accept(String from, FarEnd end) {
+  InMemoryConnection accept(String from, InMemoryRemoteEnd end) {
     return server.accept(from, end);
   }
 

@@ -13,7 +13,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ class WarmUpTest {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final Loops loops = Loops.start("warm-up-test");
+  private final EventLoops loops = EventLoops.start("warm-up-test");
   private final AtomicLong nanos = new AtomicLong();
 
   /** Each read takes a millisecond of the test's time. */

@@ -8,7 +8,7 @@ import dev.weir.chaos.history.Version;
 import dev.weir.chaos.sim.database.SimDatabase;
 import dev.weir.messages.Durability;
 import dev.weir.messages.MessageId;
-import dev.weir.node.store.Cells;
+import dev.weir.node.store.RowCells;
 import java.util.List;
 
 /**
@@ -72,8 +72,8 @@ final class Keepers {
   }
 
   /** Whether a row has this version, or a later one, or was deleted. */
-  private static boolean holds(Cells cells, Action.Write write) {
-    if (cells.deletedAtMicros() != Cells.NEVER) {
+  private static boolean holds(RowCells cells, Action.Write write) {
+    if (cells.deletedAtMicros() != RowCells.NEVER) {
       return true;
     }
     if (write.version() == Version.APPENDED) {

@@ -15,11 +15,11 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
-import dev.weir.node.auth.Guard;
-import dev.weir.node.server.Door;
-import dev.weir.node.server.Identity;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.server.ConnectionAcceptor;
+import dev.weir.node.server.NodeIdentity;
 import dev.weir.node.server.ServerConfig;
-import dev.weir.node.server.Services;
+import dev.weir.node.server.ServerServices;
 import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.topology.NodeAddress;
@@ -63,7 +63,7 @@ final class CrowdTest {
             channel -> assertThat(channel).isBetween(FIRST_CHANNEL, FIRST_CHANNEL + 10_000));
   }
 
-  private Door door() {
+  private ConnectionAcceptor door() {
     InMemoryStore store =
         new InMemoryStore(InstantSource.system(), System::nanoTime, Duration.ofMinutes(1));
     Room recording =
@@ -76,19 +76,19 @@ final class CrowdTest {
             return Room.of(store).pass(request, call);
           }
         };
-    Services services =
-        new Services(
+    ServerServices services =
+        new ServerServices(
             recording,
             _ -> MessageId.MIN,
             (_, _) -> new CompletableFuture<>(),
             _ -> Optional.empty(),
             () -> 0,
             (_, _, _) -> {});
-    return new Door(
+    return new ConnectionAcceptor(
         ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
-        new Identity(new NodeId("eu-1"), new Region("eu")),
+        new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
         services,
-        Guard.open(),
+        ClientAuthenticator.open(),
         new HybridClock(InstantSource.system()),
         System::nanoTime);
   }

@@ -19,7 +19,7 @@ import dev.weir.messages.Slice;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.Member;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreEvents;
@@ -108,7 +108,7 @@ class BucketsUnderFaultsIT {
         () -> now,
         System::nanoTime,
         StoreEvents.NONE,
-        Loops.start("weir-buckets-test"),
+        EventLoops.start("weir-buckets-test"),
         new SimpleMeterRegistry());
   }
 

@@ -22,7 +22,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.embedded.Member;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreEvents;
@@ -61,7 +61,7 @@ class ScyllaStandInIT {
   @TempDir private static Path directory;
   private static EmbeddedCassandra database;
 
-  private final Loops loops = Loops.start("weir-scylla-test");
+  private final EventLoops loops = EventLoops.start("weir-scylla-test");
   private ScyllaStandIn scylla;
 
   @BeforeAll

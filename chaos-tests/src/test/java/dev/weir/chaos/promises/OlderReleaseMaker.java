@@ -10,7 +10,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.node.Node;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.LeaseRow;
 import dev.weir.node.store.LeaseTable;
@@ -253,7 +253,7 @@ final class OlderReleaseMaker {
             InstantSource.system(),
             System::nanoTime,
             StoreEvents.NONE,
-            Loops.start("leases"),
+            EventLoops.start("leases"),
             new SimpleMeterRegistry())) {
       LeaseTable leases = store.leases(0);
       for (int worker = 0; worker < LEASED; worker++) {

@@ -6,7 +6,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.admin.http.HttpPort;
-import dev.weir.node.auth.Guard;
+import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.text.ControlCharacters;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -98,7 +98,7 @@ public final class AdminServer implements AutoCloseable {
    * @param operations called on this server's threads
    * @param guard protects all routes except {@code /livez} and {@code /readyz}
    */
-  public void serve(Operations operations, Guard guard) {
+  public void serve(Operations operations, ClientAuthenticator guard) {
     desk = Optional.of(new Desk(operations, new Gate(guard)));
   }
 

@@ -4,8 +4,8 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpCall;
-import dev.weir.node.auth.Guard;
-import dev.weir.node.auth.Pass;
+import dev.weir.node.auth.AuthenticatedClient;
+import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.auth.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -21,9 +21,9 @@ final class Gate {
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final String BEARER = "Bearer ";
 
-  private final Guard guard;
+  private final ClientAuthenticator guard;
 
-  Gate(Guard guard) {
+  Gate(ClientAuthenticator guard) {
     this.guard = guard;
   }
 
@@ -38,9 +38,9 @@ final class Gate {
       return;
     }
     try {
-      Pass pass = guard.admit(token(call), call.certificate());
-      boolean asAdmin = changes || pass.rights().roles().contains(Role.ADMIN);
-      Optional<String> missing = pass.rights().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
+      AuthenticatedClient pass = guard.authenticate(token(call), call.certificate());
+      boolean asAdmin = changes || pass.permissions().roles().contains(Role.ADMIN);
+      Optional<String> missing = pass.permissions().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
       if (missing.isPresent()) {
         throw new WeirException(
             ErrorCode.FORBIDDEN, "'%s' lacks %s".formatted(pass.subject(), missing.get()));

@@ -25,7 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param fromSeconds start of validity, in Unix seconds
  * @param untilSeconds end of validity, in Unix seconds
  */
-record AccessToken(String id, String subject, Rights rights, long fromSeconds, long untilSeconds) {
+record AccessToken(
+    String id, String subject, Permissions permissions, long fromSeconds, long untilSeconds) {
 
   private static final int MAX_CHARS = 3 << 10;
   private static final int PARTS = 3;
@@ -58,7 +59,7 @@ record AccessToken(String id, String subject, Rights rights, long fromSeconds, l
     return new AccessToken(
         textOf(claims, "jti"),
         textOf(claims, "sub"),
-        new Rights(roles(claims), channels(claims)),
+        new Permissions(roles(claims), channels(claims)),
         claims.has("nbf") ? secondsOf(claims, "nbf") : 0,
         secondsOf(claims, "exp"));
   }
@@ -67,8 +68,9 @@ record AccessToken(String id, String subject, Rights rights, long fromSeconds, l
     byte[] text = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
     byte[] signature = decoded(parts[2]);
     for (PublicKey key : keys) {
-      Optional<Signing> signing = Signing.of(key).filter(way -> way.word().equals(named));
-      if (signing.isPresent() && signing.get().isSigned(key, text, signature)) {
+      Optional<SignatureAlgorithm> algorithm =
+          SignatureAlgorithm.of(key).filter(way -> way.word().equals(named));
+      if (algorithm.isPresent() && algorithm.get().isSigned(key, text, signature)) {
         return;
       }
     }

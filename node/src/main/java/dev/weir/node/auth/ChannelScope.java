@@ -11,29 +11,29 @@ import java.util.stream.Collectors;
  * A set of channels, such as one tenant's. The text form is a comma-separated list like {@code
  * 42,1000..1999}, or {@code *} for all channels.
  *
- * @param stretches at most {@value #MAX}
+ * @param intervals at most {@value #MAX}
  */
-public record ChannelScope(List<Stretch> stretches) {
+public record ChannelScope(List<Interval> intervals) {
 
   /** The number of intervals that fit into an access token. */
   public static final int MAX = 64;
 
   public static final ChannelScope ALL =
-      new ChannelScope(List.of(new Stretch(Long.MIN_VALUE, Long.MAX_VALUE)));
+      new ChannelScope(List.of(new Interval(Long.MIN_VALUE, Long.MAX_VALUE)));
 
   private static final String EVERY = "*";
-  private static final Pattern STRETCH = Pattern.compile("(-?\\d{1,19})(?:\\.\\.(-?\\d{1,19}))?");
+  private static final Pattern INTERVAL = Pattern.compile("(-?\\d{1,19})(?:\\.\\.(-?\\d{1,19}))?");
 
   /** Consecutive channel ids, both ends inclusive. */
-  public record Stretch(long first, long last) {
+  public record Interval(long first, long last) {
 
-    public Stretch {
+    public Interval {
       if (first > last) {
         throw new IllegalArgumentException("%d..%d ends before it begins".formatted(first, last));
       }
     }
 
-    boolean holds(long channel) {
+    boolean contains(long channel) {
       return first <= channel && channel <= last;
     }
 
@@ -44,10 +44,10 @@ public record ChannelScope(List<Stretch> stretches) {
   }
 
   public ChannelScope {
-    stretches = List.copyOf(stretches);
-    if (stretches.size() > MAX) {
+    intervals = List.copyOf(intervals);
+    if (intervals.size() > MAX) {
       throw new IllegalArgumentException(
-          "%d stretches of channels, at most %d".formatted(stretches.size(), MAX));
+          "%d stretches of channels, at most %d".formatted(intervals.size(), MAX));
     }
   }
 
@@ -68,25 +68,25 @@ public record ChannelScope(List<Stretch> stretches) {
             .toList());
   }
 
-  private static Stretch stretch(String text) {
-    Matcher matcher = STRETCH.matcher(text);
+  private static Interval stretch(String text) {
+    Matcher matcher = INTERVAL.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
           "'%s' is not channels: say 42, 1000..1999 or *".formatted(text));
     }
     long first = Long.parseLong(matcher.group(1));
     String last = matcher.group(2);
-    return new Stretch(first, last == null ? first : Long.parseLong(last));
+    return new Interval(first, last == null ? first : Long.parseLong(last));
   }
 
-  public boolean holds(ChannelId channel) {
-    return stretches.stream().anyMatch(stretch -> stretch.holds(channel.value()));
+  public boolean contains(ChannelId channel) {
+    return intervals.stream().anyMatch(interval -> interval.contains(channel.value()));
   }
 
   @Override
   public String toString() {
     return equals(ALL)
         ? EVERY
-        : stretches.stream().map(Stretch::toString).collect(Collectors.joining(","));
+        : intervals.stream().map(Interval::toString).collect(Collectors.joining(","));
   }
 }

@@ -23,9 +23,9 @@ import javax.security.auth.x500.X500Principal;
  *
  * @param count number of lines with an entry
  * @param entries token ids and subjects, certificate serial numbers and subjects
- * @param doubtful lines that match none of these forms
+ * @param unrecognized lines that match none of these forms
  */
-record Revocations(int count, Set<String> entries, List<String> doubtful) {
+record Revocations(int count, Set<String> entries, List<String> unrecognized) {
 
   static final Revocations NONE = new Revocations(0, Set.of(), List.of());
 
@@ -38,7 +38,7 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
 
   Revocations {
     entries = Set.copyOf(entries);
-    doubtful = List.copyOf(doubtful);
+    unrecognized = List.copyOf(unrecognized);
   }
 
   /**
@@ -62,7 +62,7 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
 
   static Revocations of(List<String> lines) {
     Set<String> entries = new HashSet<>();
-    List<String> doubtful = new ArrayList<>();
+    List<String> unrecognized = new ArrayList<>();
     int count = 0;
     for (String line : lines) {
       String whole = line.replace(BYTE_ORDER_MARK, "").strip();
@@ -70,14 +70,14 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
       if (!text.isEmpty()) {
         // A subject may contain what looks like a comment.
         entries.add(whole);
-        add(text, entries, doubtful);
+        add(text, entries, unrecognized);
         count++;
       }
     }
-    return new Revocations(count, entries, doubtful);
+    return new Revocations(count, entries, unrecognized);
   }
 
-  private static void add(String text, Set<String> entries, List<String> doubtful) {
+  private static void add(String text, Set<String> entries, List<String> unrecognized) {
     entries.add(text);
     Matcher labelled = LABELLED.matcher(text);
     boolean isLabelled = labelled.matches();
@@ -88,12 +88,12 @@ record Revocations(int count, Set<String> entries, List<String> doubtful) {
     } else if (value.contains("=")) {
       boolean isName = addName(value, entries);
       if (!isName && !isLabelled) {
-        doubtful.add(text);
+        unrecognized.add(text);
       }
     }
   }
 
-  /** Normalizes to the form that {@link Judgement} uses: upper-case hex pairs without colons. */
+  /** Normalizes to the form that {@link AuthPolicy} uses: upper-case hex pairs without colons. */
   private static String serial(String text) {
     String digits = text.replaceFirst("(?i)^0x", "").replace(":", "").toUpperCase(Locale.ROOT);
     String significant = digits.replaceFirst("^0+(?=.)", "");

@@ -18,7 +18,7 @@ public final class TokenIssuer {
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
   private final PrivateKey key;
-  private final Signing signing;
+  private final SignatureAlgorithm algorithm;
 
   /**
    * Creates an issuer. The nodes must have the matching public key.
@@ -27,8 +27,8 @@ public final class TokenIssuer {
    */
   public TokenIssuer(PrivateKey key) {
     this.key = key;
-    this.signing =
-        Signing.of(key)
+    this.algorithm =
+        SignatureAlgorithm.of(key)
             .orElseThrow(
                 () -> WeirException.invalid("the issuer's key is neither Ed25519 nor P-256"));
   }
@@ -46,7 +46,7 @@ public final class TokenIssuer {
       String id,
       String subject,
       String audience,
-      Rights rights,
+      Permissions permissions,
       long fromSeconds,
       long untilSeconds) {
     Map<String, Object> claims = new LinkedHashMap<>();
@@ -55,11 +55,11 @@ public final class TokenIssuer {
     claims.put("aud", audience);
     claims.put("nbf", fromSeconds);
     claims.put("exp", untilSeconds);
-    claims.put("roles", rights.roles().stream().sorted().map(Role::word).toList());
-    claims.put("channels", List.of(rights.channels().toString().split(",")));
-    String text = encoded(Map.of("alg", signing.word())) + "." + encoded(claims);
+    claims.put("roles", permissions.roles().stream().sorted().map(Role::word).toList());
+    claims.put("channels", List.of(permissions.channels().toString().split(",")));
+    String text = encoded(Map.of("alg", algorithm.word())) + "." + encoded(claims);
     try {
-      byte[] signature = signing.sign(key, text.getBytes(StandardCharsets.US_ASCII));
+      byte[] signature = algorithm.sign(key, text.getBytes(StandardCharsets.US_ASCII));
       return text + "." + ENCODER.encodeToString(signature);
     } catch (GeneralSecurityException e) {
       throw new WeirException(ErrorCode.INTERNAL, "the issuer's key cannot sign", e);

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import dev.weir.client.tls.Pem;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.Rights;
+import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
 import dev.weir.node.auth.TokenIssuer;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ final class TokenVerb implements Verb {
 
     @Override
     public int run(Shell shell) {
-      Rights rights = new Rights(parseRoles(roles), parseChannels(channels));
+      Permissions rights = new Permissions(parseRoles(roles), parseChannels(channels));
       Instant now = shell.clock().instant().truncatedTo(ChronoUnit.SECONDS);
       String id = UUID.randomUUID().toString();
       Instant until = now.plus(life);

@@ -5,7 +5,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
-import dev.weir.node.sharedanswers.Part;
+import dev.weir.node.sharedanswers.PagePart;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +30,7 @@ final class PageOverlap {
   }
 
   /** The wanted part of a page; empty if the page does not cover all of it. */
-  static Optional<Part> part(History asked, Page page, History wanted) {
+  static Optional<PagePart> part(History asked, Page page, History wanted) {
     return switch (wanted.slice()) {
       case Slice.After(MessageId after) -> TailReads.after(asked, page, after, wanted.limit());
       case Slice.Since(MessageId since) -> TailReads.since(asked, page, since, wanted.limit());
@@ -40,13 +40,13 @@ final class PageOverlap {
   }
 
   /** The newest {@code limit} messages of a page. */
-  private static Part first(Page page, int limit) {
+  private static PagePart first(Page page, int limit) {
     List<Message> messages = page.messages();
     if (messages.size() <= limit) {
-      return new Part(0, messages.size(), page.older(), page.newer(), page.partial());
+      return new PagePart(0, messages.size(), page.older(), page.newer(), page.partial());
     }
     Slice.Before older = new Slice.Before(messages.get(limit - 1).id());
-    return new Part(0, limit, Optional.of(older), page.newer(), false);
+    return new PagePart(0, limit, Optional.of(older), page.newer(), false);
   }
 
   private static boolean isBelow(MessageId one, MessageId other) {

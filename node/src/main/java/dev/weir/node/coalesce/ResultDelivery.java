@@ -4,8 +4,8 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
-import dev.weir.node.sharedanswers.Shared;
-import dev.weir.node.sharedanswers.Whole;
+import dev.weir.node.sharedanswers.EncodeOnce;
+import dev.weir.node.sharedanswers.SharedAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +22,10 @@ final class ResultDelivery<A extends Answer> implements Runnable {
 
   private final Executor thread;
   private final FlightCompletion<A> completion;
-  private final Whole whole;
+  private final EncodeOnce whole;
 
   /** The response for waiters that need neither a part nor an explanation. */
-  private final Shared<A> all;
+  private final SharedAnswer<A> all;
 
   private final List<Waiter<A>> waiters = new ArrayList<>();
   private int delivered;
@@ -33,8 +33,8 @@ final class ResultDelivery<A extends Answer> implements Runnable {
   ResultDelivery(Executor thread, FlightCompletion<A> completion, A answer, Receipt receipt) {
     this.thread = thread;
     this.completion = completion;
-    this.whole = new Whole(answer);
-    this.all = new Shared<>(whole, Optional.empty(), receipt);
+    this.whole = new EncodeOnce(answer);
+    this.all = new SharedAnswer<>(whole, Optional.empty(), receipt);
   }
 
   void add(Waiter<A> waiter) {
@@ -72,16 +72,16 @@ final class ResultDelivery<A extends Answer> implements Runnable {
   /** An exception for one waiter must not leave the others waiting. */
   private void deliver(Waiter<A> waiter) {
     try {
-      Shared<A> share = shareOf(waiter);
+      SharedAnswer<A> share = shareOf(waiter);
       waiter.complete(waiters.size() == 1 ? Served.of(share.answer(), share.receipt()) : share);
     } catch (RuntimeException e) {
       waiter.completeExceptionally(WeirException.of(e));
     }
   }
 
-  private Shared<A> shareOf(Waiter<A> waiter) {
+  private SharedAnswer<A> shareOf(Waiter<A> waiter) {
     return waiter.part.isEmpty() && !waiter.explained
         ? all
-        : new Shared<>(whole, waiter.part, completion.receiptOf(waiter));
+        : new SharedAnswer<>(whole, waiter.part, completion.receiptOf(waiter));
   }
 }

@@ -5,7 +5,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
-import dev.weir.node.sharedanswers.Part;
+import dev.weir.node.sharedanswers.PagePart;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,7 +33,7 @@ final class TailReads {
   }
 
   /** The oldest messages above a cursor, which must not be below the page's cursor. */
-  static Optional<Part> after(History asked, Page page, MessageId cursor, int limit) {
+  static Optional<PagePart> after(History asked, Page page, MessageId cursor, int limit) {
     int above = countAbove(page.messages(), cursor);
     boolean held =
         isWhole(asked, page)
@@ -48,7 +48,7 @@ final class TailReads {
   }
 
   /** The newest messages above a cursor, which must not be below the page's cursor. */
-  static Optional<Part> since(History asked, Page page, MessageId cursor, int limit) {
+  static Optional<PagePart> since(History asked, Page page, MessageId cursor, int limit) {
     int above = countAbove(page.messages(), cursor);
     boolean held =
         isWhole(asked, page)
@@ -66,14 +66,14 @@ final class TailReads {
     return page.messages().size() < asked.limit() && !page.partial();
   }
 
-  private static Part part(Page page, MessageId cursor, Run run) {
+  private static PagePart part(Page page, MessageId cursor, Run run) {
     if (page.newer().isEmpty()) {
       // The channel has never held a message.
-      return new Part(0, 0, Optional.empty(), Optional.empty(), false);
+      return new PagePart(0, 0, Optional.empty(), Optional.empty(), false);
     }
     List<Message> messages = page.messages();
     MessageId newest = run.from == run.to ? cursor : messages.get(run.from).id();
-    return new Part(
+    return new PagePart(
         run.from,
         run.to,
         Optional.of(new Slice.Before(run.seen)),

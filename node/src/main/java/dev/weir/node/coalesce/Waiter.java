@@ -6,7 +6,7 @@ import dev.weir.messages.Caller;
 import dev.weir.messages.Explanation.Role;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
-import dev.weir.node.sharedanswers.Part;
+import dev.weir.node.sharedanswers.PagePart;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
   @Nullable Call call;
 
   /** Its part of the answer; empty for the whole answer. */
-  Optional<Part> part = Optional.empty();
+  Optional<PagePart> part = Optional.empty();
 
   Waiter(Call call) {
     this.deadlineNanos = call.deadline().atNanos();

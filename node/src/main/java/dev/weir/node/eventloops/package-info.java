@@ -1,8 +1,8 @@
 /**
  * Netty event loops and transports.
  *
- * <p>Start at {@link dev.weir.node.eventloops.Loops}. Client connections and database connections
- * share the same threads.
+ * <p>Start at {@link dev.weir.node.eventloops.EventLoops}. Client connections and database
+ * connections share the same threads.
  */
 @NullMarked
 package dev.weir.node.eventloops;

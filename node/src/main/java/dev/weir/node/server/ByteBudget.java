@@ -5,15 +5,15 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A memory limit shared by all connections of a node. Thread-safe. */
 final class ByteBudget {
 
-  private final long most;
+  private final long max;
   private final AtomicLong taken = new AtomicLong();
 
-  ByteBudget(long most) {
-    this.most = most;
+  ByteBudget(long max) {
+    this.max = max;
   }
 
-  boolean take(long bytes) {
-    if (taken.addAndGet(bytes) <= most) {
+  boolean tryAcquire(long bytes) {
+    if (taken.addAndGet(bytes) <= max) {
       return true;
     }
     taken.addAndGet(-bytes);
@@ -26,7 +26,7 @@ final class ByteBudget {
   }
 
   boolean isSpent() {
-    return taken.get() >= most;
+    return taken.get() >= max;
   }
 
   /** Bytes in use. */

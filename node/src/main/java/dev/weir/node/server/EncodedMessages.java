@@ -7,8 +7,8 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.WeirException;
-import dev.weir.node.sharedanswers.Part;
-import dev.weir.node.sharedanswers.Shared;
+import dev.weir.node.sharedanswers.PagePart;
+import dev.weir.node.sharedanswers.SharedAnswer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -27,13 +27,13 @@ final class EncodedMessages implements AutoCloseable {
   /** The offset of each message, followed by the end offset. */
   private final int[] starts;
 
-  private final Pieces heads;
-  private @Nullable Shared<?> latestShare;
+  private final BufferSlicer heads;
+  private @Nullable SharedAnswer<?> latestShare;
 
   /** The frame head for {@code latestShare}; each copy gets its own request id. */
   private byte[] latestHead = {};
 
-  private EncodedMessages(ByteBuf bytes, int[] starts, Pieces heads) {
+  private EncodedMessages(ByteBuf bytes, int[] starts, BufferSlicer heads) {
     this.bytes = bytes;
     this.starts = starts;
     this.heads = heads;
@@ -58,7 +58,7 @@ final class EncodedMessages implements AutoCloseable {
     ByteBuf bytes = allocator.directBuffer(size);
     try {
       SplitFrame.encode(messages, bytes.internalNioBuffer(0, size));
-      return new EncodedMessages(bytes.writerIndex(size), starts, new Pieces(allocator));
+      return new EncodedMessages(bytes.writerIndex(size), starts, new BufferSlicer(allocator));
     } catch (RuntimeException | Error e) {
       bytes.release();
       throw e;
@@ -82,17 +82,17 @@ final class EncodedMessages implements AutoCloseable {
    * @param reply supplies the frame without messages; called only when {@code share} changes
    */
   @SuppressWarnings("ReferenceEquality")
-  SplitReply frame(Shared<?> share, long id, Supplier<ResponseFrame> reply) {
-    int from = share.part().map(Part::from).orElse(0);
-    int to = share.part().map(Part::to).orElse(starts.length - 1);
+  HeadAndBody frame(SharedAnswer<?> share, long id, Supplier<ResponseFrame> reply) {
+    int from = share.part().map(PagePart::from).orElse(0);
+    int to = share.part().map(PagePart::to).orElse(starts.length - 1);
     int size = starts[to] - starts[from];
     if (latestShare != share) {
       latestHead = head(reply.get(), to - from, size);
       latestShare = share;
     }
     ByteBuf head =
-        heads.cut(latestHead.length).setBytes(0, latestHead).setLong(SplitFrame.ID_AT, id);
-    return new SplitReply(head, bytes.retain().slice(starts[from], size));
+        heads.slice(latestHead.length).setBytes(0, latestHead).setLong(SplitFrame.ID_AT, id);
+    return new HeadAndBody(head, bytes.retain().slice(starts[from], size));
   }
 
   private static byte[] head(ResponseFrame frame, int count, int size) {

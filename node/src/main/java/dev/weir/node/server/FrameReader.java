@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * complete within the frame timeout, which runs only while the server reads.
  *
  * <p>Partial frames of all connections share one budget. A frame that exceeds it is skipped and
- * reported as {@link NotKept}.
+ * reported as {@link DiscardedFrame}.
  */
 final class FrameReader extends ByteToMessageDecoder {
 
   /** A request that was skipped for lack of memory. */
-  record NotKept(long id) {}
+  record DiscardedFrame(long id) {}
 
   /** Each connection's allowance outside the budget, so that small frames are always accepted. */
   private static final int FREE_BYTES = Codec.LENGTH_BYTES + Codec.MAX_HELLO;
@@ -39,7 +39,7 @@ final class FrameReader extends ByteToMessageDecoder {
   /** A check that is late by a tenth of the timeout means that the process was paused. */
   private static final int STALL = 10;
 
-  private final Desk desk;
+  private final ServerContext serverContext;
   private final long timeoutNanos;
   private int maxLength = Codec.MAX_HELLO;
   private Set<Feature> features = Set.of();
@@ -52,21 +52,21 @@ final class FrameReader extends ByteToMessageDecoder {
   private int counted;
 
   /** Remaining bytes of the frame being discarded. */
-  private int passing;
+  private int discarding;
 
-  private long passingId;
+  private long discardedId;
 
   /** The start of a frame, copied out of a much larger buffer. */
   private @Nullable ByteBuf begun;
 
-  FrameReader(Desk desk) {
-    this.desk = desk;
-    this.timeoutNanos = desk.config().frameTimeout().toNanos();
-    this.resumedNanos = desk.ticker().nanos();
+  FrameReader(ServerContext serverContext) {
+    this.serverContext = serverContext;
+    this.timeoutNanos = serverContext.config().frameTimeout().toNanos();
+    this.resumedNanos = serverContext.ticker().nanos();
   }
 
   /** Raises the frame limit to the protocol's maximum, after HELLO. */
-  void trust() {
+  void allowLargeFrames() {
     maxLength = Codec.MAX_FRAME;
   }
 
@@ -77,7 +77,7 @@ final class FrameReader extends ByteToMessageDecoder {
 
   /** Restarts the frame timeout when reading pauses or resumes. */
   void resumed() {
-    resumedNanos = desk.ticker().nanos();
+    resumedNanos = serverContext.ticker().nanos();
   }
 
   @Override
@@ -92,12 +92,12 @@ final class FrameReader extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-    if (passing > 0) {
-      pass(in, out);
+    if (discarding > 0) {
+      discard(in, out);
       return;
     }
     if (in.readableBytes() < Codec.LENGTH_BYTES) {
-      keepFew(context, in);
+      copyRemainder(context, in);
       return;
     }
     int length = in.getInt(in.readerIndex());
@@ -114,17 +114,17 @@ final class FrameReader extends ByteToMessageDecoder {
       disarm();
       count(0);
     } else if (in.readableBytes() <= FREE_BYTES) {
-      keepFew(context, in);
+      copyRemainder(context, in);
     } else if (!count(in.capacity())) {
-      passingId = in.getLong(in.readerIndex() + ID_AT);
-      passing = Codec.LENGTH_BYTES + length;
+      discardedId = in.getLong(in.readerIndex() + ID_AT);
+      discarding = Codec.LENGTH_BYTES + length;
       count(0);
-      pass(in, out);
+      discard(in, out);
     }
   }
 
   /** Lets a large buffer be freed, because no budget accounts for it. */
-  private void keepFew(ChannelHandlerContext context, ByteBuf in) {
+  private void copyRemainder(ChannelHandlerContext context, ByteBuf in) {
     if (in.capacity() > 2 * FREE_BYTES) {
       begun = context.alloc().buffer(in.readableBytes()).writeBytes(in);
     }
@@ -133,22 +133,22 @@ final class FrameReader extends ByteToMessageDecoder {
   /** Sets this connection's use of the budget; false if too little is left. */
   private boolean count(int bytes) {
     int more = bytes - counted;
-    if (more > 0 && !desk.halfReadBytes().take(more)) {
+    if (more > 0 && !serverContext.halfReadBytes().tryAcquire(more)) {
       return false;
     }
     if (more < 0) {
-      desk.halfReadBytes().count(more);
+      serverContext.halfReadBytes().count(more);
     }
     counted = bytes;
     return true;
   }
 
-  private void pass(ByteBuf in, List<Object> out) {
-    int some = Math.min(passing, in.readableBytes());
+  private void discard(ByteBuf in, List<Object> out) {
+    int some = Math.min(discarding, in.readableBytes());
     in.skipBytes(some);
-    passing -= some;
-    if (passing == 0) {
-      out.add(new NotKept(passingId));
+    discarding -= some;
+    if (discarding == 0) {
+      out.add(new DiscardedFrame(discardedId));
       disarm();
     }
   }
@@ -167,7 +167,7 @@ final class FrameReader extends ByteToMessageDecoder {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-    if (actualReadableBytes() == 0 && begun == null && passing == 0) {
+    if (actualReadableBytes() == 0 && begun == null && discarding == 0) {
       disarm();
     } else if (cutOff == null) {
       arm(context, timeoutNanos);
@@ -176,14 +176,16 @@ final class FrameReader extends ByteToMessageDecoder {
   }
 
   private void arm(ChannelHandlerContext context, long delayNanos) {
-    long atNanos = desk.ticker().nanos() + delayNanos;
+    long atNanos = serverContext.ticker().nanos() + delayNanos;
     cutOff =
-        context.executor().schedule(() -> look(context, atNanos), delayNanos, TimeUnit.NANOSECONDS);
+        context
+            .executor()
+            .schedule(() -> checkTimeout(context, atNanos), delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /** Closes the connection if the frame is incomplete after a full timeout of reading. */
-  private void look(ChannelHandlerContext context, long dueNanos) {
-    long now = desk.ticker().nanos();
+  private void checkTimeout(ChannelHandlerContext context, long dueNanos) {
+    long now = serverContext.ticker().nanos();
     long leftNanos = resumedNanos + timeoutNanos - now;
     if (!context.channel().config().isAutoRead() || now - dueNanos > timeoutNanos / STALL) {
       arm(context, timeoutNanos);
@@ -207,7 +209,8 @@ final class FrameReader extends ByteToMessageDecoder {
   private WeirException halfFrame() {
     return new WeirException(
         ErrorCode.MALFORMED_FRAME,
-        "a frame was not complete after %d ms".formatted(desk.config().frameTimeout().toMillis()));
+        "a frame was not complete after %d ms"
+            .formatted(serverContext.config().frameTimeout().toMillis()));
   }
 
   private void disarm() {

@@ -3,7 +3,7 @@ package dev.weir.node.server;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.eventloops.Transport;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Listens on a TCP port and hands connections to the {@link Door}.
+ * Listens on a TCP port and hands connections to the {@link ConnectionAcceptor}.
  *
  * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
  */
@@ -39,17 +39,17 @@ public final class WeirServer implements AutoCloseable {
    * arrive on the same thread. Reading a whole burst at once would delay them and get the burst's
    * last requests refused.
    */
-  private static final int BITE = 2_048;
+  private static final int MAX_READ_BYTES = 2_048;
 
-  private final Door door;
-  private final Loops loops;
-  private final SignsOfLife signs;
-  private final Optional<Encryption> encryption;
+  private final ConnectionAcceptor acceptor;
+  private final EventLoops loops;
+  private final EventLoopWatchdog watchdog;
+  private final Optional<TlsHandlers> tlsHandlers;
   private @Nullable Channel listener;
 
   /** Creates a plaintext server with its own event loops. */
-  public WeirServer(Door door) {
-    this(door, Optional.empty(), Loops.start("weir-server"));
+  public WeirServer(ConnectionAcceptor acceptor) {
+    this(acceptor, Optional.empty(), EventLoops.start("weir-server"));
   }
 
   /**
@@ -57,15 +57,15 @@ public final class WeirServer implements AutoCloseable {
    *
    * @param loops serve the connections; closed with the server
    */
-  public WeirServer(Door door, Optional<Tls> tls, Loops loops) {
-    this.door = door;
-    this.encryption = tls.map(some -> new Encryption(some, door));
+  public WeirServer(ConnectionAcceptor acceptor, Optional<Tls> tls, EventLoops loops) {
+    this.acceptor = acceptor;
+    this.tlsHandlers = tls.map(some -> new TlsHandlers(some, acceptor));
     this.loops = loops;
-    this.signs = new SignsOfLife(loops.group(), door.ticker());
+    this.watchdog = new EventLoopWatchdog(loops.group(), acceptor.ticker());
   }
 
-  Door door() {
-    return door;
+  ConnectionAcceptor acceptor() {
+    return acceptor;
   }
 
   /**
@@ -75,7 +75,7 @@ public final class WeirServer implements AutoCloseable {
    * @throws WeirException {@code PORT_TAKEN}
    */
   public NodeAddress start() {
-    NodeAddress listen = door.config().listen();
+    NodeAddress listen = acceptor.config().listen();
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loops.group())
@@ -84,9 +84,10 @@ public final class WeirServer implements AutoCloseable {
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(ChannelOption.RECVBUF_ALLOCATOR, bites())
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, Door.WATER_MARK)
-            .childHandler(encryption.map(Encryption::entrance).orElseGet(door::entrance));
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, readAllocator())
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ConnectionAcceptor.WATER_MARK)
+            .childHandler(
+                tlsHandlers.map(TlsHandlers::initializer).orElseGet(acceptor::initializer));
     if (loops.transport() == Transport.EPOLL) {
       bootstrap.childOption(EpollChannelOption.TCP_USER_TIMEOUT, USER_TIMEOUT_MILLIS);
     }
@@ -102,13 +103,14 @@ public final class WeirServer implements AutoCloseable {
     return new NodeAddress(listen.host(), ((InetSocketAddress) listener.localAddress()).getPort());
   }
 
-  private static RecvByteBufAllocator bites() {
-    return new AdaptiveRecvByteBufAllocator(BITE / 32, BITE / 2, BITE).maxMessagesPerRead(1);
+  private static RecvByteBufAllocator readAllocator() {
+    return new AdaptiveRecvByteBufAllocator(MAX_READ_BYTES / 32, MAX_READ_BYTES / 2, MAX_READ_BYTES)
+        .maxMessagesPerRead(1);
   }
 
   /** The longest time for which any event loop is currently busy or blocked. */
-  public Duration longestSilence() {
-    return signs.longestSilence();
+  public Duration longestStall() {
+    return watchdog.longestStall();
   }
 
   /**
@@ -119,15 +121,15 @@ public final class WeirServer implements AutoCloseable {
     if (listener != null) {
       listener.close().awaitUninterruptibly();
     }
-    door.drain();
-    door.group().newCloseFuture().awaitUninterruptibly(limit.toMillis(), TimeUnit.MILLISECONDS);
-    door.group().close().awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    acceptor.drain();
+    acceptor.group().newCloseFuture().awaitUninterruptibly(limit.toMillis(), TimeUnit.MILLISECONDS);
+    acceptor.group().close().awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
   public void close() {
     drain(Duration.ZERO);
-    encryption.ifPresent(Encryption::close);
+    tlsHandlers.ifPresent(TlsHandlers::close);
     loops.close();
   }
 

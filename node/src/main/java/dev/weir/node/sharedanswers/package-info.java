@@ -1,7 +1,7 @@
 /**
  * Answers that coalescing hands to many waiters and the server encodes once.
  *
- * <p>Start at {@link dev.weir.node.sharedanswers.Shared}. Any thread may call.
+ * <p>Start at {@link dev.weir.node.sharedanswers.SharedAnswer}. Any thread may call.
  */
 @NullMarked
 package dev.weir.node.sharedanswers;

@@ -36,13 +36,13 @@ final class ChannelNameTable {
   /** ScyllaDB refuses an IN with more partition keys. */
   private static final int CHANNELS_PER_SELECT = 100;
 
-  private final Database database;
+  private final CqlExecutor database;
   private final int concurrency;
   private final InstantSource wall;
   private final PreparedStatement insert;
   private final PreparedStatement select;
 
-  ChannelNameTable(Database database, WriteLimits limits, InstantSource wall) {
+  ChannelNameTable(CqlExecutor database, WriteLimits limits, InstantSource wall) {
     this.database = database;
     this.concurrency = limits.concurrency();
     this.wall = wall;
@@ -61,7 +61,7 @@ final class ChannelNameTable {
           batch.addStatement(insert.bind(name.getKey().value(), name.getValue(), atMicros)));
       writes.add(() -> database.write(batch.build(), call));
     }
-    return Writes.all(writes, concurrency).thenApply(done -> new Acknowledged());
+    return StatementGroup.all(writes, concurrency).thenApply(done -> new Acknowledged());
   }
 
   CompletionStage<ChannelNames> read(GetChannelNames request, Call call) {

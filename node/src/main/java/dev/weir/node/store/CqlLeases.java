@@ -14,7 +14,7 @@ final class CqlLeases implements LeaseTable {
   private final SelectLeases select;
 
   /** Blocks: prepares statements. */
-  CqlLeases(Database database, int region) {
+  CqlLeases(CqlExecutor database, int region) {
     this.region = region;
     this.insert = new InsertLease(database);
     this.take = new TakeLease(database);
@@ -24,21 +24,21 @@ final class CqlLeases implements LeaseTable {
 
   @Override
   public CompletionStage<LeaseOutcome> insert(int worker, LeaseRow wanted, Call call) {
-    return insert.ask(region, worker, wanted, call);
+    return insert.execute(region, worker, wanted, call);
   }
 
   @Override
   public CompletionStage<LeaseOutcome> take(int worker, LeaseRow last, LeaseRow wanted, Call call) {
-    return take.ask(region, worker, last, wanted, call);
+    return take.execute(region, worker, last, wanted, call);
   }
 
   @Override
   public CompletionStage<LeaseOutcome> renew(int worker, LeaseRow wanted, Call call) {
-    return renew.ask(region, worker, wanted, call);
+    return renew.execute(region, worker, wanted, call);
   }
 
   @Override
   public CompletionStage<Map<Integer, LeaseRow>> read(Call call) {
-    return select.ask(region, call);
+    return select.execute(region, call);
   }
 }

@@ -26,7 +26,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.overrides.OverrideStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -46,57 +46,58 @@ public final class CqlStore implements Store, AutoCloseable {
 
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(1);
 
-  private final Database database;
+  private final CqlExecutor database;
   private final Ticker ticker;
-  private final Doomstones doomstones;
-  private final HistoryReads history;
+  private final FutureTimestampCheck timestamps;
+  private final HistoryReader history;
   private final SelectMessage selectMessage;
   private final SelectChannels selectChannels;
   private final UpdateBody updateBody;
-  private final Appends appends;
-  private final Deletions deletions;
-  private final DeletedImports deletedImports;
-  private final ImportClaims importClaims;
-  private final Imports imports;
+  private final MessageAppender appender;
+  private final MessageDeleter deleter;
+  private final DeletionLog deletionLog;
+  private final ImportClaimTable importClaims;
+  private final ImportProgressTable imports;
   private final ChannelNameTable names;
-  private final Scrubber scrubber;
+  private final OrphanEditScrubber scrubber;
   private final SelectProbe probe;
-  private final Condition condition;
+  private final DatabaseAvailability availability;
   private final SelectClock clock;
 
   private CqlStore(
-      Database database,
+      CqlExecutor database,
       StoreSettings settings,
       InstantSource wall,
       Ticker ticker,
       StoreEvents events) {
     this.database = database;
     this.ticker = ticker;
-    this.doomstones = new Doomstones(wall, settings.clockDrift());
-    this.scrubber = new Scrubber(database, wall, settings.scrubAfter(), events);
-    EmptyMarks marks = new EmptyMarks(database, wall, settings.clockDrift(), events);
+    this.timestamps = new FutureTimestampCheck(wall, settings.clockDrift());
+    this.scrubber = new OrphanEditScrubber(database, wall, settings.scrubAfter(), events);
+    EmptyBucketCleanup marks =
+        new EmptyBucketCleanup(database, wall, settings.clockDrift(), events);
     SelectBuckets index = new SelectBuckets(database, events);
-    Reading reading =
-        new Reading(
+    ReadContext context =
+        new ReadContext(
             database,
-            new SelectWindow(database, events),
-            new ScanBorders(ticker),
+            new SelectMessages(database, events),
+            new ScanSplitPoints(ticker),
             marks,
             scrubber,
             settings.reads(),
             events);
-    this.history = new HistoryReads(reading, index, wall, settings.clockDrift());
+    this.history = new HistoryReader(context, index, wall, settings.clockDrift());
     this.selectMessage = new SelectMessage(database, events);
     this.selectChannels = new SelectChannels(database);
     this.updateBody = new UpdateBody(database);
-    this.appends = new Appends(database, settings.writes(), wall, events);
-    this.deletedImports = new DeletedImports(database);
-    this.deletions = new Deletions(database, index, marks, deletedImports, settings.writes());
-    this.importClaims = new ImportClaims(database, settings.writes(), wall);
-    this.imports = new Imports(database, importClaims);
+    this.appender = new MessageAppender(database, settings.writes(), wall, events);
+    this.deletionLog = new DeletionLog(database);
+    this.deleter = new MessageDeleter(database, index, marks, deletionLog, settings.writes());
+    this.importClaims = new ImportClaimTable(database, settings.writes(), wall);
+    this.imports = new ImportProgressTable(database, importClaims);
     this.names = new ChannelNameTable(database, settings.writes(), wall);
     this.probe = new SelectProbe(database);
-    this.condition = database.condition(settings.connection().keyspace());
+    this.availability = database.condition(settings.connection().keyspace());
     this.clock = new SelectClock(database);
   }
 
@@ -115,22 +116,22 @@ public final class CqlStore implements Store, AutoCloseable {
       InstantSource wall,
       Ticker ticker,
       StoreEvents events,
-      Loops loops,
+      EventLoops loops,
       MeterRegistry registry) {
     StoreConnection connection = settings.connection();
-    Sessions sessions = Sessions.open(connection, loops, registry);
+    CqlSessions sessions = CqlSessions.open(connection, loops, registry);
     try {
-      new Migrations(sessions.first(), connection.keyspace(), wall).apply();
-      ConditionalWrites.tryOne(sessions.first(), connection.keyspace());
+      new SchemaMigrations(sessions.first(), connection.keyspace(), wall).apply();
+      LwtSupportCheck.tryOne(sessions.first(), connection.keyspace());
       return new CqlStore(
-          new Database(sessions, ticker, connection.requestTimeout(), settings.durability()),
+          new CqlExecutor(sessions, ticker, connection.requestTimeout(), settings.durability()),
           settings,
           wall,
           ticker,
           events);
     } catch (DriverException e) {
       sessions.close();
-      throw new OpeningFailure(connection).of(e);
+      throw new ConnectErrors(connection).of(e);
     } catch (RuntimeException e) {
       sessions.close();
       throw e;
@@ -146,7 +147,7 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<Found> get(Get request, Call call) {
     return answer(() ->
         selectMessage
-            .ask(request.channel(), request.id(), call)
+            .execute(request.channel(), request.id(), call)
             .thenApply(row -> {
               row.ifPresent(found -> scrubber.found(request.channel(), found));
               return new Found(row.flatMap(StoredRow::message));
@@ -156,25 +157,25 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public CompletionStage<Acknowledged> append(Append request, Call call) {
     return answer(() -> {
-      doomstones.refuse(request.id());
-      return appends.append(request, call);
+      timestamps.check(request.id());
+      return appender.append(request, call);
     });
   }
 
   @Override
   public CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
     return answer(() -> {
-      request.messages().forEach(message -> doomstones.refuse(message.id()));
-      return appends
+      request.messages().forEach(message -> timestamps.check(message.id()));
+      return appender
           .appendAll(request, call)
-          .thenCompose(kept -> deletions.overtake(request, call).thenApply(done -> kept));
+          .thenCompose(kept -> deleter.reapplyRangeDeletion(request, call).thenApply(done -> kept));
     });
   }
 
   @Override
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return answer(() -> {
-      doomstones.refuse(request.atMicros());
+      timestamps.check(request.atMicros());
       return database.write(updateBody.bind(request), call).thenApply(done -> new Acknowledged());
     });
   }
@@ -182,22 +183,22 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public CompletionStage<Acknowledged> delete(Delete request, Call call) {
     return answer(() -> {
-      doomstones.refuse(request.atMicros());
-      return deletions.delete(request, call);
+      timestamps.check(request.atMicros());
+      return deleter.delete(request, call);
     });
   }
 
   @Override
   public CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
     return answer(() -> {
-      doomstones.refuse(request.atMicros());
-      return deletions.bulk(request, call);
+      timestamps.check(request.atMicros());
+      return deleter.bulk(request, call);
     });
   }
 
   @Override
   public CompletionStage<ChannelPage> channels(Channels request, Call call) {
-    return answer(() -> selectChannels.ask(request, call));
+    return answer(() -> selectChannels.execute(request, call));
   }
 
   @Override
@@ -215,23 +216,23 @@ public final class CqlStore implements Store, AutoCloseable {
     return answer(() ->
         importClaims
             .claim(
-                new ImportChannels(request.importId(), List.of(request.channel())), decisive(call))
+                new ImportChannels(request.importId(), List.of(request.channel())), atQuorum(call))
             .thenCompose(
-                done -> deletedImports.from(request.channel(), request.from(), decisive(call))));
+                done -> deletionLog.from(request.channel(), request.from(), atQuorum(call))));
   }
 
   @Override
   public CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return answer(() -> importClaims.claim(request, decisive(call)));
+    return answer(() -> importClaims.claim(request, atQuorum(call)));
   }
 
   @Override
   public CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
-    return answer(() -> imports.note(request, decisive(call)));
+    return answer(() -> imports.note(request, atQuorum(call)));
   }
 
   /** Import claims need a quorum, whatever the caller's read level. */
-  private static Call decisive(Call call) {
+  private static Call atQuorum(Call call) {
     return call.at(ReadLevel.SESSION);
   }
 
@@ -246,18 +247,18 @@ public final class CqlStore implements Store, AutoCloseable {
 
   /** Opens the table of region overrides. Blocks. */
   public OverrideStore regionOrders() {
-    return new RegionOrders(database, ticker, ORDER_TIMEOUT);
+    return new CqlOverrides(database, ticker, ORDER_TIMEOUT);
   }
 
   /** Reads the clock of a database node; successive calls reach different nodes. */
   public CompletionStage<Instant> clock(Deadline deadline) {
-    return answer(() -> clock.ask(Call.by(deadline)));
+    return answer(() -> clock.execute(Call.by(deadline)));
   }
 
   @Override
   public CompletionStage<?> probe(Deadline deadline) {
-    return answer(() -> probe.ask(Call.by(deadline)))
-        .whenComplete((found, failure) -> condition.probed(failure));
+    return answer(() -> probe.execute(Call.by(deadline)))
+        .whenComplete((found, failure) -> availability.probed(failure));
   }
 
   @Override
@@ -272,12 +273,12 @@ public final class CqlStore implements Store, AutoCloseable {
 
   /** Describes a missing table and how to restore it. Does not block. */
   public Optional<String> missing() {
-    return condition.missing();
+    return availability.missing();
   }
 
   /** Describes the missing replicas, if the last probe found no quorum. Does not block. */
   public Optional<String> shortage() {
-    return condition.shortage();
+    return availability.shortage();
   }
 
   @Override

@@ -10,7 +10,7 @@ final class DeleteBelow {
 
   private final PreparedStatement statement;
 
-  DeleteBelow(Database database) {
+  DeleteBelow(CqlExecutor database) {
     statement =
         database.prepare(
             "DELETE FROM messages USING TIMESTAMP ?"

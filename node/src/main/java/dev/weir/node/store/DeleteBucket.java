@@ -8,18 +8,18 @@ import java.util.concurrent.CompletionStage;
 /** Takes a bucket out of a channel's index, as of a time: later entries stay. */
 final class DeleteBucket {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  DeleteBucket(Database database) {
+  DeleteBucket(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare(
             "DELETE FROM channel_buckets USING TIMESTAMP ? WHERE channel_id = ? AND bucket = ?");
   }
 
-  CompletionStage<AsyncResultSet> ask(ChannelId channel, Bucket bucket, long atMicros) {
-    return database.writeUnattended(
+  CompletionStage<AsyncResultSet> execute(ChannelId channel, Bucket bucket, long atMicros) {
+    return database.writeInBackground(
         statement
             .bind()
             .setLong(0, atMicros)

@@ -11,7 +11,7 @@ final class DeleteMessages {
 
   private final PreparedStatement statement;
 
-  DeleteMessages(Database database) {
+  DeleteMessages(CqlExecutor database) {
     statement =
         database.prepare(
             "DELETE FROM messages USING TIMESTAMP ?"

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 final class DriverErrors {
 
   /** What happened to a failed statement. */
-  enum Fate {
+  enum Outcome {
     /** Not executed: no node could accept it. */
     UNTOUCHED,
     /** Not executed: the database is overloaded. */
@@ -81,7 +81,7 @@ final class DriverErrors {
     return new WeirException(ErrorCode.OUTCOME_UNKNOWN, message, cause);
   }
 
-  static boolean asksForLess(Throwable error) {
+  static boolean mayNeedSmallerRange(Throwable error) {
     return rootOf(error) instanceof ReadFailureException || isTimeout(error);
   }
 
@@ -102,32 +102,32 @@ final class DriverErrors {
         : error;
   }
 
-  static Fate fate(Throwable error) {
+  static Outcome fate(Throwable error) {
     return switch (error) {
       case AllNodesFailedException all -> worst(all);
       case UnavailableException _,
           NodeUnavailableException _,
           BootstrappingException _,
           ConnectionInitException _ ->
-          Fate.UNTOUCHED;
+          Outcome.UNTOUCHED;
       case OverloadedException _,
           RequestThrottlingException _,
           BusyConnectionException _,
           // ScyllaDB reports its per-partition rate limit this way to drivers without the
           // extension.
           InvalidConfigurationInQueryException _ ->
-          Fate.OVERLOADED;
-      case QueryValidationException _, IllegalArgumentException _ -> Fate.REFUSED;
-      default -> Fate.UNKNOWN;
+          Outcome.OVERLOADED;
+      case QueryValidationException _, IllegalArgumentException _ -> Outcome.REFUSED;
+      default -> Outcome.UNKNOWN;
     };
   }
 
-  private static Fate worst(AllNodesFailedException all) {
+  private static Outcome worst(AllNodesFailedException all) {
     return all.getAllErrors().values().stream()
         .flatMap(errors -> errors.stream())
         .map(DriverErrors::fate)
-        .max(Fate::compareTo)
-        .orElse(Fate.UNTOUCHED);
+        .max(Outcome::compareTo)
+        .orElse(Outcome.UNTOUCHED);
   }
 
   /** Unwraps the driver's original error. */

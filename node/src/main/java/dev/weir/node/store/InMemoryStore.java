@@ -51,22 +51,22 @@ import java.util.stream.Collectors;
 public final class InMemoryStore implements Store {
 
   private final Object lock = new Object();
-  private final Map<ChannelId, MemoryChannel> channels = new TreeMap<>();
+  private final Map<ChannelId, InMemoryChannel> channels = new TreeMap<>();
   private final Map<ChannelId, String> names = new HashMap<>();
-  private final MemoryImports imports;
-  private final Doomstones doomstones;
+  private final InMemoryImports imports;
+  private final FutureTimestampCheck timestamps;
   private final Ticker ticker;
 
   /** An empty store that refuses writes dated further ahead than {@code clockDrift}. */
   public InMemoryStore(InstantSource wall, Ticker ticker, Duration clockDrift) {
-    this.doomstones = new Doomstones(wall, clockDrift);
-    this.imports = new MemoryImports(ticker);
+    this.timestamps = new FutureTimestampCheck(wall, clockDrift);
+    this.imports = new InMemoryImports(ticker);
     this.ticker = ticker;
   }
 
   @Override
   public CompletionStage<Page> history(History request, Call call) {
-    return answer(call, () -> Paging.page(request, channel(request.channel())));
+    return answer(call, () -> InMemoryPaging.page(request, channel(request.channel())));
   }
 
   @Override
@@ -79,8 +79,8 @@ public final class InMemoryStore implements Store {
     return answer(
         call,
         () -> {
-          doomstones.refuse(request.id());
-          Cells cells = Cells.appended(request.id(), request.author(), request.body());
+          timestamps.check(request.id());
+          RowCells cells = RowCells.appended(request.id(), request.author(), request.body());
           opened(request.channel()).append(request.id(), cells);
           return new Acknowledged();
         });
@@ -91,11 +91,11 @@ public final class InMemoryStore implements Store {
     return answer(
         call,
         () -> {
-          request.messages().forEach(message -> doomstones.refuse(message.id()));
-          MemoryChannel channel = opened(request.channel());
+          request.messages().forEach(message -> timestamps.check(message.id()));
+          InMemoryChannel channel = opened(request.channel());
           for (Message message : request.messages()) {
             channel.append(
-                message.id(), Cells.appended(message.id(), message.author(), message.body()));
+                message.id(), RowCells.appended(message.id(), message.author(), message.body()));
           }
           return new Acknowledged();
         });
@@ -106,8 +106,8 @@ public final class InMemoryStore implements Store {
     return answer(
         call,
         () -> {
-          doomstones.refuse(request.atMicros());
-          Cells cells = Cells.edited(request.body(), request.atMicros());
+          timestamps.check(request.atMicros());
+          RowCells cells = RowCells.edited(request.body(), request.atMicros());
           opened(request.channel()).write(request.id(), cells);
           return new Acknowledged();
         });
@@ -118,7 +118,7 @@ public final class InMemoryStore implements Store {
     return answer(
         call,
         () -> {
-          doomstones.refuse(request.atMicros());
+          timestamps.check(request.atMicros());
           opened(request.channel()).delete(request.id(), request.atMicros());
           return new Acknowledged();
         });
@@ -129,8 +129,8 @@ public final class InMemoryStore implements Store {
     return answer(
         call,
         () -> {
-          doomstones.refuse(request.atMicros());
-          MemoryChannel channel = opened(request.channel());
+          timestamps.check(request.atMicros());
+          InMemoryChannel channel = opened(request.channel());
           switch (request.selection()) {
             case DeleteBulk.Ids some ->
                 some.ids().forEach(id -> channel.delete(id, request.atMicros()));
@@ -146,7 +146,7 @@ public final class InMemoryStore implements Store {
         call,
         () -> {
           List<ChannelId> found = new ArrayList<>();
-          for (Map.Entry<ChannelId, MemoryChannel> entry : channels.entrySet()) {
+          for (Map.Entry<ChannelId, InMemoryChannel> entry : channels.entrySet()) {
             boolean passed =
                 request.after().map(after -> entry.getKey().compareTo(after) > 0).orElse(true);
             if (!passed || !entry.getValue().wasAppendedTo()) {
@@ -221,7 +221,7 @@ public final class InMemoryStore implements Store {
    */
   public void purgeTombstones() {
     synchronized (lock) {
-      channels.values().forEach(MemoryChannel::purgeTombstones);
+      channels.values().forEach(InMemoryChannel::purgeTombstones);
     }
   }
 
@@ -245,13 +245,13 @@ public final class InMemoryStore implements Store {
     return 1;
   }
 
-  private MemoryChannel channel(ChannelId id) {
-    MemoryChannel channel = channels.get(id);
-    return channel == null ? new MemoryChannel() : channel;
+  private InMemoryChannel channel(ChannelId id) {
+    InMemoryChannel channel = channels.get(id);
+    return channel == null ? new InMemoryChannel() : channel;
   }
 
-  private MemoryChannel opened(ChannelId id) {
-    return channels.computeIfAbsent(id, _ -> new MemoryChannel());
+  private InMemoryChannel opened(ChannelId id) {
+    return channels.computeIfAbsent(id, _ -> new InMemoryChannel());
   }
 
   private <A> CompletionStage<A> answer(Call call, Supplier<A> work) {

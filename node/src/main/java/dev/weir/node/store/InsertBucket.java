@@ -15,12 +15,12 @@ final class InsertBucket {
 
   private static final long MICROS_PER_MILLI = 1_000;
 
-  private final Database database;
+  private final CqlExecutor database;
   private final InstantSource wall;
   private final StoreEvents events;
   private final PreparedStatement statement;
 
-  InsertBucket(Database database, InstantSource wall, StoreEvents events) {
+  InsertBucket(CqlExecutor database, InstantSource wall, StoreEvents events) {
     this.database = database;
     this.wall = wall;
     this.events = events;
@@ -29,8 +29,8 @@ final class InsertBucket {
             "INSERT INTO channel_buckets (channel_id, bucket) VALUES (?, ?) USING TIMESTAMP ?");
   }
 
-  CompletionStage<AsyncResultSet> ask(ChannelId channel, Bucket bucket, Call call) {
-    events.happened(StoreEvent.INDEX_WRITE);
+  CompletionStage<AsyncResultSet> execute(ChannelId channel, Bucket bucket, Call call) {
+    events.record(StoreEvent.INDEX_WRITE);
     return database.write(
         statement
             .bind()

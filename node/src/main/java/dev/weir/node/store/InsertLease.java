@@ -7,10 +7,10 @@ import java.util.concurrent.CompletionStage;
 /** Takes a number that nobody ever had. */
 final class InsertLease {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  InsertLease(Database database) {
+  InsertLease(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare(
@@ -18,7 +18,7 @@ final class InsertLease {
                 + " VALUES (?, ?, ?, ?, ?) IF NOT EXISTS");
   }
 
-  CompletionStage<LeaseOutcome> ask(int region, int worker, LeaseRow wanted, Call call) {
+  CompletionStage<LeaseOutcome> execute(int region, int worker, LeaseRow wanted, Call call) {
     return database
         .writeIf(
             statement

@@ -12,7 +12,7 @@ final class InsertMessage {
   private final PreparedStatement statement;
   private final BodyCell cell;
 
-  InsertMessage(Database database) {
+  InsertMessage(CqlExecutor database) {
     statement =
         database.prepare(
             "INSERT INTO messages (channel_id, bucket, message_id, author_id, body)"

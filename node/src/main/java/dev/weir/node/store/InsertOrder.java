@@ -21,10 +21,10 @@ final class InsertOrder {
   static final String EVACUATE = "evacuate";
   static final String LOST = "lost";
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  InsertOrder(Database database) {
+  InsertOrder(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare(
@@ -33,29 +33,29 @@ final class InsertOrder {
                 + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?) USING TIMESTAMP ?");
   }
 
-  CompletionStage<?> ask(RegionOverride order, Call call) {
+  CompletionStage<?> execute(RegionOverride override, Call call) {
     RegionOverride.Evacuate none = new RegionOverride.Evacuate(List.of(1), Duration.ZERO);
     RegionOverride.Evacuate steps =
-        order.action() instanceof RegionOverride.Evacuate some ? some : none;
+        override.action() instanceof RegionOverride.Evacuate some ? some : none;
     return database.write(
         statement
             .bind()
             .setInt(0, DEPLOYMENT)
-            .setString(1, order.region().name())
-            .setInt(2, order.number())
-            .setString(3, kind(order.action()))
+            .setString(1, override.region().name())
+            .setInt(2, override.number())
+            .setString(3, kind(override.action()))
             .setList(4, steps.steps(), Integer.class)
             .setLong(5, steps.each().toMillis())
-            .setLong(6, order.revision())
-            .setLong(7, order.setAt().toEpochMilli())
-            .setLong(8, order.expiresAt().map(Instant::toEpochMilli).orElse(NEVER))
-            .setString(9, order.by())
-            .setLong(10, order.revision()),
+            .setLong(6, override.revision())
+            .setLong(7, override.setAt().toEpochMilli())
+            .setLong(8, override.expiresAt().map(Instant::toEpochMilli).orElse(NEVER))
+            .setString(9, override.by())
+            .setLong(10, override.revision()),
         call);
   }
 
-  private static String kind(RegionOverride.Action what) {
-    return switch (what) {
+  private static String kind(RegionOverride.Action action) {
+    return switch (action) {
       case RegionOverride.Serve _ -> SERVE;
       case RegionOverride.Evacuate _ -> EVACUATE;
       case RegionOverride.Lost _ -> LOST;

@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * The result of a lightweight transaction on a lease.
  *
- * @param standing the conflicting row; empty if the change was applied or no row exists
+ * @param current the conflicting row; empty if the change was applied or no row exists
  */
-public record LeaseOutcome(boolean applied, Optional<LeaseRow> standing) {
+public record LeaseOutcome(boolean applied, Optional<LeaseRow> current) {
 
   static LeaseOutcome of(AsyncResultSet result) {
     // The driver cannot report this once the row is consumed.

@@ -12,10 +12,10 @@ import java.util.concurrent.CompletionStage;
  */
 final class RenewLease {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  RenewLease(Database database) {
+  RenewLease(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare(
@@ -23,7 +23,7 @@ final class RenewLease {
                 + " IF holder = ? AND since <= ? AND until <= ?");
   }
 
-  CompletionStage<LeaseOutcome> ask(int region, int worker, LeaseRow wanted, Call call) {
+  CompletionStage<LeaseOutcome> execute(int region, int worker, LeaseRow wanted, Call call) {
     return database
         .writeIf(
             statement

@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 /** Reads which buckets of a channel hold something. */
 final class SelectBuckets {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final StoreEvents events;
   private final PreparedStatement newestFirst;
   private final PreparedStatement oldestFirst;
 
-  SelectBuckets(Database database, StoreEvents events) {
+  SelectBuckets(CqlExecutor database, StoreEvents events) {
     this.database = database;
     this.events = events;
     newestFirst =
@@ -27,10 +27,10 @@ final class SelectBuckets {
   }
 
   /** Some buckets, beginning with {@code from}, in the order in which a walk meets them. */
-  CompletionStage<List<Bucket>> ask(
-      ChannelId channel, Bucket from, Direction direction, int limit, Call call) {
-    Database.refuseIfGone(call);
-    events.happened(StoreEvent.INDEX_READ);
+  CompletionStage<List<Bucket>> execute(
+      ChannelId channel, Bucket from, ScanDirection direction, int limit, Call call) {
+    CqlExecutor.throwIfCancelled(call);
+    events.record(StoreEvent.INDEX_READ);
     PreparedStatement statement =
         switch (direction) {
           case DOWN -> newestFirst;

@@ -15,18 +15,18 @@ final class SelectChannels {
 
   private static final String QUERY = "SELECT DISTINCT channel_id FROM channel_buckets";
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement first;
   private final PreparedStatement further;
 
-  SelectChannels(Database database) {
+  SelectChannels(CqlExecutor database) {
     this.database = database;
     first = database.prepare(QUERY + " LIMIT ?");
     further = database.prepare(QUERY + " WHERE token(channel_id) > token(?) LIMIT ?");
   }
 
-  CompletionStage<ChannelPage> ask(Channels request, Call call) {
-    Database.refuseIfGone(call);
+  CompletionStage<ChannelPage> execute(Channels request, Call call) {
+    CqlExecutor.throwIfCancelled(call);
     int limit = request.limit() + 1;
     var statement =
         request

@@ -10,15 +10,15 @@ import java.util.concurrent.CompletionStage;
 /** Reads the clock of whichever database node answers. */
 final class SelectClock {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  SelectClock(Database database) {
+  SelectClock(CqlExecutor database) {
     this.database = database;
     statement = database.prepare("SELECT toTimestamp(now()) FROM system.local");
   }
 
-  CompletionStage<Instant> ask(Call call) {
+  CompletionStage<Instant> execute(Call call) {
     return database
         .read(statement.bind(), call)
         .thenApply(rows -> {

@@ -14,15 +14,15 @@ final class SelectLeases {
   /** The rows of all regions that there can be fit on one page. */
   private static final int PAGE = (MessageId.MAX_REGION + 1) * (MessageId.MAX_WORKER + 1);
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  SelectLeases(Database database) {
+  SelectLeases(CqlExecutor database) {
     this.database = database;
     statement = database.prepare("SELECT region, worker, holder, since, until FROM worker_leases");
   }
 
-  CompletionStage<Map<Integer, LeaseRow>> ask(int region, Call call) {
+  CompletionStage<Map<Integer, LeaseRow>> execute(int region, Call call) {
     return database
         .rows(statement.bind().setPageSize(PAGE), call)
         .thenApply(found -> {

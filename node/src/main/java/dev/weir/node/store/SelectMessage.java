@@ -12,11 +12,11 @@ import java.util.concurrent.CompletionStage;
 /** Reads one row. */
 final class SelectMessage {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final StoreEvents events;
   private final PreparedStatement statement;
 
-  SelectMessage(Database database, StoreEvents events) {
+  SelectMessage(CqlExecutor database, StoreEvents events) {
     this.database = database;
     this.events = events;
     statement =
@@ -27,9 +27,9 @@ final class SelectMessage {
                 + " WHERE channel_id = ? AND bucket = ? AND message_id = ?");
   }
 
-  CompletionStage<Optional<StoredRow>> ask(ChannelId channel, MessageId id, Call call) {
-    Database.refuseIfGone(call);
-    events.happened(StoreEvent.ROW_READ);
+  CompletionStage<Optional<StoredRow>> execute(ChannelId channel, MessageId id, Call call) {
+    CqlExecutor.throwIfCancelled(call);
+    events.record(StoreEvent.ROW_READ);
     return database
         .read(
             statement

@@ -20,10 +20,10 @@ final class SelectOrders {
 
   private static final Logger log = LoggerFactory.getLogger(SelectOrders.class);
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  SelectOrders(Database database) {
+  SelectOrders(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare(
@@ -32,15 +32,15 @@ final class SelectOrders {
                 + InsertOrder.DEPLOYMENT);
   }
 
-  CompletionStage<OverrideSet> ask(Call call) {
+  CompletionStage<OverrideSet> execute(Call call) {
     return database
         .rows(statement.bind(), call)
         .thenApply(found -> {
-          List<RegionOverride> orders = new ArrayList<>();
+          List<RegionOverride> overrides = new ArrayList<>();
           for (Row row : found) {
-            order(row).ifPresent(orders::add);
+            order(row).ifPresent(overrides::add);
           }
-          return OverrideSet.of(orders);
+          return OverrideSet.of(overrides);
         });
   }
 
@@ -48,11 +48,11 @@ final class SelectOrders {
   private static Optional<RegionOverride> order(Row row) {
     try {
       return what(row)
-          .map(what ->
+          .map(action ->
               new RegionOverride(
                   new Region(text(row, "region")),
                   row.getInt("number"),
-                  what,
+                  action,
                   row.getLong("revision"),
                   Instant.ofEpochMilli(row.getLong("set_at")),
                   row.getLong("expires_at") == InsertOrder.NEVER

@@ -13,17 +13,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class SelectProbe {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
   private final AtomicInteger probes = new AtomicInteger();
 
-  SelectProbe(Database database) {
+  SelectProbe(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare("SELECT worker FROM worker_leases WHERE region = 0 AND worker = ?");
   }
 
-  CompletionStage<Integer> ask(Call call) {
+  CompletionStage<Integer> execute(Call call) {
     int worker = Integer.remainderUnsigned(probes.getAndIncrement(), MessageId.MAX_WORKER + 1);
     return database.read(statement.bind(worker), call).thenApply(AsyncResultSet::remaining);
   }

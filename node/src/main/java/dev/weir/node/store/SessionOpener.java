@@ -10,7 +10,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.store.netty.Contacts;
+import dev.weir.node.store.netty.ContactPointResolver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
@@ -57,10 +57,10 @@ final class SessionOpener {
   private static final String METRIC_PREFIX = "weir.database";
 
   private final StoreConnection connection;
-  private final Contacts contacts;
+  private final ContactPointResolver contacts;
   private final MeterRegistry registry;
 
-  SessionOpener(StoreConnection connection, Contacts contacts, MeterRegistry registry) {
+  SessionOpener(StoreConnection connection, ContactPointResolver contacts, MeterRegistry registry) {
     this.connection = connection;
     this.contacts = contacts;
     this.registry = registry;
@@ -75,7 +75,7 @@ final class SessionOpener {
     try {
       return openOrCreate(sockets);
     } catch (DriverException e) {
-      throw new OpeningFailure(connection).of(e);
+      throw new ConnectErrors(connection).of(e);
     }
   }
 

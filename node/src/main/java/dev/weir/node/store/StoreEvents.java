@@ -9,5 +9,5 @@ public interface StoreEvents {
 
   StoreEvents NONE = event -> {};
 
-  void happened(StoreEvent event);
+  void record(StoreEvent event);
 }

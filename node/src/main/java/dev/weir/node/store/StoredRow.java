@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * A row of the messages table: a message or an orphan edit. An orphan edit is a body without an
  * author, left by editing a deleted message.
  *
- * @param loneEditMicros the edit time, if the row is an orphan edit
+ * @param orphanEditMicros the edit time, if the row is an orphan edit
  */
-record StoredRow(MessageId id, Optional<Message> message, OptionalLong loneEditMicros) {
+record StoredRow(MessageId id, Optional<Message> message, OptionalLong orphanEditMicros) {
 
   /** The columns that {@link #of} expects, in order. */
   static final String COLUMNS = "message_id, author_id, body";

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletionStage;
 /** Takes a number that somebody had, if nothing has changed since that lease was read. */
 final class TakeLease {
 
-  private final Database database;
+  private final CqlExecutor database;
   private final PreparedStatement statement;
 
-  TakeLease(Database database) {
+  TakeLease(CqlExecutor database) {
     this.database = database;
     statement =
         database.prepare(
@@ -24,7 +24,7 @@ final class TakeLease {
    *
    * @param last the lease that was read, over before {@code wanted} begins
    */
-  CompletionStage<LeaseOutcome> ask(
+  CompletionStage<LeaseOutcome> execute(
       int region, int worker, LeaseRow last, LeaseRow wanted, Call call) {
     return database
         .writeIf(

@@ -10,7 +10,7 @@ final class UpdateBody {
   private final PreparedStatement statement;
   private final BodyCell cell;
 
-  UpdateBody(Database database) {
+  UpdateBody(CqlExecutor database) {
     statement =
         database.prepare(
             "UPDATE messages USING TIMESTAMP ? SET body = ?"

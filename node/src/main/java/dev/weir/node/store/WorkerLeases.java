@@ -69,7 +69,7 @@ public final class WorkerLeases {
    * The table is read as a hint when this many tries remain. Most numbers are free, so this is
    * rare.
    */
-  private static final int TRIES_TOLD = 8;
+  private static final int TRIES_AFTER_HINT = 8;
 
   /** A release is tried against the cached row, then against the row that the database returned. */
   private static final int TRIES_TO_END = 2;
@@ -85,15 +85,15 @@ public final class WorkerLeases {
   private static final Duration HINT_AGE = Duration.ofSeconds(1);
 
   /** Independent of any request's deadline, because requests share the read. */
-  private static final Duration HINT_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration HINT_TIMEOUT = Duration.ofSeconds(1);
 
   private final int region;
   private final Duration life;
   private final InstantSource wall;
   private final Ticker ticker;
   private final LeaseTable table;
-  private final KnownLeases known = new KnownLeases();
-  private final Turns turns = new Turns(AT_ONCE, WAITING);
+  private final LeaseCache known = new LeaseCache();
+  private final BoundedTaskQueue transactions = new BoundedTaskQueue(AT_ONCE, WAITING);
 
   /** Guards the fields below. */
   private final Object hintLock = new Object();
@@ -136,13 +136,13 @@ public final class WorkerLeases {
    *     write
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
-    return lease(new Asker(holder, ALL - FOR_NODES, Call.by(deadline)), kept);
+    return lease(new Requester(holder, ALL - FOR_NODES, Call.by(deadline)), kept);
   }
 
   /** Leases a number to a node, which may also get a reserved one. */
   public CompletionStage<WorkerGrant> leaseForNode(
       UUID holder, OptionalInt kept, Deadline deadline) {
-    return lease(new Asker(holder, ALL, Call.by(deadline)), kept);
+    return lease(new Requester(holder, ALL, Call.by(deadline)), kept);
   }
 
   /**
@@ -167,10 +167,10 @@ public final class WorkerLeases {
       return CompletableFuture.completedStage(null);
     }
     LeaseRow end = last.endedAt(rest.fromMicros());
-    return turns
-        .take(() -> table.take(worker, last, end, call))
+    return transactions
+        .submit(() -> table.take(worker, last, end, call))
         .thenCompose(outcome -> {
-          LeaseRow row = outcome.applied() ? end : outcome.standing().orElse(end);
+          LeaseRow row = outcome.applied() ? end : outcome.current().orElse(end);
           known.saw(worker, row);
           return row.holder().equals(holder) && !row.equals(end)
               ? end(holder, rest, call, tries - 1)
@@ -183,35 +183,36 @@ public final class WorkerLeases {
    *
    * @param bound the exclusive upper bound of its number
    */
-  private record Asker(UUID holder, int bound, Call call) {}
+  private record Requester(UUID holder, int bound, Call call) {}
 
-  private CompletionStage<WorkerGrant> lease(Asker asker, OptionalInt kept) {
-    OptionalInt own = kept.isPresent() ? kept : known.of(asker.holder(), nowMicros());
-    return own.isPresent() ? renewed(asker, own.getAsInt()) : fresh(asker, TRIES);
+  private CompletionStage<WorkerGrant> lease(Requester requester, OptionalInt kept) {
+    OptionalInt own = kept.isPresent() ? kept : known.of(requester.holder(), nowMicros());
+    return own.isPresent() ? renewed(requester, own.getAsInt()) : fresh(requester, TRIES);
   }
 
-  private CompletionStage<WorkerGrant> renewed(Asker asker, int worker) {
+  private CompletionStage<WorkerGrant> renewed(Requester requester, int worker) {
     if (worker < 0 || worker >= MessageId.IMPORT_WORKER) {
       return CompletableFuture.failedStage(
           WeirException.invalid("worker %d is nobody's to keep".formatted(worker)));
     }
-    return turns
-        .take(() -> {
-          LeaseRow wanted = wanted(asker.holder());
+    return transactions
+        .submit(() -> {
+          LeaseRow wanted = wanted(requester.holder());
           return table
-              .renew(worker, wanted, asker.call())
+              .renew(worker, wanted, requester.call())
               .thenApply(outcome -> granted(worker, wanted, outcome));
         })
         .whenComplete((grant, failure) -> noteUnreachable(worker, failure))
-        .handle((grant, failure) -> next(asker, TRIES + 1, grant, failure))
+        .handle((grant, failure) -> next(requester, TRIES + 1, grant, failure))
         .thenCompose(Function.identity());
   }
 
-  private CompletionStage<WorkerGrant> fresh(Asker asker, int tries) {
-    CompletionStage<Void> told =
-        tries == TRIES_TOLD ? hint() : CompletableFuture.completedStage(null);
-    return told.thenCompose(read -> turns.take(() -> tried(asker)))
-        .handle((grant, failure) -> next(asker, tries, grant, failure))
+  private CompletionStage<WorkerGrant> fresh(Requester requester, int tries) {
+    CompletionStage<Void> hinted =
+        tries == TRIES_AFTER_HINT ? hint() : CompletableFuture.completedStage(null);
+    return hinted
+        .thenCompose(read -> transactions.submit(() -> tried(requester)))
+        .handle((grant, failure) -> next(requester, tries, grant, failure))
         .thenCompose(Function.identity());
   }
 
@@ -221,13 +222,16 @@ public final class WorkerLeases {
    * @param tries the remaining tries, including the one that just ended
    */
   private CompletionStage<WorkerGrant> next(
-      Asker asker, int tries, @Nullable Optional<WorkerLease> grant, @Nullable Throwable failure) {
+      Requester requester,
+      int tries,
+      @Nullable Optional<WorkerLease> grant,
+      @Nullable Throwable failure) {
     if (grant != null && grant.isPresent()) {
       return timely(grant.get());
     }
     if (failure == null) {
       return tries > 1
-          ? fresh(asker, tries - 1)
+          ? fresh(requester, tries - 1)
           : CompletableFuture.failedStage(
               new WeirException(
                   ErrorCode.OVERLOADED,
@@ -237,11 +241,11 @@ public final class WorkerLeases {
     ErrorCode code = WeirException.of(failure).code();
     if (code == ErrorCode.UNAVAILABLE && tries > 1) {
       // Nothing was changed, and another number may have other replicas.
-      return fresh(asker, tries - 1);
+      return fresh(requester, tries - 1);
     }
-    if (code == ErrorCode.WORKERS_EXHAUSTED && tries > TRIES_TOLD) {
+    if (code == ErrorCode.WORKERS_EXHAUSTED && tries > TRIES_AFTER_HINT) {
       // The cache may be stale.
-      return fresh(asker, TRIES_TOLD);
+      return fresh(requester, TRIES_AFTER_HINT);
     }
     // After OUTCOME_UNKNOWN the holder may own the number, and gets it on retry.
     return CompletableFuture.failedStage(failure);
@@ -253,22 +257,22 @@ public final class WorkerLeases {
     }
   }
 
-  private CompletionStage<Optional<WorkerLease>> tried(Asker asker) {
-    LeaseRow wanted = wanted(asker.holder());
-    Optional<KnownLeases.Free> free =
-        known.tryFor(asker.holder(), wanted.sinceMicros(), asker.bound());
+  private CompletionStage<Optional<WorkerLease>> tried(Requester requester) {
+    LeaseRow wanted = wanted(requester.holder());
+    Optional<LeaseCache.Free> free =
+        known.tryFor(requester.holder(), wanted.sinceMicros(), requester.bound());
     if (free.isEmpty()) {
       return CompletableFuture.failedStage(
           new WeirException(
               ErrorCode.WORKERS_EXHAUSTED,
               "all %d numbers of region %d that it may have are leased"
-                  .formatted(asker.bound(), region)));
+                  .formatted(requester.bound(), region)));
     }
     int worker = free.get().worker();
     return free.get()
         .last()
-        .map(last -> table.take(worker, last, wanted, asker.call()))
-        .orElseGet(() -> table.insert(worker, wanted, asker.call()))
+        .map(last -> table.take(worker, last, wanted, requester.call()))
+        .orElseGet(() -> table.insert(worker, wanted, requester.call()))
         .thenApply(outcome -> granted(worker, wanted, outcome))
         .whenComplete((grant, failure) -> {
           noteUnreachable(worker, failure);
@@ -286,11 +290,11 @@ public final class WorkerLeases {
       known.saw(worker, wanted);
       return Optional.of(wanted.lease(region, worker));
     }
-    if (outcome.standing().isEmpty()) {
+    if (outcome.current().isEmpty()) {
       known.sawNone(worker);
       return Optional.empty();
     }
-    LeaseRow row = outcome.standing().get();
+    LeaseRow row = outcome.current().get();
     known.saw(worker, row);
     return row.holder().equals(wanted.holder()) && !row.isOver(wanted.sinceMicros())
         ? Optional.of(row.lease(region, worker))
@@ -325,17 +329,17 @@ public final class WorkerLeases {
     }
     var _ =
         table
-            .read(Call.by(Deadline.in(HINT_PATIENCE, ticker)).at(ReadLevel.EVENTUAL))
+            .read(Call.by(Deadline.in(HINT_TIMEOUT, ticker)).at(ReadLevel.EVENTUAL))
             .whenComplete((rows, error) -> {
               if (error == null) {
-                learn(rows);
+                update(rows);
               }
               read.complete(null);
             });
     return read;
   }
 
-  private void learn(Map<Integer, LeaseRow> rows) {
+  private void update(Map<Integer, LeaseRow> rows) {
     rows.forEach(known::saw);
   }
 

@@ -11,7 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
 import dev.weir.node.text.Hostile;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -40,7 +40,7 @@ class AdminServerTest {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final FakeOperations operations = new FakeOperations("eu-1");
-  private final AdminServer server = operations.served(Protection.NONE, registry);
+  private final AdminServer server = operations.served(ServerSecurity.NONE, registry);
   private final HttpClient http = HttpClient.newHttpClient();
 
   @AfterEach

@@ -1,7 +1,7 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.InstantSource;
@@ -59,11 +59,11 @@ public final class FakeOperations implements Operations {
   }
 
   /** Serves these operations on a free loopback port. */
-  public AdminServer served(Protection protection, PrometheusMeterRegistry registry) {
+  public AdminServer served(ServerSecurity protection, PrometheusMeterRegistry registry) {
     AdminServer server =
         AdminServer.start(
             new NodeAddress("127.0.0.1", 0), protection.tls(), registry, InstantSource.system());
-    server.serve(this, protection.guard());
+    server.serve(this, protection.authenticator());
     return server;
   }
 

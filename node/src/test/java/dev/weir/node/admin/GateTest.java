@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.Authority;
 import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.Guard;
-import dev.weir.node.auth.Protection;
-import dev.weir.node.auth.Rights;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
+import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.auth.TokenIssuer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -37,17 +37,17 @@ import org.junit.jupiter.api.io.TempDir;
 class GateTest {
 
   @TempDir private Path directory;
-  private Authority authority;
+  private TestCertificateAuthority authority;
   private PrivateKey issuer;
   private Tls tls;
   private AdminServer server;
 
   @BeforeEach
   void open() {
-    authority = new Authority(directory, "ca");
+    authority = new TestCertificateAuthority(directory, "ca");
     Path keys = directory.resolve("issuers.pem");
-    issuer = Authority.issuer(keys, "Ed25519");
-    Authority.Leaf own = authority.issue("node", true);
+    issuer = TestCertificateAuthority.issuer(keys, "Ed25519");
+    TestCertificateAuthority.Leaf own = authority.issue("node", true);
     tls = Tls.trusting(authority.certificate()).withCertificate(own.certificate(), own.key());
     tls.refresh();
     AccessConfig access =
@@ -56,7 +56,8 @@ class GateTest {
     server =
         new FakeOperations("eu-1")
             .served(
-                new Protection(Optional.of(tls), Guard.of(access, InstantSource.system())),
+                new ServerSecurity(
+                    Optional.of(tls), ClientAuthenticator.of(access, InstantSource.system())),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
   }
 
@@ -82,7 +83,7 @@ class GateTest {
 
   private String token(Role role) {
     long now = Instant.now().getEpochSecond();
-    Rights rights = new Rights(EnumSet.of(role), ChannelScope.ALL);
+    Permissions rights = new Permissions(EnumSet.of(role), ChannelScope.ALL);
     return new TokenIssuer(issuer).issue("1", "anna", "weir", rights, now, now + 60);
   }
 
@@ -108,14 +109,14 @@ class GateTest {
 
   @Test
   void certificate_isAsGoodAsAnAdmin() throws Exception {
-    Authority.Leaf own = authority.issue("anna", true);
+    TestCertificateAuthority.Leaf own = authority.issue("anna", true);
     Tls anna = Tls.trusting(authority.certificate()).withCertificate(own.certificate(), own.key());
     assertThat(ask(anna, "POST", "/drain", Optional.empty())).isEqualTo(200);
   }
 
   @Test
   void newCertificate_isShown_withoutARestart() throws Exception {
-    Authority next = new Authority(directory, "next");
+    TestCertificateAuthority next = new TestCertificateAuthority(directory, "next");
     Files.copy(next.certificate(), directory.resolve("only-next.pem"));
     Tls later = Tls.trusting(directory.resolve("only-next.pem"));
     assertThatThrownBy(() -> ask(later, "GET", "/livez", Optional.empty()))

@@ -37,26 +37,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AccessTokenTest {
 
   private static final long NOW = Instant.parse("2026-01-01T00:00:00Z").getEpochSecond();
-  private static final Rights READER =
-      new Rights(EnumSet.of(Role.READ), ChannelScope.parse("42,1000..1999"));
+  private static final Permissions READER =
+      new Permissions(EnumSet.of(Role.READ), ChannelScope.parse("42,1000..1999"));
 
   @TempDir private Path directory;
   private final AtomicLong seconds = new AtomicLong(NOW);
   private Path keys;
   private Path revoked;
   private PrivateKey key;
-  private Guard guard;
+  private ClientAuthenticator authenticator;
 
   @BeforeEach
   void open() throws IOException {
     keys = directory.resolve("issuers.pem");
     revoked = Files.createFile(directory.resolve("revoked"));
-    key = Authority.issuer(keys, "Ed25519");
-    guard = guard();
+    key = TestCertificateAuthority.issuer(keys, "Ed25519");
+    authenticator = authenticator();
   }
 
-  private Guard guard() {
-    return Guard.of(
+  private ClientAuthenticator authenticator() {
+    return ClientAuthenticator.of(
         new AccessConfig(
             Optional.of(keys),
             Optional.of(revoked),
@@ -74,8 +74,8 @@ class AccessTokenTest {
     return issue(key, "weir", NOW, NOW + 60);
   }
 
-  private Pass admit(String token) {
-    return guard.admit(payload(token), Optional.empty());
+  private AuthenticatedClient admit(String token) {
+    return authenticator.authenticate(payload(token), Optional.empty());
   }
 
   private static Payload payload(String token) {
@@ -92,11 +92,11 @@ class AccessTokenTest {
   @ParameterizedTest
   @ValueSource(strings = {"Ed25519", "EC"})
   void good_letsIn_withItsRights(String algorithm) {
-    key = Authority.issuer(keys, algorithm);
-    guard.refresh();
-    Pass pass = admit(good());
-    assertThat(pass.subject()).isEqualTo("shop");
-    assertThat(pass.rights()).isEqualTo(READER);
+    key = TestCertificateAuthority.issuer(keys, algorithm);
+    authenticator.refresh();
+    AuthenticatedClient principal = admit(good());
+    assertThat(principal.subject()).isEqualTo("shop");
+    assertThat(principal.permissions()).isEqualTo(READER);
   }
 
   @Test
@@ -110,7 +110,8 @@ class AccessTokenTest {
 
   @Test
   void others_areRefused() {
-    PrivateKey stranger = Authority.issuer(directory.resolve("stranger.pem"), "Ed25519");
+    PrivateKey stranger =
+        TestCertificateAuthority.issuer(directory.resolve("stranger.pem"), "Ed25519");
     assertRefused(issue(stranger, "weir", NOW, NOW + 60), "signed by no issuer");
     assertRefused(issue(key, "billing", NOW, NOW + 60), "not issued for 'weir'");
     assertRefused("", "show an access token");
@@ -144,14 +145,14 @@ class AccessTokenTest {
   @Test
   void revoked_endsThoseWhoAreIn() throws IOException {
     Payload token = payload(good());
-    Pass pass = guard.admit(token, Optional.empty());
-    assertThat(guard.check(pass, token, Optional.empty())).isSameAs(pass);
+    AuthenticatedClient principal = authenticator.authenticate(token, Optional.empty());
+    assertThat(authenticator.revalidate(principal, token, Optional.empty())).isSameAs(principal);
     Files.writeString(revoked, "# stolen\nid-1\n", StandardOpenOption.APPEND);
-    guard.refresh();
-    assertThatThrownBy(() -> guard.check(pass, token, Optional.empty()))
+    authenticator.refresh();
+    assertThatThrownBy(() -> authenticator.revalidate(principal, token, Optional.empty()))
         .hasMessageContaining("revoked");
     Files.writeString(revoked, "shop\n");
-    guard.refresh();
+    authenticator.refresh();
     assertRefused(good(), "revoked");
   }
 
@@ -160,42 +161,43 @@ class AccessTokenTest {
     String whole = Files.readString(keys);
     Files.writeString(keys, whole.substring(0, whole.length() / 2));
     Files.writeString(revoked, "id-1\n");
-    assertThatThrownBy(guard::refresh).hasMessageContaining(keys.toString());
+    assertThatThrownBy(authenticator::refresh).hasMessageContaining(keys.toString());
     assertRefused(good(), "revoked");
   }
 
   @Test
   void keys_areReplaced_oneBesideTheOther() throws IOException {
     Payload old = payload(good());
-    Pass pass = guard.admit(old, Optional.empty());
+    AuthenticatedClient principal = authenticator.authenticate(old, Optional.empty());
     String before = Files.readString(keys);
-    PrivateKey next = Authority.issuer(keys, "EC");
+    PrivateKey next = TestCertificateAuthority.issuer(keys, "EC");
     Files.writeString(keys, before, StandardOpenOption.APPEND);
-    guard.refresh();
-    Pass renewed = guard.check(pass, old, Optional.empty());
-    assertThat(renewed.rights()).isEqualTo(pass.rights());
+    authenticator.refresh();
+    AuthenticatedClient renewed = authenticator.revalidate(principal, old, Optional.empty());
+    assertThat(renewed.permissions()).isEqualTo(principal.permissions());
     admit(issue(next, "weir", NOW, NOW + 60));
-    Authority.issuer(keys, "EC");
-    guard.refresh();
-    assertThatThrownBy(() -> guard.check(renewed, old, Optional.empty()))
+    TestCertificateAuthority.issuer(keys, "EC");
+    authenticator.refresh();
+    assertThatThrownBy(() -> authenticator.revalidate(renewed, old, Optional.empty()))
         .hasMessageContaining("signed by no issuer");
   }
 
   @Test
   void badFile_leavesWhatWasThere() throws IOException {
     Files.writeString(keys, "half a fi");
-    assertThatThrownBy(guard::refresh).hasMessageContaining("holds no -----BEGIN PUBLIC KEY-----");
+    assertThatThrownBy(authenticator::refresh)
+        .hasMessageContaining("holds no -----BEGIN PUBLIC KEY-----");
     admit(good());
   }
 
   @Test
   void pass_endsWithTheToken() {
     Payload token = payload(good());
-    Pass pass = guard.admit(token, Optional.empty());
+    AuthenticatedClient principal = authenticator.authenticate(token, Optional.empty());
     seconds.addAndGet(70);
-    guard.check(pass, token, Optional.empty());
+    authenticator.revalidate(principal, token, Optional.empty());
     seconds.incrementAndGet();
-    assertThatThrownBy(() -> guard.check(pass, token, Optional.empty()))
+    assertThatThrownBy(() -> authenticator.revalidate(principal, token, Optional.empty()))
         .hasMessageContaining("expired");
   }
 
@@ -213,10 +215,10 @@ class AccessTokenTest {
         .contains("channel 2000");
     NameChannels naming = new NameChannels(Map.of(own, "a", other, "b"));
     assertThat(READER.missingFor(naming)).contains("the role write");
-    assertThat(new Rights(Set.of(Role.WRITE), READER.channels()).missingFor(naming))
+    assertThat(new Permissions(Set.of(Role.WRITE), READER.channels()).missingFor(naming))
         .contains("channel 2000");
     assertThat(READER.missingFor(Role.WRITE)).contains("the role write");
-    Rights nobody = new Rights(Set.of(), ChannelScope.ALL);
+    Permissions nobody = new Permissions(Set.of(), ChannelScope.ALL);
     assertThat(nobody.missingFor(new Get(new ChannelId(42), id))).contains("the role read");
   }
 

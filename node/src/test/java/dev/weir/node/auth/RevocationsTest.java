@@ -35,7 +35,7 @@ final class RevocationsTest {
     Revocations read = Revocations.of(List.of(line));
     assertThat(read.contains(revoked)).as("%s", read).isTrue();
     assertThat(read.count()).isEqualTo(1);
-    assertThat(read.doubtful()).isEmpty();
+    assertThat(read.unrecognized()).isEmpty();
   }
 
   @Test
@@ -47,7 +47,7 @@ final class RevocationsTest {
   @Test
   void whatCannotBeMeant_isDoubtful() {
     Revocations read = Revocations.of(List.of("token=4711", "4712"));
-    assertThat(read.doubtful()).containsExactly("token=4711");
+    assertThat(read.unrecognized()).containsExactly("token=4711");
     assertThat(read.contains("4712")).isTrue();
   }
 }

@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.auth.Authority;
+import dev.weir.node.auth.TestCertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,8 +60,8 @@ final class ConfigCheckTest {
   }
 
   private String config(String section, int hoursLeft, String mode) throws IOException {
-    Authority.Leaf leaf =
-        new Authority(directory, "ca")
+    TestCertificateAuthority.Leaf leaf =
+        new TestCertificateAuthority(directory, "ca")
             .issue("node", CommandFixture.NOW.plus(Duration.ofHours(hoursLeft)));
     Files.setPosixFilePermissions(leaf.key(), PosixFilePermissions.fromString(mode));
     return write(

@@ -5,7 +5,7 @@ import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.FakeOperations;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.RangesView;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class FakeRegion implements AutoCloseable {
     for (String name : names) {
       FakeOperations node = new FakeOperations(name);
       AdminServer server =
-          node.served(Protection.NONE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+          node.served(ServerSecurity.NONE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
       nodes.put(name, node);
       servers.put(name, server);
       members.add(

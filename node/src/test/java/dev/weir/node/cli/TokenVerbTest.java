@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.Payload;
 import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.Authority;
+import dev.weir.node.auth.AuthenticatedClient;
 import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.Guard;
-import dev.weir.node.auth.Pass;
-import dev.weir.node.auth.Rights;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
+import dev.weir.node.auth.TestCertificateAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,35 +31,35 @@ class TokenVerbTest {
   private final CommandFixture weir = new CommandFixture();
   @TempDir private Path directory;
   private Path key;
-  private Guard guard;
+  private ClientAuthenticator guard;
 
   @BeforeEach
   void makeIssuer() throws IOException {
     Path keys = directory.resolve("issuers.pem");
-    PrivateKey secret = Authority.issuer(keys, "Ed25519");
+    PrivateKey secret = TestCertificateAuthority.issuer(keys, "Ed25519");
     key = directory.resolve("issuer.key");
     String encoded = Base64.getMimeEncoder().encodeToString(secret.getEncoded());
     Files.writeString(
         key, "-----BEGIN PRIVATE KEY-----\n" + encoded + "\n-----END PRIVATE KEY-----\n");
     guard =
-        Guard.of(
+        ClientAuthenticator.of(
             new AccessConfig(
                 Optional.of(keys), Optional.empty(), "weir", Duration.ZERO, Duration.ofDays(1)),
             InstantSource.fixed(CommandFixture.NOW));
   }
 
-  private Pass admit(String token) {
-    return guard.admit(
+  private AuthenticatedClient admit(String token) {
+    return guard.authenticate(
         Payload.of(token.strip().getBytes(StandardCharsets.US_ASCII)), Optional.empty());
   }
 
   @Test
   void token_isTheOnlyOutput_andLetsIn() {
     assertThat(weir.run("token", "issue", "--key", key.toString(), "--subject", "api")).isZero();
-    Pass pass = admit(weir.out());
+    AuthenticatedClient pass = admit(weir.out());
     assertThat(pass.subject()).isEqualTo("api");
-    assertThat(pass.rights())
-        .isEqualTo(new Rights(Set.of(Role.READ, Role.WRITE), ChannelScope.ALL));
+    assertThat(pass.permissions())
+        .isEqualTo(new Permissions(Set.of(Role.READ, Role.WRITE), ChannelScope.ALL));
     assertThat(pass.untilMillis()).isEqualTo(CommandFixture.NOW.plusSeconds(3_600).toEpochMilli());
     assertThat(weir.err()).contains("counts until 2020-06-01T13:00:00Z");
   }
@@ -85,9 +85,9 @@ class TokenVerbTest {
     assertThat(status).isZero();
     assertThat(weir.json().path("channels").stringValue()).isEqualTo("42,1000..1999");
     assertThat(weir.json().path("until").stringValue()).isEqualTo("2020-06-01T12:05:00Z");
-    assertThat(admit(weir.json().path("token").stringValue()).rights())
+    assertThat(admit(weir.json().path("token").stringValue()).permissions())
         .isEqualTo(
-            new Rights(Set.of(Role.READ, Role.OBSERVE), ChannelScope.parse("42,1000..1999")));
+            new Permissions(Set.of(Role.READ, Role.OBSERVE), ChannelScope.parse("42,1000..1999")));
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.FakeOperations;
-import dev.weir.node.auth.Protection;
+import dev.weir.node.auth.ServerSecurity;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.File;
@@ -22,7 +22,8 @@ final class WeirProcessTest {
   void orderInAPersianLocale_arrives_andAResultOnAFullDiskIsAnError() throws Exception {
     FakeOperations operations = new FakeOperations("eu-1");
     try (AdminServer node =
-        operations.served(Protection.NONE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))) {
+        operations.served(
+            ServerSecurity.NONE, new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))) {
       List<String> command =
           new ArrayList<>(
               List.of(

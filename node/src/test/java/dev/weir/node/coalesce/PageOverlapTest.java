@@ -13,9 +13,9 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
-import dev.weir.node.sharedanswers.Part;
-import dev.weir.node.sharedanswers.Shared;
-import dev.weir.node.sharedanswers.Whole;
+import dev.weir.node.sharedanswers.EncodeOnce;
+import dev.weir.node.sharedanswers.PagePart;
+import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.node.store.InMemoryStore;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,7 +44,7 @@ class PageOverlapTest {
     assertThat(fixture.queries).hasSize(2);
     fixture.complete(fixture.queries.getFirst(), CoalescerFixture.page(9, 1));
     assertThat(CoalescerFixture.numbers(few.join().answer())).containsExactly(9L, 8L);
-    assertThat(few.join()).isInstanceOf(Shared.class);
+    assertThat(few.join()).isInstanceOf(SharedAnswer.class);
   }
 
   @Test
@@ -84,11 +84,11 @@ class PageOverlapTest {
       History wanted = random(random);
       Page page = read(asked);
       if (PageOverlap.mayHold(asked, wanted)) {
-        Optional<Part> part = PageOverlap.part(asked, page, wanted);
+        Optional<PagePart> part = PageOverlap.part(asked, page, wanted);
         if (part.isPresent()) {
           held++;
           Page own = read(wanted);
-          Page given = new Shared<Page>(new Whole(page), part, Receipt.NONE).answer();
+          Page given = new SharedAnswer<Page>(new EncodeOnce(page), part, Receipt.NONE).answer();
           assertSame(given, own, asked, wanted);
         }
       }

@@ -20,7 +20,7 @@ class AwayAdviceTest {
   @Test
   void answers_carryTheShare_whileThereIsOne() throws Exception {
     AtomicInteger away = new AtomicInteger();
-    Services services =
+    ServerServices services =
         FakeServices.of(new FakeMessages(), seenMicros -> MessageId.MIN).withAway(away::get);
     try (WeirServer server = server(services);
         RawClient client = RawClient.welcomed(server.start())) {
@@ -42,11 +42,11 @@ class AwayAdviceTest {
     }
   }
 
-  private static WeirServer server(Services services) {
+  private static WeirServer server(ServerServices services) {
     return new WeirServer(
-        new Door(
+        new ConnectionAcceptor(
             ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
-            new Identity(new NodeId("eu-1"), new Region("eu")),
+            new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
             services,
             new HybridClock(InstantSource.system()),
             System::nanoTime));

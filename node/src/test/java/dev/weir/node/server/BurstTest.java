@@ -102,9 +102,9 @@ class BurstTest {
 
   private WeirServer server() {
     return new WeirServer(
-        new Door(
+        new ConnectionAcceptor(
             new ServerConfig(new NodeAddress("127.0.0.1", 0), 10, 65_536, LONG, LONG, LONG, LONG),
-            new Identity(new NodeId("eu-1"), new Region("eu")),
+            new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
             FakeServices.of(database, seenMicros -> MessageId.MIN),
             new HybridClock(InstantSource.system()),
             System::nanoTime));

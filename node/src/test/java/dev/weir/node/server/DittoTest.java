@@ -15,8 +15,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Slice;
-import dev.weir.node.sharedanswers.Shared;
-import dev.weir.node.sharedanswers.Whole;
+import dev.weir.node.sharedanswers.EncodeOnce;
+import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
@@ -46,14 +46,14 @@ class DittoTest {
   private final FakeMessages messages = new FakeMessages();
   private final WeirServer server =
       new WeirServer(
-          new Door(
+          new ConnectionAcceptor(
               ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
-              new Identity(SELF, EU),
+              new NodeIdentity(SELF, EU),
               FakeServices.of(messages, seenMicros -> MessageId.MIN),
               new HybridClock(InstantSource.system()),
               System::nanoTime));
-  private final Whole whole = new Whole(page(1));
-  private final Whole other = new Whole(page(2));
+  private final EncodeOnce whole = new EncodeOnce(page(1));
+  private final EncodeOnce other = new EncodeOnce(page(2));
   private NodeAddress address;
   private RawClient client;
 
@@ -74,8 +74,8 @@ class DittoTest {
   @Test
   void thoseWhoGetTheSameInARow_areToldOnce() throws Exception {
     List<FakeMessages.Asked> asked = ask(6);
-    Shared<Answer> one = share(whole);
-    Shared<Answer> two = share(other);
+    SharedAnswer<Answer> one = share(whole);
+    SharedAnswer<Answer> two = share(other);
     together(asked, List.of(one, one, one, two, one, one));
 
     assertThat(receive()).isEqualTo("1 page 1");
@@ -88,7 +88,7 @@ class DittoTest {
   @Test
   void clientThatDidNotNameDitto_getsEveryAnswerWhole() throws Exception {
     try (RawClient older = RawClient.welcomed(address)) {
-      Shared<Answer> one = share(whole);
+      SharedAnswer<Answer> one = share(whole);
       together(ask(older, 3), List.of(one, one, one));
 
       assertThat(receive(older)).isEqualTo("1 page 1");
@@ -99,7 +99,7 @@ class DittoTest {
 
   @Test
   void whatWasSaidBefore_isSaidAgain_whenAnythingCameBetween() throws Exception {
-    Shared<Answer> one = share(whole);
+    SharedAnswer<Answer> one = share(whole);
     for (int round = 0; round < 2; round++) {
       ask(1).get(0).tell(one);
       assertThat(receive()).isEqualTo("1 page 1");
@@ -110,16 +110,16 @@ class DittoTest {
 
   @Test
   void newTable_comesBeforeAnswersThatWereMadeAfterIt() throws Exception {
-    server.door().serveBy(table(1));
+    server.acceptor().serveBy(table(1));
     client.send(9, new Query.FollowTable(Optional.empty()));
     assertThat(client.receive().reply()).isEqualTo(new Reply.Table(table(1)));
     List<FakeMessages.Asked> asked = ask(4);
-    Shared<Answer> one = share(whole);
+    SharedAnswer<Answer> one = share(whole);
     CompletableFuture.runAsync(
             () -> {
               asked.get(0).serve(one);
               asked.get(1).serve(one);
-              CompletableFuture.runAsync(() -> server.door().serveBy(table(2))).join();
+              CompletableFuture.runAsync(() -> server.acceptor().serveBy(table(2))).join();
               asked.get(2).serve(one);
               asked.get(3).serve(one);
             },
@@ -136,7 +136,7 @@ class DittoTest {
   @Test
   void moreThanOneDittoHolds_getThePageAgain() throws Exception {
     int readers = Reply.Ditto.MAX_IDS + 3;
-    Shared<Answer> one = share(whole);
+    SharedAnswer<Answer> one = share(whole);
     together(ask(readers), LongStream.range(0, readers).mapToObj(i -> one).toList());
 
     assertThat(receive()).isEqualTo("1 page 1");
@@ -149,9 +149,9 @@ class DittoTest {
   @Test
   void drainingNode_answersThemAll_beforeItCloses() throws Exception {
     List<FakeMessages.Asked> asked = ask(3);
-    server.door().drain();
+    server.acceptor().drain();
     assertThat(client.refusal().message()).contains("about to stop");
-    Shared<Answer> one = share(whole);
+    SharedAnswer<Answer> one = share(whole);
     together(asked, List.of(one, one, one));
 
     assertThat(receive()).isEqualTo("1 page 1");
@@ -173,7 +173,7 @@ class DittoTest {
   }
 
   /** Answers all requests in one event loop task. */
-  private static void together(List<FakeMessages.Asked> asked, List<Shared<Answer>> answers) {
+  private static void together(List<FakeMessages.Asked> asked, List<SharedAnswer<Answer>> answers) {
     CompletableFuture.runAsync(
             () -> {
               for (int i = 0; i < asked.size(); i++) {
@@ -197,8 +197,8 @@ class DittoTest {
     return "%d page %d".formatted(frame.id(), page.messages().getFirst().author());
   }
 
-  private static Shared<Answer> share(Whole whole) {
-    return new Shared<>(whole, Optional.empty(), Receipt.NONE);
+  private static SharedAnswer<Answer> share(EncodeOnce whole) {
+    return new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE);
   }
 
   private static Page page(int number) {

@@ -17,8 +17,8 @@ final class FakeServices {
 
   private FakeServices() {}
 
-  static Services of(Room messages, LongFunction<MessageId> naming) {
-    return new Services(
+  static ServerServices of(Room messages, LongFunction<MessageId> naming) {
+    return new ServerServices(
         messages,
         naming,
         (query, deadline) -> CompletableFuture.completedFuture(LEASED),

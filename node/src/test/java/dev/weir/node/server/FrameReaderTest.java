@@ -9,7 +9,7 @@ import dev.weir.messages.Body;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
-import dev.weir.node.auth.Guard;
+import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -32,15 +32,15 @@ class FrameReaderTest {
 
   private static final MessageId ID = MessageId.of(1_700_000_000_000L, 0, 1, 1);
 
-  private final Desk desk =
-      new Desk(
+  private final ServerContext serverContext =
+      new ServerContext(
           ServerConfig.at(new NodeAddress("127.0.0.1", 1)),
-          new Identity(new NodeId("eu-1"), new Region("eu")),
+          new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
           FakeServices.of(new FakeMessages(), seen -> ID),
-          Guard.open(),
+          ClientAuthenticator.open(),
           new HybridClock(() -> Instant.EPOCH.plusSeconds(1_700_000_000)),
           () -> 0);
-  private final FrameReader reader = new FrameReader(desk);
+  private final FrameReader reader = new FrameReader(serverContext);
   private final UnpooledByteBufAllocator memory = new UnpooledByteBufAllocator(false);
   private final EmbeddedChannel channel = new EmbeddedChannel(reader);
 
@@ -52,7 +52,7 @@ class FrameReaderTest {
   @AfterEach
   void close() {
     channel.finishAndReleaseAll();
-    assertThat(desk.halfReadBytes().taken()).isZero();
+    assertThat(serverContext.halfReadBytes().taken()).isZero();
     assertThat(memory.metric().usedHeapMemory()).isZero();
   }
 
@@ -62,7 +62,7 @@ class FrameReaderTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5, 20})
   void fewBytesBehindALargeFrame_doNotKeepItsBuffer(int few) {
-    reader.trust();
+    reader.allowLargeFrames();
     byte[] large = frame(1, 400_000);
     byte[] next = frame(2, 10);
     ByteBuf buffer = Unpooled.directBuffer(large.length + few);

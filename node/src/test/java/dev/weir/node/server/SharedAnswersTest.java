@@ -21,9 +21,9 @@ import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
-import dev.weir.node.sharedanswers.Part;
-import dev.weir.node.sharedanswers.Shared;
-import dev.weir.node.sharedanswers.Whole;
+import dev.weir.node.sharedanswers.EncodeOnce;
+import dev.weir.node.sharedanswers.PagePart;
+import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -63,14 +63,14 @@ class SharedAnswersTest {
   private WeirServer server() {
     WeirServer made =
         new WeirServer(
-            new Door(
+            new ConnectionAcceptor(
                 new ServerConfig(
                     new NodeAddress("127.0.0.1", 0), 2_000, IN_FLIGHT, LONG, LONG, LONG, SHORT),
-                new Identity(new NodeId("eu-1"), new Region("eu")),
+                new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
                 FakeServices.of(messages, seenMicros -> MessageId.MIN),
                 new HybridClock(InstantSource.system()),
                 System::nanoTime));
-    made.door().bindTo(registry);
+    made.acceptor().bindTo(registry);
     return made;
   }
 
@@ -95,14 +95,14 @@ class SharedAnswersTest {
     Page page = page(100, 200);
     ByteBuf bytes;
     Map<Long, Reply> expected = new HashMap<>();
-    try (Whole whole = new Whole(page)) {
+    try (EncodeOnce whole = new EncodeOnce(page)) {
       bytes = bytesOf(whole);
       for (int i = 0; i < readers * each; i++) {
         FakeMessages.Asked asked = messages.take();
         Receipt receipt =
             random.nextBoolean() ? Receipt.NONE : Receipt.of(new Token(3, SEED, random.nextLong()));
-        Shared<Answer> shared =
-            new Shared<>(
+        SharedAnswer<Answer> shared =
+            new SharedAnswer<>(
                 whole,
                 random.nextInt(4) == 0 ? Optional.empty() : Optional.of(part(random)),
                 receipt);
@@ -129,11 +129,11 @@ class SharedAnswersTest {
   @Test
   void whoeverComesLate_getsItsOwn_andOtherAnswersAreNotShared() throws Exception {
     Page page = page(3, 10);
-    Whole whole = new Whole(page);
+    EncodeOnce whole = new EncodeOnce(page);
     whole.close();
     client(0).ask(1, history(1));
-    Part part = new Part(1, 3, Optional.of(OLDER), Optional.empty(), true);
-    messages.take().tell(new Shared<>(whole, Optional.of(part), Receipt.NONE));
+    PagePart part = new PagePart(1, 3, Optional.of(OLDER), Optional.empty(), true);
+    messages.take().tell(new SharedAnswer<>(whole, Optional.of(part), Receipt.NONE));
     assertThat(client(0).receive().reply())
         .isEqualTo(
             new Reply.Answered(
@@ -151,10 +151,10 @@ class SharedAnswersTest {
               Optional.of(new Token(1, 2, 3)),
               Optional.of(new Degraded(Degraded.Reason.OTHER_REGION, 2, 5)),
               Optional.empty());
-      try (Whole whole = new Whole(new Found(message))) {
+      try (EncodeOnce whole = new EncodeOnce(new Found(message))) {
         for (int id = 1; id <= 2; id++) {
           client(0).ask(id, new Get(new ChannelId(1), id(7)));
-          messages.take().tell(new Shared<>(whole, Optional.empty(), receipt));
+          messages.take().tell(new SharedAnswer<>(whole, Optional.empty(), receipt));
           assertThat(client(0).receive().reply())
               .isEqualTo(new Reply.Answered(new Found(message), receipt));
         }
@@ -171,11 +171,11 @@ class SharedAnswersTest {
     client(0).ask(2, history(2));
     FakeMessages.Asked first = messages.take();
     FakeMessages.Asked second = messages.take();
-    try (Whole whole = new Whole(page)) {
-      Part good = new Part(1, 2, Optional.empty(), Optional.empty(), false);
-      first.tell(new Shared<>(whole, Optional.empty(), Receipt.NONE));
+    try (EncodeOnce whole = new EncodeOnce(page)) {
+      PagePart good = new PagePart(1, 2, Optional.empty(), Optional.empty(), false);
+      first.tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
       assertThat(client(0).refusal().code()).isEqualTo(ErrorCode.INTERNAL);
-      second.tell(new Shared<>(whole, Optional.of(good), Receipt.NONE));
+      second.tell(new SharedAnswer<>(whole, Optional.of(good), Receipt.NONE));
       assertThat(client(0).receive().reply()).isInstanceOf(Reply.Answered.class);
     }
   }
@@ -187,11 +187,11 @@ class SharedAnswersTest {
     client(0).ask(2, history(2));
     FakeMessages.Asked first = messages.take();
     FakeMessages.Asked second = messages.take();
-    try (Whole whole = new Whole(page)) {
-      Part good = new Part(1, 2, Optional.empty(), Optional.empty(), false);
-      first.tell(new Shared<>(whole, Optional.empty(), Receipt.NONE));
+    try (EncodeOnce whole = new EncodeOnce(page)) {
+      PagePart good = new PagePart(1, 2, Optional.empty(), Optional.empty(), false);
+      first.tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
       assertThat(client(0).refusal().code()).isEqualTo(ErrorCode.INTERNAL);
-      second.tell(new Shared<>(whole, Optional.of(good), Receipt.NONE));
+      second.tell(new SharedAnswer<>(whole, Optional.of(good), Receipt.NONE));
       assertThat(client(0).receive().reply()).isInstanceOf(Reply.Answered.class);
     }
   }
@@ -199,9 +199,9 @@ class SharedAnswersTest {
   @Test
   void defectivePart_isRefused() throws Exception {
     client(0).ask(1, history(1));
-    try (Whole whole = new Whole(page(3, 10))) {
-      Part beyond = new Part(1, 9, Optional.empty(), Optional.empty(), false);
-      messages.take().tell(new Shared<>(whole, Optional.of(beyond), Receipt.NONE));
+    try (EncodeOnce whole = new EncodeOnce(page(3, 10))) {
+      PagePart beyond = new PagePart(1, 9, Optional.empty(), Optional.empty(), false);
+      messages.take().tell(new SharedAnswer<>(whole, Optional.of(beyond), Receipt.NONE));
       assertThat(client(0).refusal().code()).isEqualTo(ErrorCode.INTERNAL);
     }
   }
@@ -215,16 +215,17 @@ class SharedAnswersTest {
     assertThat(first.call().caller().isGone()).isFalse();
     assertThat(first.call().caller()).isNotSameAs(second.call().caller());
     clients.get(0).close();
-    await().until(() -> server.door().connections() == 1);
+    await().until(() -> server.acceptor().connections() == 1);
     FakeMessages.Asked gone = channelOf(first.request()) == 1 ? first : second;
     assertThat(gone.call().caller().isGone()).isTrue();
 
-    Whole whole = new Whole(page(3, 10_000));
+    EncodeOnce whole = new EncodeOnce(page(3, 10_000));
     ByteBuf bytes = bytesOf(whole);
-    gone.tell(new Shared<>(whole, Optional.empty(), Receipt.NONE));
+    gone.tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
     await().untilAsserted(() -> assertThat(bytes.refCnt()).isEqualTo(1));
     server.close();
-    (gone == first ? second : first).tell(new Shared<>(whole, Optional.empty(), Receipt.NONE));
+    (gone == first ? second : first)
+        .tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
     whole.close();
     assertThat(bytes.refCnt()).isZero();
   }
@@ -246,15 +247,15 @@ class SharedAnswersTest {
     good.ask(1, history(2));
     Page page = page(7, 100_000);
     ByteBuf bytes;
-    try (Whole whole = new Whole(page)) {
+    try (EncodeOnce whole = new EncodeOnce(page)) {
       bytes = bytesOf(whole);
       for (int i = 0; i <= IN_FLIGHT; i++) {
-        messages.take().tell(new Shared<>(whole, Optional.empty(), Receipt.NONE));
+        messages.take().tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
       }
     }
     assertThat(good.receive().reply()).isEqualTo(new Reply.Answered(page));
     assertThat(bytes.refCnt()).as("the slow one's are waiting").isPositive();
-    await().until(() -> server.door().connections() == 1);
+    await().until(() -> server.acceptor().connections() == 1);
     await().untilAsserted(() -> assertThat(bytes.refCnt()).isZero());
     good.send(2, new Query.Ping());
     assertThat(good.receive().reply()).isEqualTo(new Reply.Pong());
@@ -268,7 +269,7 @@ class SharedAnswersTest {
   }
 
   /** Encodes the answer as the first response would. */
-  private static ByteBuf bytesOf(Whole whole) {
+  private static ByteBuf bytesOf(EncodeOnce whole) {
     return whole
         .use(answer -> EncodedMessages.of(answer, ByteBufAllocator.DEFAULT), EncodedMessages::bytes)
         .orElseThrow();
@@ -286,10 +287,10 @@ class SharedAnswersTest {
     return request.routingKey().orElseThrow().value();
   }
 
-  private static Part part(SplittableRandom random) {
+  private static PagePart part(SplittableRandom random) {
     int from = random.nextInt(100);
     int to = random.nextInt(from, 101);
-    return new Part(
+    return new PagePart(
         from,
         to,
         random.nextBoolean() ? Optional.empty() : Optional.of(new Slice.Before(id(from))),

@@ -7,7 +7,7 @@ import dev.weir.messages.Body;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
-import dev.weir.node.sharedanswers.Whole;
+import dev.weir.node.sharedanswers.EncodeOnce;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -58,8 +58,8 @@ class ShortMemoryTest {
   void answerThatCannotBeEncoded_keepsNoMemory_andIsTriedOnce() {
     Message message =
         new Message(new MessageId(1L << 40), 1, Body.of("x".repeat(40_000)), Optional.empty());
-    try (Whole whole =
-        new Whole(new Page(List.of(message), Optional.empty(), Optional.empty(), false))) {
+    try (EncodeOnce whole =
+        new EncodeOnce(new Page(List.of(message), Optional.empty(), Optional.empty(), false))) {
       for (int i = 0; i < READERS; i++) {
         assertThatThrownBy(
                 () -> whole.use(answer -> EncodedMessages.of(answer, memory), encoded -> 0))

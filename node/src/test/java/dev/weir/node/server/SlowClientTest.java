@@ -20,8 +20,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Slice;
-import dev.weir.node.sharedanswers.Shared;
-import dev.weir.node.sharedanswers.Whole;
+import dev.weir.node.sharedanswers.EncodeOnce;
+import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -50,8 +50,8 @@ class SlowClientTest {
   private static final History LATEST = new History(CHANNEL, Slice.newest(), 50);
 
   private final FakeMessages messages = new FakeMessages();
-  private final Door door =
-      new Door(
+  private final ConnectionAcceptor acceptor =
+      new ConnectionAcceptor(
           new ServerConfig(
                   new NodeAddress("127.0.0.1", 1),
                   100,
@@ -61,18 +61,18 @@ class SlowClientTest {
                   Duration.ofSeconds(60),
                   PATIENCE)
               .with(new ServerConfig.Memory(4 * MB, 10 * MB, MB)),
-          new Identity(new NodeId("eu-1"), new Region("eu")),
+          new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
           FakeServices.of(messages, seen -> ID),
           new HybridClock(() -> Instant.EPOCH.plusSeconds(1_700_000_000)),
           () -> nanos());
   private long nanos = 7;
-  private final HandFedServer server = new HandFedServer(door, () -> nanos(), () -> {});
+  private final InMemoryServer server = new InMemoryServer(acceptor, () -> nanos(), () -> {});
 
   @AfterEach
   void close() {
     server.close();
-    assertThat(door.unsentBytes()).as("nothing is kept for clients that have gone").isZero();
-    assertThat(door.halfReadBytes()).isZero();
+    assertThat(acceptor.unsentBytes()).as("nothing is kept for clients that have gone").isZero();
+    assertThat(acceptor.halfReadBytes()).isZero();
   }
 
   private long nanos() {
@@ -80,25 +80,25 @@ class SlowClientTest {
   }
 
   /** Advances time and runs the server's due tasks. */
-  private void pass(Duration time) {
+  private void advance(Duration time) {
     long end = nanos + time.toNanos();
     while (server.leftNanos() <= end - nanos) {
       nanos += server.leftNanos();
-      server.turn();
+      server.runTasks();
     }
     nanos = end;
   }
 
   /** Sends requests and answers each with a separate page. */
-  private void ask(HandFedClient client, int requests) throws InterruptedException {
+  private void ask(InMemoryClient client, int requests) throws InterruptedException {
     for (int id = 1; id <= requests; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
     }
-    server.turn();
+    server.runTasks();
     for (int id = 1; id <= requests; id++) {
       messages.take().answer(page());
     }
-    server.turn();
+    server.runTasks();
   }
 
   private static Page page() {
@@ -117,29 +117,29 @@ class SlowClientTest {
 
   @Test
   void answersBeyondTheBound_areRefused_andTheOthersWait() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 0;
     ask(client, 40);
-    assertThat(door.unsentBytes()).isBetween(3L * MB, 4L * MB + PAGE_BYTES);
+    assertThat(acceptor.unsentBytes()).isBetween(3L * MB, 4L * MB + PAGE_BYTES);
 
     client.reads(Integer.MAX_VALUE);
     List<ResponseFrame> answers = client.answers();
     assertThat(answers).extracting(ResponseFrame::id).doesNotHaveDuplicates().hasSize(40);
     assertThat(refused(answers)).hasSizeBetween(26, 28);
-    assertThat(door.unsentBytes()).isZero();
+    assertThat(acceptor.unsentBytes()).isZero();
   }
 
   @Test
   void clientsTogether_haveABound_andOneThatReadsIsServed() throws Exception {
-    List<HandFedClient> slow = new ArrayList<>();
+    List<InMemoryClient> slow = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      HandFedClient client = new HandFedClient(server).welcomed();
+      InMemoryClient client = new InMemoryClient(server).welcomed();
       client.room = 0;
       slow.add(client);
       ask(client, 12);
     }
-    assertThat(door.unsentBytes()).isBetween(9L * MB, 13L * MB);
-    HandFedClient good = new HandFedClient(server).welcomed();
+    assertThat(acceptor.unsentBytes()).isBetween(9L * MB, 13L * MB);
+    InMemoryClient good = new InMemoryClient(server).welcomed();
     ask(good, 12);
     assertThat(good.answers()).hasSize(12).allMatch(answer -> refused(List.of(answer)).isEmpty());
 
@@ -150,25 +150,25 @@ class SlowClientTest {
   /** Fifty requests of one connection that meet in one flight need no more memory than one. */
   @Test
   void answerThatManyGet_waitsOnce_andIsSentOnce() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed(Feature.DITTO);
+    InMemoryClient client = new InMemoryClient(server).welcomed(Feature.DITTO);
     client.room = 0;
     for (int id = 1; id <= 54; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
     }
-    server.turn();
+    server.runTasks();
     for (int i = 0; i < 4; i++) {
       messages.take().answer(page());
     }
-    server.turn();
-    long before = door.unsentBytes();
-    try (Whole whole = new Whole(page())) {
-      Shared<Answer> share = new Shared<>(whole, Optional.empty(), Receipt.NONE);
+    server.runTasks();
+    long before = acceptor.unsentBytes();
+    try (EncodeOnce whole = new EncodeOnce(page())) {
+      SharedAnswer<Answer> share = new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE);
       for (int i = 0; i < 50; i++) {
         messages.take().serve(share);
       }
-      server.turn();
+      server.runTasks();
     }
-    assertThat(door.unsentBytes() - before).isBetween((long) PAGE_BYTES, 2L * PAGE_BYTES);
+    assertThat(acceptor.unsentBytes() - before).isBetween((long) PAGE_BYTES, 2L * PAGE_BYTES);
 
     client.reads(Integer.MAX_VALUE);
     List<ResponseFrame> answers = client.answers();
@@ -179,19 +179,19 @@ class SlowClientTest {
 
   @Test
   void writes_areAcknowledged_howeverMuchIsUnread() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 0;
     Append append = new Append(CHANNEL, ID, 7, Body.of("hello"));
     for (int id = 1; id <= 40; id++) {
       Query query = new Query.Ask(id % 2 == 0 ? append : LATEST, ReadLevel.SESSION);
       client.say(id, query);
     }
-    server.turn();
+    server.runTasks();
     for (int id = 1; id <= 40; id++) {
       FakeMessages.Asked asked = messages.take();
       asked.answer(asked.request() instanceof Append ? new Acknowledged() : page());
     }
-    server.turn();
+    server.runTasks();
     client.reads(Integer.MAX_VALUE);
     List<ResponseFrame> answers = client.answers();
     assertThat(answers).hasSize(40);
@@ -200,11 +200,11 @@ class SlowClientTest {
 
   @Test
   void drainingNode_letsTheClientReadAll_beforeItCloses() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 0;
     ask(client, 10);
-    door.drain();
-    pass(Duration.ofSeconds(5));
+    acceptor.drain();
+    advance(Duration.ofSeconds(5));
     assertThat(client.closed).isZero();
     client.reads(Integer.MAX_VALUE);
     assertThat(client.answers()).hasSize(11);
@@ -214,33 +214,33 @@ class SlowClientTest {
   /** The answer is so small that the connection stays writable. */
   @Test
   void clientThatTakesNothingOfOneAnswer_isCutOff() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 10;
     ask(client, 1);
-    pass(Duration.ofSeconds(9));
+    advance(Duration.ofSeconds(9));
     client.reads(10);
-    pass(Duration.ofSeconds(9));
+    advance(Duration.ofSeconds(9));
     assertThat(client.closed).isZero();
-    pass(Duration.ofSeconds(2));
+    advance(Duration.ofSeconds(2));
     assertThat(client.closed).isEqualTo(1);
   }
 
   /** A shared answer's head fills the buffer before its messages are written. */
   @Test
   void drainingNode_closesBehindTheLastAnswer_notWithinIt() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 0;
     channel().config().setWriteBufferWaterMark(new WriteBufferWaterMark(1, 50));
     client.say(1, new Query.Ask(LATEST, ReadLevel.SESSION));
     client.say(2, new Query.Ask(LATEST, ReadLevel.SESSION));
-    server.turn();
-    try (Whole first = new Whole(page());
-        Whole second = new Whole(page())) {
-      messages.take().serve(new Shared<>(first, Optional.empty(), Receipt.NONE));
-      messages.take().serve(new Shared<>(second, Optional.empty(), Receipt.NONE));
-      server.turn();
-      door.drain();
-      server.turn();
+    server.runTasks();
+    try (EncodeOnce first = new EncodeOnce(page());
+        EncodeOnce second = new EncodeOnce(page())) {
+      messages.take().serve(new SharedAnswer<>(first, Optional.empty(), Receipt.NONE));
+      messages.take().serve(new SharedAnswer<>(second, Optional.empty(), Receipt.NONE));
+      server.runTasks();
+      acceptor.drain();
+      server.runTasks();
       client.reads(Integer.MAX_VALUE);
     }
     assertThat(client.answers()).extracting(ResponseFrame::id).containsExactly(1L, 0L, 2L);
@@ -250,14 +250,14 @@ class SlowClientTest {
   /** It would wait forever, because the server does not read from a client with a backlog. */
   @Test
   void clientWhoseAnswersCannotBeEncoded_isCutOff() throws Exception {
-    SpeakerTest.Memory memory = new SpeakerTest.Memory();
-    HandFedClient client = new HandFedClient(server).welcomed();
+    ResponseWriterTest.Memory memory = new ResponseWriterTest.Memory();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     channel().config().setAllocator(memory);
     channel().config().setWriteBufferWaterMark(new WriteBufferWaterMark(400 * KB, MB));
     client.room = 0;
     ask(client, 5);
-    while (door.unsentBytes() < 12 * MB) {
-      HandFedClient other = new HandFedClient(server).welcomed();
+    while (acceptor.unsentBytes() < 12 * MB) {
+      InMemoryClient other = new InMemoryClient(server).welcomed();
       other.room = 0;
       ask(other, 1);
     }
@@ -266,45 +266,45 @@ class SlowClientTest {
     client.reads(Integer.MAX_VALUE);
     assertThat(client.answers()).hasSize(4);
     assertThat(client.closed).isZero();
-    pass(Duration.ofSeconds(1));
+    advance(Duration.ofSeconds(1));
     assertThat(client.closed).isEqualTo(1);
   }
 
   private Channel channel() {
-    return door.group().iterator().next();
+    return acceptor.group().iterator().next();
   }
 
   /** With TLS, the writability event comes one task later. */
   @Test
   void bufferThatHasJustFilled_isNoReasonToCutOff() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 10;
     ask(client, 1);
     for (int i = 0; i < 3; i++) {
-      pass(Duration.ofSeconds(5));
+      advance(Duration.ofSeconds(5));
       client.reads(10);
     }
-    pass(Duration.ofMillis(150));
+    advance(Duration.ofMillis(150));
     nanos += server.leftNanos();
     ChannelOutboundBuffer buffer = channel().unsafe().outboundBuffer();
     channel().eventLoop().execute(() -> buffer.setUserDefinedWritability(1, false));
-    server.turn();
+    server.runTasks();
     assertThat(client.closed).isZero();
   }
 
   /** At each check, a new answer of the same size is written but not flushed. */
   @Test
   void clientThatTakesEverythingAtOnce_isNotCutOff() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     client.room = 10;
     ask(client, 1);
     client.room = Integer.MAX_VALUE;
     for (int id = 2; id < 150; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
-      server.turn();
+      server.runTasks();
       nanos += server.leftNanos();
       messages.take().answer(page());
-      server.turn();
+      server.runTasks();
       assertThat(client.closed).isZero();
     }
   }
@@ -319,62 +319,62 @@ class SlowClientTest {
   void requestThatComesInPieces_isRefused_whenTooMuchOfOthersIsHalfRead() throws Exception {
     byte[] append = largeAppend(9);
     int half = 300 * KB;
-    List<HandFedClient> clients = new ArrayList<>();
+    List<InMemoryClient> clients = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
-      HandFedClient client = new HandFedClient(server).welcomed();
+      InMemoryClient client = new InMemoryClient(server).welcomed();
       clients.add(client);
       client.say(Arrays.copyOf(append, half));
-      server.turn();
-      assertThat(door.halfReadBytes()).isLessThanOrEqualTo(MB);
+      server.runTasks();
+      assertThat(acceptor.halfReadBytes()).isLessThanOrEqualTo(MB);
     }
     clients.getLast().say(Arrays.copyOfRange(append, half, append.length));
     clients.getLast().say(10, new Query.Ping());
-    server.turn();
+    server.runTasks();
     List<ResponseFrame> answers = clients.getLast().answers();
     assertThat(refused(answers)).containsExactly(9L);
     assertThat(answers).extracting(ResponseFrame::id).containsExactly(9L, 10L);
 
     clients.getFirst().say(Arrays.copyOfRange(append, half, append.length));
-    server.turn();
+    server.runTasks();
     assertThat(messages.take().request()).isInstanceOf(Append.class);
   }
 
   /** The server does not read while too many requests are in flight. */
   @Test
   void timeInWhichTheServerDidNotRead_isNotTheClients() throws Exception {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     byte[] ping = RawClient.encode(new RequestFrame(99, PATIENCE, new Query.Ping()));
     for (int id = 1; id < 64; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
     }
-    server.turn();
+    server.runTasks();
     byte[] last =
         RawClient.encode(new RequestFrame(64, PATIENCE, new Query.Ask(LATEST, ReadLevel.SESSION)));
     byte[] andHalf = Arrays.copyOf(last, last.length + 5);
     System.arraycopy(ping, 0, andHalf, last.length, 5);
     client.say(andHalf);
-    server.turn();
-    pass(PATIENCE.minusMillis(1));
+    server.runTasks();
+    advance(PATIENCE.minusMillis(1));
     messages.take().answer(Page.EMPTY);
-    server.turn();
-    pass(Duration.ofSeconds(2));
+    server.runTasks();
+    advance(Duration.ofSeconds(2));
     assertThat(client.closed).isZero();
     client.say(Arrays.copyOfRange(ping, 5, ping.length));
-    server.turn();
+    server.runTasks();
     assertThat(client.answers()).extracting(ResponseFrame::id).containsExactly(1L, 99L);
   }
 
   /** Bytes that arrive during a process pause are still unread when it ends. */
   @Test
   void pauseOfTheProcess_isNotTheClients() {
-    HandFedClient client = new HandFedClient(server).welcomed();
+    InMemoryClient client = new InMemoryClient(server).welcomed();
     byte[] ping = RawClient.encode(new RequestFrame(99, PATIENCE, new Query.Ping()));
     client.say(Arrays.copyOf(ping, 5));
-    server.turn();
+    server.runTasks();
     nanos += Duration.ofSeconds(30).toNanos();
-    server.turn();
+    server.runTasks();
     assertThat(client.closed).isZero();
-    pass(PATIENCE);
+    advance(PATIENCE);
     assertThat(client.closed).isEqualTo(1);
   }
 }

@@ -90,16 +90,16 @@ class WaitingCostTest {
   }
 
   private static long usedBytes() throws InterruptedException {
-    LeakWatch.search();
+    BufferLeakDetector.search();
     Runtime runtime = Runtime.getRuntime();
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
   private WeirServer server() {
     return new WeirServer(
-        new Door(
+        new ConnectionAcceptor(
             new ServerConfig(new NodeAddress("127.0.0.1", 0), 10, 65_536, LONG, LONG, LONG, LONG),
-            new Identity(new NodeId("eu-1"), new Region("eu")),
+            new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
             FakeServices.of(never, seenMicros -> MessageId.MIN),
             new HybridClock(InstantSource.system()),
             System::nanoTime));

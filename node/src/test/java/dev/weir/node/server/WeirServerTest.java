@@ -63,10 +63,10 @@ class WeirServerTest {
     MessageNamer namer = new MessageNamer(clock, System::nanoTime);
     namer.hold(new WorkerLease(2, 7, 0, Long.MAX_VALUE), new Deadline(Long.MAX_VALUE));
     return new WeirServer(
-        new Door(
+        new ConnectionAcceptor(
             new ServerConfig(
                 new NodeAddress("127.0.0.1", 0), connections, 4, hello, frame, LONG, unwritable),
-            new Identity(new NodeId("eu-1"), new Region("eu")),
+            new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
             FakeServices.of(messages, seenMicros -> namer.next().orElseThrow()),
             clock,
             System::nanoTime));
@@ -166,7 +166,7 @@ class WeirServerTest {
       }
       client.bytes(bytes.put(get, 0, 2).array());
       FakeMessages.Asked asked = messages.take();
-      await().pollDelay(SHORT.multipliedBy(3)).until(() -> server.door().connections() == 1);
+      await().pollDelay(SHORT.multipliedBy(3)).until(() -> server.acceptor().connections() == 1);
       client.bytes(Arrays.copyOfRange(get, 2, get.length));
       asked.answer(new Found(Optional.empty()));
       assertThat(client.receive().reply()).isInstanceOf(Reply.Answered.class);
@@ -290,7 +290,7 @@ class WeirServerTest {
   void closedConnections_makeRoom() throws Exception {
     restart(LONG, LONG, LONG, 1);
     RawClient.welcomed(address).close();
-    await().until(() -> server.door().connections() == 0);
+    await().until(() -> server.acceptor().connections() == 0);
     RawClient.welcomed(address).close();
   }
 
@@ -300,16 +300,16 @@ class WeirServerTest {
     Message large = Message.created(GET.id(), 7, Body.of("x".repeat(Body.MAX_BYTES)));
     RawClient client = RawClient.welcomed(address);
     try (client) {
-      for (int id = 0; server.door().connections() > 0; id++) {
+      for (int id = 0; server.acceptor().connections() > 0; id++) {
         client.ask(id, GET);
         messages
-            .takeUnless(() -> server.door().connections() == 0)
+            .takeUnless(() -> server.acceptor().connections() == 0)
             .ifPresent(asked -> asked.answer(new Found(Optional.of(large))));
       }
     } catch (SocketException e) {
       // The server closed the connection first, as expected.
     }
-    await().until(() -> server.door().connections() == 0);
+    await().until(() -> server.acceptor().connections() == 0);
   }
 
   @Test
@@ -336,9 +336,9 @@ class WeirServerTest {
   void takenPort_isNamed() {
     WeirServer second =
         new WeirServer(
-            new Door(
+            new ConnectionAcceptor(
                 ServerConfig.at(address),
-                new Identity(new NodeId("eu-2"), new Region("eu")),
+                new NodeIdentity(new NodeId("eu-2"), new Region("eu")),
                 FakeServices.of(messages, seenMicros -> MessageId.MIN),
                 new HybridClock(InstantSource.system()),
                 System::nanoTime));

@@ -16,12 +16,12 @@ final class BucketTest {
 
   @Test
   void buckets_areTenDaysFrom2015InBothDirections() {
-    assertThat(Bucket.of(StoreSubject.idAt("2015-01-01T00:00:00Z", 0))).isEqualTo(new Bucket(0));
-    assertThat(Bucket.of(StoreSubject.idAt("2014-12-31T23:59:59.999Z", 1_023)))
+    assertThat(Bucket.of(StoreFixture.idAt("2015-01-01T00:00:00Z", 0))).isEqualTo(new Bucket(0));
+    assertThat(Bucket.of(StoreFixture.idAt("2014-12-31T23:59:59.999Z", 1_023)))
         .isEqualTo(new Bucket(-1));
-    assertThat(Bucket.of(StoreSubject.idAt("2015-01-10T23:59:59.999Z", 1_023)))
+    assertThat(Bucket.of(StoreFixture.idAt("2015-01-10T23:59:59.999Z", 1_023)))
         .isEqualTo(new Bucket(0));
-    assertThat(Bucket.of(StoreSubject.idAt("2015-01-11T00:00:00Z", 0))).isEqualTo(new Bucket(1));
+    assertThat(Bucket.of(StoreFixture.idAt("2015-01-11T00:00:00Z", 0))).isEqualTo(new Bucket(1));
     assertThat(Instant.ofEpochMilli(new Bucket(0).endUnixMillis()))
         .isEqualTo(Instant.parse("2015-01-11T00:00:00Z"));
   }
@@ -41,22 +41,22 @@ final class BucketTest {
   /** A bucket must leave the cache 12 hours before cleanup may remove it. */
   @Test
   void knownBucket_isForgottenLongBeforeItMayBeMarkedEmpty() {
-    SettableWall wall = new SettableWall(Instant.ofEpochMilli(new Bucket(400).endUnixMillis()));
-    KnownBuckets known = new KnownBuckets(10, wall);
-    wall.advance(KnownBuckets.TRUSTED_AFTER_END.minusMinutes(1));
+    SettableClock wall = new SettableClock(Instant.ofEpochMilli(new Bucket(400).endUnixMillis()));
+    IndexedBucketCache known = new IndexedBucketCache(10, wall);
+    wall.advance(IndexedBucketCache.TRUSTED_AFTER_END.minusMinutes(1));
     assertThat(known.isKnown(CHANNEL, new Bucket(400))).isFalse();
     known.wrote(CHANNEL, new Bucket(400), wall.millis());
     assertThat(known.isKnown(CHANNEL, new Bucket(400))).isTrue();
     wall.advance(Duration.ofMinutes(1));
     assertThat(known.isKnown(CHANNEL, new Bucket(400))).isFalse();
-    assertThat(EmptyMarks.AFTER_END)
-        .isGreaterThanOrEqualTo(KnownBuckets.TRUSTED_AFTER_END.multipliedBy(2));
+    assertThat(EmptyBucketCleanup.AFTER_END)
+        .isGreaterThanOrEqualTo(IndexedBucketCache.TRUSTED_AFTER_END.multipliedBy(2));
   }
 
   @Test
   void knownBuckets_areRefreshedAndBounded() {
-    SettableWall wall = CqlStores.wall();
-    KnownBuckets known = new KnownBuckets(2, wall);
+    SettableClock wall = CqlStores.wall();
+    IndexedBucketCache known = new IndexedBucketCache(2, wall);
     Bucket now = Bucket.of(MessageId.floor(wall.millis()));
     known.wrote(CHANNEL, now, wall.millis());
     wall.advance(Duration.ofMinutes(10));
@@ -70,17 +70,17 @@ final class BucketTest {
 
   @Test
   void attempts_areFewAndFarBetween() {
-    SettableWall wall = CqlStores.wall();
-    Attempts<Integer> attempts = new Attempts<>(wall);
+    SettableClock wall = CqlStores.wall();
+    BackgroundLimiter<Integer> limiter = new BackgroundLimiter<>(wall);
     for (int i = 0; i < 16; i++) {
-      assertThat(attempts.begin(i)).isTrue();
+      assertThat(limiter.tryAcquire(i)).isTrue();
     }
-    assertThat(attempts.begin(16)).isFalse();
-    attempts.end();
-    assertThat(attempts.begin(16)).isTrue();
-    attempts.end();
-    assertThat(attempts.begin(16)).isFalse();
+    assertThat(limiter.tryAcquire(16)).isFalse();
+    limiter.release();
+    assertThat(limiter.tryAcquire(16)).isTrue();
+    limiter.release();
+    assertThat(limiter.tryAcquire(16)).isFalse();
     wall.advance(Duration.ofMinutes(10));
-    assertThat(attempts.begin(16)).isTrue();
+    assertThat(limiter.tryAcquire(16)).isTrue();
   }
 }

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 /** Bulk appends, bulk deletions and the channel list. */
 public interface BulkContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   /** Appends messages of these ids, in as many requests as it takes. */
-  static void appendAll(StoreSubject subject, List<MessageId> ids) {
+  static void appendAll(StoreFixture subject, List<MessageId> ids) {
     for (int from = 0; from < ids.size(); from += AppendAll.MAX_MESSAGES) {
       List<MessageId> some = ids.subList(from, Math.min(ids.size(), from + AppendAll.MAX_MESSAGES));
-      subject.ask(
-          new AppendAll(subject.channel(), some.stream().map(StoreSubject::messageOf).toList()));
+      subject.execute(
+          new AppendAll(subject.channel(), some.stream().map(StoreFixture::messageOf).toList()));
     }
   }
 
@@ -39,8 +39,8 @@ public interface BulkContract {
     }
     appendAll(subject(), oldestFirst);
     var walked = subject().walkOlder(Slice.newest(), 100);
-    assertThat(StoreSubject.idsOf(walked)).isEqualTo(oldestFirst.reversed());
-    assertThat(walked).allMatch(message -> message.equals(StoreSubject.messageOf(message.id())));
+    assertThat(StoreFixture.idsOf(walked)).isEqualTo(oldestFirst.reversed());
+    assertThat(walked).allMatch(message -> message.equals(StoreFixture.messageOf(message.id())));
   }
 
   @Test
@@ -70,11 +70,11 @@ public interface BulkContract {
     }
     var progress =
         subject()
-            .ask(
+            .execute(
                 new DeleteBulk(
                     subject().channel(), new DeleteBulk.Ids(doomed), subject().wall().micros()));
     assertThat(progress.rest()).isEmpty();
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 100)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 100)))
         .isEqualTo(kept.reversed());
   }
 
@@ -88,9 +88,9 @@ public interface BulkContract {
     MessageId bound = ids.get(77);
     subject().deleteBelow(bound, subject().wall().micros());
     List<MessageId> kept = ids.subList(77, ids.size());
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 50)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 50)))
         .isEqualTo(kept.reversed());
-    assertThat(StoreSubject.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 50)))
+    assertThat(StoreFixture.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 50)))
         .isEqualTo(kept);
     ids.subList(0, 77).forEach(id -> assertThat(subject().get(id)).isEmpty());
   }
@@ -115,7 +115,7 @@ public interface BulkContract {
   default void channels_listsEveryChannelWithMessagesOnce() {
     Set<ChannelId> mine = new HashSet<>();
     for (int i = 0; i < 25; i++) {
-      var channel = new StoreSubject(subject().store(), subject().wall(), System::nanoTime);
+      var channel = new StoreFixture(subject().store(), subject().wall(), System::nanoTime);
       channel.append(channel.idAgo(Duration.ofDays(i * 30L), 0));
       channel.append(channel.idAgo(Duration.ofDays(i * 60L), 1));
       mine.add(channel.channel());
@@ -124,7 +124,7 @@ public interface BulkContract {
       List<ChannelId> listed = new ArrayList<>();
       Optional<ChannelId> after = Optional.empty();
       do {
-        ChannelPage page = subject().ask(new Channels(after, limit));
+        ChannelPage page = subject().execute(new Channels(after, limit));
         assertThat(page.channels()).hasSizeLessThanOrEqualTo(limit);
         listed.addAll(page.channels());
         after = page.next();

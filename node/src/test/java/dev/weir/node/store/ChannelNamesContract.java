@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Names of channels: many at once, exact, and replaceable. */
 public interface ChannelNamesContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void names_comeBackExactly_andUnnamedChannelsAreOmitted() {
@@ -28,19 +28,19 @@ public interface ChannelNamesContract {
     channels.stream().skip(1).forEach(each -> names.put(each, " ge\u0301n\0 👋 " + each));
     names.put(channels.getLast(), "x".repeat(ChannelNames.MAX_BYTES));
 
-    subject().ask(new NameChannels(names));
+    subject().execute(new NameChannels(names));
 
-    assertThat(subject().ask(new GetChannelNames(channels)).names()).isEqualTo(names);
+    assertThat(subject().execute(new GetChannelNames(channels)).names()).isEqualTo(names);
   }
 
   @Test
   default void laterName_wins() {
     ChannelId channel = subject().channel();
-    subject().ask(new NameChannels(Map.of(channel, "zebra")));
+    subject().execute(new NameChannels(Map.of(channel, "zebra")));
     subject().wall().advance(Duration.ofMillis(1));
-    subject().ask(new NameChannels(Map.of(channel, "ant")));
+    subject().execute(new NameChannels(Map.of(channel, "ant")));
 
-    assertThat(subject().ask(new GetChannelNames(List.of(channel, channel))).names())
+    assertThat(subject().execute(new GetChannelNames(List.of(channel, channel))).names())
         .isEqualTo(Map.of(channel, "ant"));
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Contents and payloads come back as they were given. */
 public interface ContentContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void anyContent_comesBack() {
@@ -33,7 +33,8 @@ public interface ContentContract {
       MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), i), bodies.get(i));
       assertThat(subject().get(id).orElseThrow().body()).isEqualTo(bodies.get(i));
       MessageId edited = subject().append(subject().idAgo(Duration.ofMinutes(4), i));
-      subject().ask(new Edit(subject().channel(), edited, bodies.get(i), edited.unixMicros() + 1));
+      subject()
+          .execute(new Edit(subject().channel(), edited, bodies.get(i), edited.unixMicros() + 1));
       assertThat(subject().get(edited).orElseThrow().body()).isEqualTo(bodies.get(i));
     }
   }
@@ -44,7 +45,7 @@ public interface ContentContract {
     for (long author : new long[] {0, -1, Long.MIN_VALUE, Long.MAX_VALUE}) {
       MessageId id = subject().idAgo(Duration.ofMinutes(5), sequence++);
       Message message = Message.created(id, author, Body.of("x"));
-      subject().ask(new AppendAll(subject().channel(), List.of(message)));
+      subject().execute(new AppendAll(subject().channel(), List.of(message)));
       assertThat(subject().get(id)).contains(message);
     }
   }
@@ -66,7 +67,7 @@ public interface ContentContract {
             .mapToObj(i -> subject().idAgo(Duration.ofMinutes(50L - i), i))
             .map(id -> Message.created(id, 1, Body.of(("" + id.sequence() % 10).repeat(65_536))))
             .toList();
-    subject().ask(new AppendAll(subject().channel(), large));
+    subject().execute(new AppendAll(subject().channel(), large));
     for (Message message : large) {
       assertThat(subject().get(message.id())).contains(message);
     }

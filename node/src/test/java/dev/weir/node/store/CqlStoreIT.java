@@ -6,10 +6,10 @@ import org.junit.jupiter.api.BeforeAll;
 /** Runs the store contract against a real database. */
 final class CqlStoreIT implements StoreContract {
 
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
   private static CqlStore store;
 
-  private final StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
@@ -22,7 +22,7 @@ final class CqlStoreIT implements StoreContract {
   }
 
   @Override
-  public StoreSubject subject() {
+  public StoreFixture subject() {
     return subject;
   }
 

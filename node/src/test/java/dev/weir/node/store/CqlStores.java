@@ -1,7 +1,7 @@
 package dev.weir.node.store;
 
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -29,24 +29,24 @@ final class CqlStores {
             .timingOutAfter(Duration.ofSeconds(10)));
   }
 
-  static CqlStore open(StoreSettings settings, SettableWall wall, StoreEvents events) {
+  static CqlStore open(StoreSettings settings, SettableClock wall, StoreEvents events) {
     return open(settings, wall, events, new SimpleMeterRegistry());
   }
 
   static CqlStore open(
-      StoreSettings settings, SettableWall wall, StoreEvents events, MeterRegistry registry) {
+      StoreSettings settings, SettableClock wall, StoreEvents events, MeterRegistry registry) {
     return CqlStore.open(
-        settings, wall, System::nanoTime, events, Loops.start("weir-store-test"), registry);
+        settings, wall, System::nanoTime, events, EventLoops.start("weir-store-test"), registry);
   }
 
   /** Separate sessions for inspecting a store's tables. */
-  static Sessions sessions(StoreSettings settings) {
-    return Sessions.open(
-        settings.connection(), Loops.start("weir-store-test"), new SimpleMeterRegistry());
+  static CqlSessions sessions(StoreSettings settings) {
+    return CqlSessions.open(
+        settings.connection(), EventLoops.start("weir-store-test"), new SimpleMeterRegistry());
   }
 
   /** A new clock, set days away from a bucket boundary. */
-  static SettableWall wall() {
-    return new SettableWall(Instant.parse("2026-06-06T12:00:00Z"));
+  static SettableClock wall() {
+    return new SettableClock(Instant.parse("2026-06-06T12:00:00Z"));
   }
 }

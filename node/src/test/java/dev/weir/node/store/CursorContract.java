@@ -14,15 +14,15 @@ import org.junit.jupiter.api.Test;
 /** Cursors return every message exactly once and in order, in both directions. */
 public interface CursorContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void olderCursorsFromTheNewest_giveEveryMessageOnceInOrder() {
     List<MessageId> oldestFirst = manyOldestFirst();
     for (int limit : new int[] {1, 2, 7, 50, 1_000}) {
       List<Message> walked = subject().walkOlder(Slice.newest(), limit);
-      assertThat(StoreSubject.idsOf(walked)).as("by %d", limit).isEqualTo(oldestFirst.reversed());
-      assertThat(walked).allMatch(message -> message.equals(StoreSubject.messageOf(message.id())));
+      assertThat(StoreFixture.idsOf(walked)).as("by %d", limit).isEqualTo(oldestFirst.reversed());
+      assertThat(walked).allMatch(message -> message.equals(StoreFixture.messageOf(message.id())));
     }
   }
 
@@ -31,7 +31,7 @@ public interface CursorContract {
     List<MessageId> oldestFirst = manyOldestFirst();
     for (int limit : new int[] {1, 2, 7, 50, 1_000}) {
       List<Message> walked = subject().walkNewer(new Slice.After(MessageId.MIN), limit);
-      assertThat(StoreSubject.idsOf(walked)).as("by %d", limit).isEqualTo(oldestFirst);
+      assertThat(StoreFixture.idsOf(walked)).as("by %d", limit).isEqualTo(oldestFirst);
     }
   }
 
@@ -45,7 +45,7 @@ public interface CursorContract {
       all.addAll(subject().walkNewer(page.newer().orElseThrow(), limit).reversed());
       all.addAll(page.messages());
       all.addAll(subject().walkOlder(page.older().orElseThrow(), limit));
-      assertThat(StoreSubject.idsOf(all)).as("by %d", limit).isEqualTo(oldestFirst.reversed());
+      assertThat(StoreFixture.idsOf(all)).as("by %d", limit).isEqualTo(oldestFirst.reversed());
     }
   }
 
@@ -57,7 +57,7 @@ public interface CursorContract {
       for (long nextTo : new long[] {-1, 0, 1}) {
         MessageId id = new MessageId(oldestFirst.get(index).value() + nextTo);
         for (int limit : new int[] {1, 2, 7, 50}) {
-          assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.since(id), limit)))
+          assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.since(id), limit)))
               .as("since %s by %d", id, limit)
               .isEqualTo(oldestFirst.reversed());
         }
@@ -116,7 +116,7 @@ public interface CursorContract {
       subject().wall().advance(Duration.ofDays(3));
       MessageId id = subject().append(subject().idAgo(Duration.ZERO, 0));
       Page page = subject().page(next, 10);
-      assertThat(StoreSubject.idsOf(page.messages())).containsExactly(id);
+      assertThat(StoreFixture.idsOf(page.messages())).containsExactly(id);
       next = page.newer().orElseThrow();
     }
   }
@@ -132,7 +132,7 @@ public interface CursorContract {
             subject().page(Slice.around(MessageId.MAX), 1));
     MessageId second = subject().append(subject().idAgo(Duration.ZERO, 0));
     for (Page page : pages) {
-      assertThat(StoreSubject.idsOf(page.messages())).containsExactly(first);
+      assertThat(StoreFixture.idsOf(page.messages())).containsExactly(first);
       assertThat(subject().ids(page.newer().orElseThrow(), 5)).containsExactly(second);
     }
   }
@@ -142,11 +142,11 @@ public interface CursorContract {
     List<MessageId> ids = subject().appendSome(3, Duration.ofDays(100));
     Page below = subject().page(Slice.before(ids.getFirst()), 5);
     assertThat(below.messages()).isEmpty();
-    assertThat(StoreSubject.idsOf(subject().walkNewer(below.newer().orElseThrow(), 2)))
+    assertThat(StoreFixture.idsOf(subject().walkNewer(below.newer().orElseThrow(), 2)))
         .isEqualTo(ids);
     Page above = subject().page(Slice.after(ids.getLast()), 5);
     assertThat(above.messages()).isEmpty();
-    assertThat(StoreSubject.idsOf(subject().walkOlder(above.older().orElseThrow(), 2)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(above.older().orElseThrow(), 2)))
         .isEqualTo(ids.reversed());
   }
 
@@ -154,8 +154,8 @@ public interface CursorContract {
   default void olderCursorOfAPageAfter_continuesBelowIt() {
     List<MessageId> ids = subject().appendSome(9, Duration.ofMinutes(5));
     Page page = subject().page(Slice.after(ids.get(4)), 2);
-    assertThat(StoreSubject.idsOf(page.messages())).containsExactly(ids.get(6), ids.get(5));
-    assertThat(StoreSubject.idsOf(subject().walkOlder(page.older().orElseThrow(), 3)))
+    assertThat(StoreFixture.idsOf(page.messages())).containsExactly(ids.get(6), ids.get(5));
+    assertThat(StoreFixture.idsOf(subject().walkOlder(page.older().orElseThrow(), 3)))
         .isEqualTo(ids.subList(0, 5).reversed());
   }
 

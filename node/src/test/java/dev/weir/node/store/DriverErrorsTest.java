@@ -96,8 +96,8 @@ final class DriverErrorsTest {
   /** Schema propagation in a newly started cluster must not fail a node permanently. */
   @Test
   void tableThatOneMemberDoesNotKnowYet_isWaitedFor() {
-    OpeningFailure opening =
-        new OpeningFailure(
+    ConnectErrors opening =
+        new ConnectErrors(
             StoreConnection.of(List.of(new NodeAddress("127.0.0.1", 9_042)), "eu", "weir"));
     assertThat(
             opening
@@ -145,18 +145,18 @@ final class DriverErrorsTest {
   @Test
   void onlyTimeoutsAndFailedReads_askForLess() {
     assertThat(
-            DriverErrors.asksForLess(
+            DriverErrors.mayNeedSmallerRange(
                 new ReadFailureException(NODE, LEVEL, 0, 1, 1, false, Map.of())))
         .isTrue();
-    assertThat(DriverErrors.asksForLess(new ReadTimeoutException(NODE, LEVEL, 0, 1, false)))
+    assertThat(DriverErrors.mayNeedSmallerRange(new ReadTimeoutException(NODE, LEVEL, 0, 1, false)))
         .isTrue();
     assertThat(
-            DriverErrors.asksForLess(
+            DriverErrors.mayNeedSmallerRange(
                 new CompletionException(
                     DriverErrors.ofRead(new DriverTimeoutException("after 1 s")))))
         .isTrue();
-    assertThat(DriverErrors.asksForLess(new NoNodeAvailableException())).isFalse();
-    assertThat(DriverErrors.asksForLess(new OverloadedException(NODE))).isFalse();
+    assertThat(DriverErrors.mayNeedSmallerRange(new NoNodeAvailableException())).isFalse();
+    assertThat(DriverErrors.mayNeedSmallerRange(new OverloadedException(NODE))).isFalse();
   }
 
   /**

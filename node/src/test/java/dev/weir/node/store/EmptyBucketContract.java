@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Skipping empty buckets never hides a message. */
 public interface EmptyBucketContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void emptiedBucketThatIsWrittenAgain_showsItsMessages() {
@@ -51,9 +51,9 @@ public interface EmptyBucketContract {
     }
     ids.subList(0, 29).forEach(id -> subject().delete(id));
     for (int read = 0; read < 3; read++) {
-      assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 5)))
+      assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 5)))
           .containsExactly(ids.getLast());
-      assertThat(StoreSubject.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 5)))
+      assertThat(StoreFixture.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 5)))
           .containsExactly(ids.getLast());
     }
   }

@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 /** Cleanup removes empty buckets from the index, and never one that holds a message. */
 final class EmptyMarkHidesInsertIT {
 
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
   private static final RecordingEvents EVENTS = new RecordingEvents();
   private static CqlStore store;
-  private static Sessions sessions;
-  private static EmptyMarks marks;
+  private static CqlSessions sessions;
+  private static EmptyBucketCleanup marks;
 
-  private final StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
@@ -36,9 +36,9 @@ final class EmptyMarkHidesInsertIT {
     marks = marks(settings.clockDrift());
   }
 
-  private static EmptyMarks marks(Duration clockDrift) {
-    return new EmptyMarks(
-        new Database(
+  private static EmptyBucketCleanup marks(Duration clockDrift) {
+    return new EmptyBucketCleanup(
+        new CqlExecutor(
             sessions,
             System::nanoTime,
             CqlStores.settings().connection().requestTimeout(),
@@ -171,10 +171,10 @@ final class EmptyMarkHidesInsertIT {
   @Test
   void recentBucket_isNeverMarked() {
     // the bucket before the current one, ended less than a day ago
-    SettableWall wall = new SettableWall(java.time.Instant.ofEpochMilli(endOfSomeBucket()));
+    SettableClock wall = new SettableClock(java.time.Instant.ofEpochMilli(endOfSomeBucket()));
     wall.advance(Duration.ofHours(20));
     try (CqlStore other = CqlStores.open(CqlStores.settings(), wall, EVENTS)) {
-      StoreSubject late = new StoreSubject(other, wall, System::nanoTime);
+      StoreFixture late = new StoreFixture(other, wall, System::nanoTime);
       late.append(late.idAgo(Duration.ofHours(1), 0));
       MessageId gone = late.append(late.idAgo(Duration.ofHours(30), 0));
       late.delete(gone);
@@ -192,7 +192,7 @@ final class EmptyMarkHidesInsertIT {
     subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId old = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     subject.delete(old);
-    subject.ask(
+    subject.execute(
         new dev.weir.messages.History(subject.channel(), Slice.newest(), 10),
         new dev.weir.messages.Call(subject.call().deadline(), ReadLevel.EVENTUAL));
     assertThat(EVENTS.count(StoreEvent.CONFIRMING_READ)).isZero();
@@ -224,7 +224,7 @@ final class EmptyMarkHidesInsertIT {
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(ids.getLast());
     assertThat(EVENTS.count(StoreEvent.BUCKET_READ)).isEqualTo(2);
     ids.forEach(id -> subject.append(id));
-    assertThat(StoreSubject.idsOf(subject.walkOlder(Slice.newest(), 10)))
+    assertThat(StoreFixture.idsOf(subject.walkOlder(Slice.newest(), 10)))
         .containsExactly(ids.getLast());
   }
 

@@ -7,7 +7,7 @@ import dev.weir.client.tls.Pem;
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.Authority;
+import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
@@ -35,17 +35,17 @@ class EncryptedDatabaseIT {
   private static final String PASSWORD = "changeit";
 
   @TempDir private static Path directory;
-  private static Authority authority;
-  private static Authority stranger;
+  private static TestCertificateAuthority authority;
+  private static TestCertificateAuthority stranger;
   private static EmbeddedCassandra database;
 
-  private final SettableWall wall = CqlStores.wall();
+  private final SettableClock wall = CqlStores.wall();
 
   @BeforeAll
   static void start() throws Exception {
-    authority = new Authority(directory, "database-ca");
-    stranger = new Authority(directory, "stranger");
-    Authority.Leaf own = authority.issue("database", true);
+    authority = new TestCertificateAuthority(directory, "database-ca");
+    stranger = new TestCertificateAuthority(directory, "stranger");
+    TestCertificateAuthority.Leaf own = authority.issue("database", true);
     KeyStore keys = KeyStore.getInstance("PKCS12");
     keys.load(null, null);
     keys.setKeyEntry(
@@ -98,16 +98,16 @@ class EncryptedDatabaseIT {
         settings(keyspace).connection().encryptedBy(new DatabaseTls(tls, true)));
   }
 
-  private static Tls trusting(Authority some) {
+  private static Tls trusting(TestCertificateAuthority some) {
     return Tls.trusting(some.certificate());
   }
 
   @Test
   void messages_goThroughTls() {
-    Authority.Leaf own = authority.issue("node", true);
+    TestCertificateAuthority.Leaf own = authority.issue("node", true);
     Tls tls = trusting(authority).withCertificate(own.certificate(), own.key());
     try (CqlStore store = CqlStores.open(encrypted("safe", tls), wall, StoreEvents.NONE)) {
-      new StoreSubject(store, wall, System::nanoTime).appendSome(3, Duration.ofMinutes(5));
+      new StoreFixture(store, wall, System::nanoTime).appendSome(3, Duration.ofMinutes(5));
     }
   }
 
@@ -134,7 +134,7 @@ class EncryptedDatabaseIT {
   @Test
   void authoritiesThatAreReplaced_countForNewConnections() throws Exception {
     Path file = Files.copy(stranger.certificate(), directory.resolve("authorities.pem"));
-    Authority.Leaf own = authority.issue("node", true);
+    TestCertificateAuthority.Leaf own = authority.issue("node", true);
     Tls tls = Tls.trusting(file).withCertificate(own.certificate(), own.key());
     StoreSettings settings = encrypted("safe", tls);
     assertThatThrownBy(() -> open(settings)).satisfies(is(ErrorCode.CONFIG_INVALID));

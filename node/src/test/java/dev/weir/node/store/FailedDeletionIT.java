@@ -22,12 +22,12 @@ final class FailedDeletionIT {
 
   @Test
   void deletionThatFailed_leavesNothingOutOfImports() {
-    SettableWall wall = CqlStores.wall();
+    SettableClock wall = CqlStores.wall();
     StoreSettings settings =
         CqlStores.settings(SharedCassandra.get().host(), SharedCassandra.get().port(), KEYSPACE);
     try (CqlStore store = CqlStores.open(settings, wall, new RecordingEvents());
-        Sessions sessions = CqlStores.sessions(settings)) {
-      StoreSubject subject = new StoreSubject(store, wall, System::nanoTime);
+        CqlSessions sessions = CqlStores.sessions(settings)) {
+      StoreFixture subject = new StoreFixture(store, wall, System::nanoTime);
       MessageId bound = subject.idAgo(Duration.ofMinutes(1), 0);
       sessions.first().execute(SimpleStatement.newInstance("DROP TABLE channel_buckets"));
 
@@ -37,7 +37,7 @@ final class FailedDeletionIT {
 
       assertThat(
               subject
-                  .ask(new ImportInto(subject.channel(), UUID.randomUUID(), MessageId.MIN))
+                  .execute(new ImportInto(subject.channel(), UUID.randomUUID(), MessageId.MIN))
                   .below())
           .isEmpty();
     }

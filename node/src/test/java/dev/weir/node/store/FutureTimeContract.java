@@ -24,7 +24,7 @@ public interface FutureTimeContract {
   Duration BEYOND = Duration.ofSeconds(61);
   Duration WITHIN = Duration.ofSeconds(59);
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void idFromTheFuture_isRefused() {
@@ -36,8 +36,8 @@ public interface FutureTimeContract {
             new AppendAll(
                 subject().channel(),
                 List.of(
-                    StoreSubject.messageOf(subject().idAgo(Duration.ofMinutes(5), 1)),
-                    StoreSubject.messageOf(doomed))));
+                    StoreFixture.messageOf(subject().idAgo(Duration.ofMinutes(5), 1)),
+                    StoreFixture.messageOf(doomed))));
     assertThat(subject().page(Slice.newest(), 10).messages()).isEmpty();
   }
 
@@ -63,7 +63,7 @@ public interface FutureTimeContract {
         .refuses(
             ErrorCode.TIMESTAMP_IN_FUTURE,
             new DeleteBulk(channel, new DeleteBulk.Before(id), doomed));
-    assertThat(subject().get(id)).contains(StoreSubject.messageOf(id));
+    assertThat(subject().get(id)).contains(StoreFixture.messageOf(id));
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A channel belongs to one running import, and imports see earlier deletions. */
 public interface ImportContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void channelOfARunningImport_isRefusedToOthers_untilItEnds() {
@@ -31,7 +31,7 @@ public interface ImportContract {
     assertThat(into(first, MessageId.MIN)).isEqualTo(nothing());
     subject().refuses(ErrorCode.IMPORT_UNDER_WAY, new ImportInto(channel(), second, MessageId.MIN));
 
-    subject().ask(new ImportProgress(first, Optional.empty(), 5, false));
+    subject().execute(new ImportProgress(first, Optional.empty(), 5, false));
 
     assertThat(into(second, MessageId.MIN)).isEqualTo(nothing());
     UUID third = running();
@@ -52,20 +52,20 @@ public interface ImportContract {
     UUID second = running();
     ImportChannels mine = new ImportChannels(first, channels);
 
-    assertThat(subject().ask(mine).channels()).containsExactly(channel());
-    assertThat(subject().ask(mine).channels()).containsExactly(channel());
+    assertThat(subject().execute(mine).channels()).containsExactly(channel());
+    assertThat(subject().execute(mine).channels()).containsExactly(channel());
 
     ImportChannels last = new ImportChannels(second, channels.subList(400, 401));
     subject().refuses(ErrorCode.IMPORT_UNDER_WAY, last);
-    subject().ask(new ImportProgress(first, Optional.empty(), 0, false));
-    assertThat(subject().ask(last).channels()).isEmpty();
+    subject().execute(new ImportProgress(first, Optional.empty(), 0, false));
+    assertThat(subject().execute(last).channels()).isEmpty();
   }
 
   @Test
   default void channelInWhichEverythingBeforeWasDeleted_isToldToImports() {
     subject().deleteBelow(imported(Duration.ofDays(3)), subject().wall().micros());
 
-    assertThat(subject().ask(new ImportChannels(running(), List.of(channel()))).channels())
+    assertThat(subject().execute(new ImportChannels(running(), List.of(channel()))).channels())
         .containsExactly(channel());
   }
 
@@ -73,15 +73,15 @@ public interface ImportContract {
   default void interruptedImport_isContinued_asFarAsTheDatabaseKnows() {
     UUID killed = running();
     into(killed, MessageId.MIN);
-    subject().ask(new ImportProgress(killed, Optional.empty(), 100, true));
+    subject().execute(new ImportProgress(killed, Optional.empty(), 100, true));
     UUID next = UUID.randomUUID();
     subject()
         .refuses(
             ErrorCode.IMPORT_UNKNOWN, new ImportProgress(next, Optional.of(killed), 101, true));
 
     ImportProgress goesOn = new ImportProgress(next, Optional.of(killed), 100, true);
-    subject().ask(goesOn);
-    subject().ask(goesOn); // The first answer may have been lost.
+    subject().execute(goesOn);
+    subject().execute(goesOn); // The first answer may have been lost.
 
     assertThat(into(next, MessageId.MIN)).isEqualTo(nothing());
     subject()
@@ -101,7 +101,7 @@ public interface ImportContract {
     subject().delete(sent);
     subject().delete(ids.get(7));
     subject()
-        .ask(
+        .execute(
             new DeleteBulk(
                 channel(), new DeleteBulk.Ids(ids.subList(100, 250)), subject().wall().micros()));
 
@@ -137,7 +137,7 @@ public interface ImportContract {
     BulkContract.appendAll(subject(), List.of(snowflake, old, bound, kept));
 
     assertThat(subject().get(old)).isEmpty();
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 10)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 10)))
         .containsExactly(kept, bound);
   }
 
@@ -154,7 +154,7 @@ public interface ImportContract {
 
   @Test
   default void channelClaimedAmongMany_isRefusedToAnImportThatAsksForItAlone() {
-    subject().ask(new ImportChannels(running(), List.of(channel())));
+    subject().execute(new ImportChannels(running(), List.of(channel())));
 
     subject()
         .refuses(ErrorCode.IMPORT_UNDER_WAY, new ImportInto(channel(), running(), MessageId.MIN));
@@ -165,12 +165,12 @@ public interface ImportContract {
   }
 
   private ImportDeletions into(UUID importId, MessageId from) {
-    return subject().ask(new ImportInto(channel(), importId, from));
+    return subject().execute(new ImportInto(channel(), importId, from));
   }
 
   private UUID running() {
     UUID importId = UUID.randomUUID();
-    subject().ask(new ImportProgress(importId, Optional.empty(), 0, true));
+    subject().execute(new ImportProgress(importId, Optional.empty(), 0, true));
     return importId;
   }
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 /** Imports with concurrent deletions and skewed node clocks. */
 final class ImportRacesIT {
 
-  private static final SettableWall WALL = new SettableWall(Instant.now());
-  private static Sessions sessions;
+  private static final SettableClock WALL = new SettableClock(Instant.now());
+  private static CqlSessions sessions;
 
   @BeforeAll
   static void open() {
@@ -38,9 +38,9 @@ final class ImportRacesIT {
   @Test
   void importThatEndsAtANodeWithASlowerClock_givesItsChannelsBackAtOnce() {
     try (CqlStore store = CqlStores.open(CqlStores.settings(), WALL, StoreEvents.NONE)) {
-      StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+      StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
       UUID first = running(subject);
-      subject.ask(new ImportChannels(first, List.of(subject.channel())));
+      subject.execute(new ImportChannels(first, List.of(subject.channel())));
       execute(
           "INSERT INTO running_imports (place, import_id) VALUES (0, ?)"
               + " USING TIMESTAMP ? AND TTL 60",
@@ -52,11 +52,11 @@ final class ImportRacesIT {
           subject.channel().value(),
           Instant.now().plusSeconds(5).toEpochMilli() * 1_000);
 
-      subject.ask(new ImportProgress(first, Optional.empty(), 0, false));
+      subject.execute(new ImportProgress(first, Optional.empty(), 0, false));
 
       assertThat(
               subject
-                  .ask(new ImportChannels(running(subject), List.of(subject.channel())))
+                  .execute(new ImportChannels(running(subject), List.of(subject.channel())))
                   .channels())
           .isEmpty();
     }
@@ -70,7 +70,7 @@ final class ImportRacesIT {
   void messageOfAnImport_thatADeletionPassesOnTheWay_isDeleted() {
     AtomicInteger reads = new AtomicInteger();
     AtomicInteger written = new AtomicInteger();
-    StoreSubject[] channel = new StoreSubject[1];
+    StoreFixture[] channel = new StoreFixture[1];
     StoreEvents events =
         event -> {
           if (event == StoreEvent.INDEX_READ && reads.incrementAndGet() == 2) {
@@ -80,7 +80,7 @@ final class ImportRacesIT {
           }
         };
     try (CqlStore store = CqlStores.open(CqlStores.settings(), WALL, events)) {
-      StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+      StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
       channel[0] = subject;
 
       subject.deleteBelow(subject.idAgo(Duration.ofDays(100), 0), WALL.micros());
@@ -90,13 +90,13 @@ final class ImportRacesIT {
     }
   }
 
-  private static UUID running(StoreSubject subject) {
+  private static UUID running(StoreFixture subject) {
     UUID importId = UUID.randomUUID();
-    subject.ask(new ImportProgress(importId, Optional.empty(), 0, true));
+    subject.execute(new ImportProgress(importId, Optional.empty(), 0, true));
     return importId;
   }
 
-  private static void write(StoreSubject subject, MessageId id) {
+  private static void write(StoreFixture subject, MessageId id) {
     long channel = subject.channel().value();
     int bucket = Bucket.of(id).number();
     execute(

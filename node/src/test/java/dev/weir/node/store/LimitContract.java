@@ -20,7 +20,7 @@ public interface LimitContract {
 
   int LARGE_BYTES = 64 * 1024;
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void page_staysBelowTheBytesOfAFrame() {
@@ -29,9 +29,9 @@ public interface LimitContract {
     assertThat(page.partial()).isTrue();
     assertThat(bytes(page)).isLessThanOrEqualTo(Page.MAX_BYTES);
     assertThat(page.messages()).hasSize(Page.MAX_BYTES / LARGE_BYTES);
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 100)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 100)))
         .isEqualTo(ids.reversed());
-    assertThat(StoreSubject.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 100)))
+    assertThat(StoreFixture.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 100)))
         .isEqualTo(ids);
   }
 
@@ -45,7 +45,7 @@ public interface LimitContract {
     all.addAll(subject().walkNewer(page.newer().orElseThrow(), 5).reversed());
     all.addAll(page.messages());
     all.addAll(subject().walkOlder(page.older().orElseThrow(), 5));
-    assertThat(StoreSubject.idsOf(all)).isEqualTo(ids.reversed());
+    assertThat(StoreFixture.idsOf(all)).isEqualTo(ids.reversed());
   }
 
   @Test
@@ -54,10 +54,10 @@ public interface LimitContract {
     assertThat(subject().ids(Slice.newest(), 10)).containsExactly(ids.get(2));
     assertThat(subject().ids(Slice.after(MessageId.MIN), 10)).containsExactly(ids.get(0));
     Page around = subject().page(Slice.around(ids.get(1)), 2);
-    assertThat(StoreSubject.idsOf(around.messages())).containsExactly(ids.get(1));
+    assertThat(StoreFixture.idsOf(around.messages())).containsExactly(ids.get(1));
     assertThat(around.partial()).isTrue();
     assertThat(subject().ids(around.newer().orElseThrow(), 10)).containsExactly(ids.get(2));
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 10)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 10)))
         .isEqualTo(ids.reversed());
   }
 
@@ -73,11 +73,11 @@ public interface LimitContract {
     for (int from = 0; from < deleted.size(); from += DeleteBulk.MAX_IDS) {
       List<MessageId> some =
           deleted.subList(from, Math.min(deleted.size(), from + DeleteBulk.MAX_IDS));
-      subject().ask(new DeleteBulk(subject().channel(), new DeleteBulk.Ids(some), at));
+      subject().execute(new DeleteBulk(subject().channel(), new DeleteBulk.Ids(some), at));
     }
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 50)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 50)))
         .containsExactly(ids.getFirst());
-    assertThat(StoreSubject.idsOf(subject().walkNewer(new Slice.After(ids.getFirst()), 50)))
+    assertThat(StoreFixture.idsOf(subject().walkNewer(new Slice.After(ids.getFirst()), 50)))
         .isEmpty();
   }
 
@@ -89,9 +89,9 @@ public interface LimitContract {
     }
     BulkContract.appendAll(subject(), ids);
     Page page = subject().page(Slice.newest(), 1_000);
-    assertThat(StoreSubject.idsOf(page.messages())).isEqualTo(ids.subList(3, 1_003).reversed());
+    assertThat(StoreFixture.idsOf(page.messages())).isEqualTo(ids.subList(3, 1_003).reversed());
     assertThat(page.partial()).isFalse();
-    assertThat(StoreSubject.idsOf(subject().page(page.older().orElseThrow(), 1_000).messages()))
+    assertThat(StoreFixture.idsOf(subject().page(page.older().orElseThrow(), 1_000).messages()))
         .isEqualTo(ids.subList(0, 3).reversed());
   }
 
@@ -102,9 +102,9 @@ public interface LimitContract {
     for (int i = 60; i > 0; i--) {
       oldestFirst.add(subject().append(subject().idAgo(Duration.ofDays(15L * i), 0)));
     }
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 50)))
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 50)))
         .isEqualTo(oldestFirst.reversed());
-    assertThat(StoreSubject.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 50)))
+    assertThat(StoreFixture.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), 50)))
         .isEqualTo(oldestFirst);
     Page page = subject().page(Slice.around(oldestFirst.get(30)), 100);
     assertThat(page.messages()).isNotEmpty();

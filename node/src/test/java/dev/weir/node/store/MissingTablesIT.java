@@ -18,13 +18,13 @@ class MissingTablesIT {
 
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
-  private final SettableWall wall = CqlStores.wall();
+  private final SettableClock wall = CqlStores.wall();
 
   /** No table may be created, and no step recorded. */
   @Test
   void tableOfAnotherProgram_isNamed_andNothingChanged() {
     StoreSettings settings = settings("foreign");
-    try (Sessions sessions = CqlStores.sessions(settings)) {
+    try (CqlSessions sessions = CqlStores.sessions(settings)) {
       CqlSession session = sessions.first();
       session.execute("CREATE TABLE messages (id int PRIMARY KEY, text text)");
       assertThatThrownBy(() -> open(settings))
@@ -46,7 +46,7 @@ class MissingTablesIT {
   @Test
   void historyOfAnotherProgram_isNamed() {
     StoreSettings settings = settings("foreign_history");
-    try (Sessions sessions = CqlStores.sessions(settings)) {
+    try (CqlSessions sessions = CqlStores.sessions(settings)) {
       sessions.first().execute("CREATE TABLE schema_migrations (version text PRIMARY KEY)");
       assertThatThrownBy(() -> open(settings))
           .satisfies(is(ErrorCode.CONFIG_INVALID))
@@ -58,7 +58,7 @@ class MissingTablesIT {
   void droppedTable_isNamed_withTheWayBack() {
     StoreSettings settings = settings("dropped");
     try (CqlStore store = open(settings);
-        Sessions sessions = CqlStores.sessions(settings)) {
+        CqlSessions sessions = CqlStores.sessions(settings)) {
       assertThat(store.missing()).isEmpty();
       sessions.first().execute("DROP TABLE messages");
       await().atMost(LONGEST).until(() -> store.missing().isPresent());
@@ -77,7 +77,7 @@ class MissingTablesIT {
   void tooFewReplicas_areCounted() {
     StoreSettings settings = settings("short");
     try (CqlStore store = open(settings);
-        Sessions sessions = CqlStores.sessions(settings)) {
+        CqlSessions sessions = CqlStores.sessions(settings)) {
       assertThat(shortage(store)).isFalse();
       sessions.first().execute(replicas(3));
       await().atMost(LONGEST).until(() -> shortage(store));

@@ -11,7 +11,7 @@ public interface ModelContract {
   /** Sets the seed, to reproduce a failure. */
   String SEED_PROPERTY = "weir.test.seed";
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   /** The number of writes; slow stores use fewer. */
   default int modelWrites() {

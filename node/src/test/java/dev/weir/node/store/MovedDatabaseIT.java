@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.node.embedded.SharedCassandra;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;
@@ -22,7 +22,7 @@ class MovedDatabaseIT {
   private static final String NAME = "database.example";
   private static final Duration LONGEST = Duration.ofSeconds(30);
 
-  private final Loops loops = Loops.start("weir-moved-test");
+  private final EventLoops loops = EventLoops.start("weir-moved-test");
 
   @Test
   void databaseAtANewAddress_isFoundByItsName() throws Exception {
@@ -30,13 +30,13 @@ class MovedDatabaseIT {
     InetAddress here = InetAddress.ofLiteral("127.0.0.1");
     InetAddress there = InetAddress.ofLiteral("127.0.0.2");
     AtomicReference<InetAddress> address = new AtomicReference<>(here);
-    Forwarder before = new Forwarder(here, 0, database);
+    TcpForwarder before = new TcpForwarder(here, 0, database);
     int port = before.port();
     StoreConnection connection =
         StoreConnection.of(List.of(new NodeAddress(NAME, port)), "eu", CqlStores.KEYSPACE)
             .creating(CqlStores.settings().connection().createReplication());
-    try (Sessions sessions =
-        Sessions.open(
+    try (CqlSessions sessions =
+        CqlSessions.open(
             connection,
             loops.lent(),
             new SimpleMeterRegistry(),
@@ -46,7 +46,7 @@ class MovedDatabaseIT {
       before.close();
       await().atMost(LONGEST).until(() -> sessions.connectedNodes() == 0);
       address.set(there);
-      try (Forwarder after = new Forwarder(there, port, database)) {
+      try (TcpForwarder after = new TcpForwarder(there, port, database)) {
         assertThat(after.port()).isEqualTo(port);
         await().atMost(LONGEST).until(() -> answered(sessions, statement));
       }
@@ -56,7 +56,7 @@ class MovedDatabaseIT {
   }
 
   /** Whether each thread's session reaches the database. */
-  private boolean answered(Sessions sessions, PreparedStatement statement) throws Exception {
+  private boolean answered(CqlSessions sessions, PreparedStatement statement) throws Exception {
     for (int loop = 0; loop < loops.count(); loop++) {
       boolean failed =
           loops

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 final class NewestBucketHidesNothingIT {
 
   private static final Duration BUCKET = Duration.ofDays(10);
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
 
   /** Enough busy channels that unknown channels are assumed to be busy. */
   private static final int BUSY = 60;
 
   private static CqlStore store;
 
-  private final StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
@@ -55,19 +55,19 @@ final class NewestBucketHidesNothingIT {
   /** An unknown channel is wrongly assumed to be busy. */
   @Test
   void idleChannel_amongManyBusyOnes_isReadWhole() {
-    List<StoreSubject> busy =
+    List<StoreFixture> busy =
         IntStream.range(0, BUSY)
-            .mapToObj(_ -> new StoreSubject(store, WALL, System::nanoTime))
+            .mapToObj(_ -> new StoreFixture(store, WALL, System::nanoTime))
             .toList();
     busy.forEach(channel -> {
       channel.appendSome(6, Duration.ofMinutes(5));
       assertThat(channel.ids(Slice.newest(), 5)).hasSize(5);
     });
-    StoreSubject idle = new StoreSubject(store, WALL, System::nanoTime);
+    StoreFixture idle = new StoreFixture(store, WALL, System::nanoTime);
     idle.appendSome(20, Duration.ofDays(20));
     idle.appendSome(2, Duration.ofMinutes(5));
     assertThat(idle.ids(Slice.newest(), 10)).hasSize(10);
-    assertThat(new StoreSubject(store, WALL, System::nanoTime).ids(Slice.newest(), 10)).isEmpty();
+    assertThat(new StoreFixture(store, WALL, System::nanoTime).ids(Slice.newest(), 10)).isEmpty();
   }
 
   @Test

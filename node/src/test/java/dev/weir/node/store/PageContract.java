@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** What a page holds, for each of the slices. */
 public interface PageContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void emptyChannel_answersTheEmptyPage() {
@@ -114,10 +114,10 @@ public interface PageContract {
   default void messagesFromBefore2015_sortAndPageLikeOthers() {
     List<MessageId> oldestFirst = new ArrayList<>();
     for (String day : List.of("1970-01-01", "2004-07-05", "2009-12-31", "2014-12-31")) {
-      oldestFirst.add(subject().append(StoreSubject.idAt(day + "T00:00:00Z", 0)));
-      oldestFirst.add(subject().append(StoreSubject.idAt(day + "T23:59:59.999Z", 1_023)));
+      oldestFirst.add(subject().append(StoreFixture.idAt(day + "T00:00:00Z", 0)));
+      oldestFirst.add(subject().append(StoreFixture.idAt(day + "T23:59:59.999Z", 1_023)));
     }
-    oldestFirst.add(subject().append(StoreSubject.idAt("2015-01-01T00:00:00Z", 0)));
+    oldestFirst.add(subject().append(StoreFixture.idAt("2015-01-01T00:00:00Z", 0)));
     List<MessageId> newestFirst = oldestFirst.reversed();
     assertThat(oldestFirst.getFirst()).isEqualTo(MessageId.MIN);
     assertThat(subject().ids(Slice.newest(), 100)).isEqualTo(newestFirst);
@@ -125,7 +125,7 @@ public interface PageContract {
         .isEqualTo(List.of(oldestFirst.get(3), oldestFirst.get(2)));
     assertThat(subject().ids(Slice.after(oldestFirst.get(2)), 3))
         .isEqualTo(oldestFirst.subList(3, 6).reversed());
-    assertThat(subject().get(MessageId.MIN)).contains(StoreSubject.messageOf(MessageId.MIN));
+    assertThat(subject().get(MessageId.MIN)).contains(StoreFixture.messageOf(MessageId.MIN));
   }
 
   /** The last id of a bucket and the first one of the next are neighbours. */
@@ -137,11 +137,11 @@ public interface PageContract {
       oldestFirst.add(subject().append(new MessageId(value)));
     }
     for (int limit = 1; limit <= 5; limit++) {
-      assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), limit)))
+      assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), limit)))
           .isEqualTo(oldestFirst.reversed());
-      assertThat(StoreSubject.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), limit)))
+      assertThat(StoreFixture.idsOf(subject().walkNewer(new Slice.After(MessageId.MIN), limit)))
           .isEqualTo(oldestFirst);
-      assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.since(new MessageId(border)), limit)))
+      assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.since(new MessageId(border)), limit)))
           .isEqualTo(oldestFirst.reversed());
     }
     for (int i = 0; i < 4; i++) {
@@ -155,7 +155,7 @@ public interface PageContract {
   @Test
   default void channels_doNotMix() {
     MessageId id = subject().append(subject().idAgo(Duration.ofDays(1), 0));
-    var other = new StoreSubject(subject().store(), subject().wall(), System::nanoTime);
+    var other = new StoreFixture(subject().store(), subject().wall(), System::nanoTime);
     assertThat(other.page(Slice.newest(), 10)).isEqualTo(Page.EMPTY);
     assertThat(other.get(id)).isEmpty();
     other.delete(id);

@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 final class PartitionReadsIT {
 
   private static final int MAX_BUCKET_READS = 6;
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
   private static final RecordingEvents EVENTS = new RecordingEvents();
   private static CqlStore store;
 
-  private final StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
@@ -176,7 +176,7 @@ final class PartitionReadsIT {
     readOnce();
     Page page = subject.page(Slice.newest(), 50);
     assertThat(page.partial()).isTrue();
-    assertThat(StoreSubject.idsOf(page.messages()))
+    assertThat(StoreFixture.idsOf(page.messages()))
         .isEqualTo(oldestFirst.reversed().subList(0, MAX_BUCKET_READS));
     assertThat(EVENTS.count(StoreEvent.BUCKET_READ)).isEqualTo(MAX_BUCKET_READS);
     assertThat(EVENTS.count(StoreEvent.INDEX_READ)).isOne();
@@ -209,7 +209,7 @@ final class PartitionReadsIT {
     BulkContract.appendAll(subject, ids);
     assertThat(EVENTS.count(StoreEvent.BATCH_WRITE)).isEqualTo(5);
     assertThat(EVENTS.count(StoreEvent.INDEX_WRITE)).isOne();
-    assertThat(StoreSubject.idsOf(subject.walkOlder(Slice.newest(), 1_000)))
+    assertThat(StoreFixture.idsOf(subject.walkOlder(Slice.newest(), 1_000)))
         .isEqualTo(ids.reversed());
   }
 }

@@ -38,7 +38,7 @@ final class RandomWrites {
     String edit = "";
   }
 
-  private final StoreSubject subject;
+  private final StoreFixture subject;
   private final Random random;
   private final NavigableMap<MessageId, Fate> fates = new TreeMap<>();
 
@@ -50,7 +50,7 @@ final class RandomWrites {
   private final boolean partialPages;
 
   /** {@code partialPages}: whether the store's limits are so tight that it may cut any page. */
-  RandomWrites(StoreSubject subject, long seed, boolean partialPages) {
+  RandomWrites(StoreFixture subject, long seed, boolean partialPages) {
     this.subject = subject;
     this.random = new Random(seed);
     this.story = "seed " + seed;
@@ -124,8 +124,8 @@ final class RandomWrites {
       }
     }
     if (!ids.isEmpty()) {
-      subject.ask(
-          new AppendAll(subject.channel(), ids.stream().map(StoreSubject::messageOf).toList()));
+      subject.execute(
+          new AppendAll(subject.channel(), ids.stream().map(StoreFixture::messageOf).toList()));
     }
   }
 
@@ -133,7 +133,7 @@ final class RandomWrites {
     // few distinct times, so that some edits tie
     long at = id.unixMicros() + 1 + random.nextInt(5) * 100_000L;
     String text = "edit " + random.nextInt(30);
-    subject.ask(new Edit(subject.channel(), id, Body.of(text), at));
+    subject.execute(new Edit(subject.channel(), id, Body.of(text), at));
     Fate fate = fates.get(id);
     if (at > fate.editedAt || (at == fate.editedAt && beats(text, fate.edit))) {
       fate.editedAt = at;
@@ -157,7 +157,7 @@ final class RandomWrites {
       fates.get(id).deleted = true;
     }
     long at = subject.wall().micros();
-    subject.ask(new DeleteBulk(subject.channel(), new DeleteBulk.Ids(List.copyOf(ids)), at));
+    subject.execute(new DeleteBulk(subject.channel(), new DeleteBulk.Ids(List.copyOf(ids)), at));
   }
 
   private void deleteBelow(MessageId id) {
@@ -226,10 +226,10 @@ final class RandomWrites {
     }
     return Optional.of(
         fate.editedAt == Long.MIN_VALUE
-            ? StoreSubject.messageOf(id)
+            ? StoreFixture.messageOf(id)
             : new Message(
                 id,
-                StoreSubject.authorOf(id),
+                StoreFixture.authorOf(id),
                 Body.of(fate.edit),
                 Optional.of(Instant.EPOCH.plus(fate.editedAt, ChronoUnit.MICROS))));
   }

@@ -16,7 +16,7 @@ public final class RecordingEvents implements StoreEvents {
   }
 
   @Override
-  public void happened(StoreEvent event) {
+  public void record(StoreEvent event) {
     counts.get(event).incrementAndGet();
   }
 

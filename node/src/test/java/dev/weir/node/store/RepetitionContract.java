@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Writes are idempotent, and an append retried after a deletion does not restore the message. */
 public interface RepetitionContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void appendTwice_isOneMessage() {
@@ -24,7 +24,7 @@ public interface RepetitionContract {
     subject().append(id);
     subject().append(id);
     assertThat(subject().page(Slice.newest(), 10).messages())
-        .containsExactly(StoreSubject.messageOf(id));
+        .containsExactly(StoreFixture.messageOf(id));
   }
 
   @Test
@@ -39,13 +39,13 @@ public interface RepetitionContract {
   default void editAndDeleteTwice_haveTheEffectOfOne() {
     MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), 1));
     var edit = new Edit(subject().channel(), id, Body.of("e"), id.unixMicros() + 1_000);
-    subject().ask(edit);
-    subject().ask(edit);
+    subject().execute(edit);
+    subject().execute(edit);
     assertThat(subject().get(id).orElseThrow().content()).isEqualTo("e");
     var delete = new Delete(subject().channel(), id, id.unixMicros() + 2_000);
-    subject().ask(delete);
-    subject().ask(edit);
-    subject().ask(delete);
+    subject().execute(delete);
+    subject().execute(edit);
+    subject().execute(delete);
     assertThat(subject().get(id)).isEmpty();
   }
 
@@ -54,7 +54,7 @@ public interface RepetitionContract {
     MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), 1));
     subject().delete(id, id.unixMicros() + 1);
     subject().append(id);
-    subject().ask(new AppendAll(subject().channel(), List.of(StoreSubject.messageOf(id))));
+    subject().execute(new AppendAll(subject().channel(), List.of(StoreFixture.messageOf(id))));
     assertThat(subject().get(id)).isEmpty();
     assertThat(subject().page(Slice.newest(), 10).messages()).isEmpty();
   }
@@ -64,7 +64,7 @@ public interface RepetitionContract {
     List<MessageId> ids = subject().appendSome(4, Duration.ofMinutes(5));
     long at = subject().wall().micros();
     subject()
-        .ask(
+        .execute(
             new DeleteBulk(
                 subject().channel(), new DeleteBulk.Ids(List.of(ids.get(0), ids.get(1))), at));
     subject().deleteBelow(ids.get(3), at);

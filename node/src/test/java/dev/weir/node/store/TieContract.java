@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 public interface TieContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void editsOfTheSameTime_haveOneWinnerInEveryOrder() {
@@ -82,6 +82,6 @@ public interface TieContract {
   }
 
   private void edit(MessageId id, Body body, long atMicros) {
-    subject().ask(new Edit(subject().channel(), id, body, atMicros));
+    subject().execute(new Edit(subject().channel(), id, body, atMicros));
   }
 }

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 /** Under the tightest limits pages are cut everywhere, and their cursors still lose nothing. */
 final class TightLimitsIT {
 
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
   private static final RecordingEvents EVENTS = new RecordingEvents();
   private static CqlStore store;
 
-  private final StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
@@ -57,7 +57,7 @@ final class TightLimitsIT {
       subject.edit(id, "zombie", id.unixMicros() + 9_000);
     }
     EVENTS.forget();
-    assertThat(StoreSubject.idsOf(subject.walkOlder(Slice.newest(), 5)))
+    assertThat(StoreFixture.idsOf(subject.walkOlder(Slice.newest(), 5)))
         .containsExactly(ids.getFirst());
     assertThat(EVENTS.count(StoreEvent.PARTIAL_PAGE)).isPositive();
   }

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TombstoneOverwhelmIT {
 
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
   private static final RecordingEvents EVENTS = new RecordingEvents();
   private static final int THRESHOLD = 200;
 
@@ -43,7 +43,7 @@ final class TombstoneOverwhelmIT {
   private static EmbeddedCassandra database;
   private static CqlStore store;
 
-  private final StoreSubject subject = new StoreSubject(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
@@ -68,11 +68,11 @@ final class TombstoneOverwhelmIT {
   void liveMessageBehindTombstones_isReachedByPartialPages() {
     List<MessageId> ids = deletedButTheFirst(subject, 2_000);
     EVENTS.forget();
-    assertThat(StoreSubject.idsOf(subject.walkOlder(Slice.newest(), 50)))
+    assertThat(StoreFixture.idsOf(subject.walkOlder(Slice.newest(), 50)))
         .containsExactly(ids.getFirst());
     assertThat(EVENTS.count(StoreEvent.READ_NARROWED)).isPositive();
     assertThat(EVENTS.count(StoreEvent.PARTIAL_PAGE)).isPositive();
-    assertThat(StoreSubject.idsOf(subject.walkNewer(new Slice.After(MessageId.MIN), 50)))
+    assertThat(StoreFixture.idsOf(subject.walkNewer(new Slice.After(MessageId.MIN), 50)))
         .containsExactly(ids.getFirst());
   }
 
@@ -121,11 +121,11 @@ final class TombstoneOverwhelmIT {
   @Order(4)
   void followerBehindTombstones_missesNoNewMessage() {
     StoreSettings settings = database();
-    SettableWall wall = new SettableWall(Instant.ofEpochMilli(new Bucket(400).endUnixMillis()));
+    SettableClock wall = new SettableClock(Instant.ofEpochMilli(new Bucket(400).endUnixMillis()));
     wall.advance(Duration.ofDays(3));
     try (CqlStore impatient =
         CqlStores.open(settings.with(settings.reads().withMaxBucketReads(2)), wall, EVENTS)) {
-      StoreSubject follower = new StoreSubject(impatient, wall, System::nanoTime);
+      StoreFixture follower = new StoreFixture(impatient, wall, System::nanoTime);
       List<MessageId> ids = deletedButTheFirst(follower, 2_000);
       Slice.After next = new Slice.After(ids.getFirst());
       boolean sawPartial = false;
@@ -145,7 +145,7 @@ final class TombstoneOverwhelmIT {
       assertThat(sawPartial).isTrue();
       assertThat(next.id()).isGreaterThan(ids.getLast());
       MessageId news = follower.append(follower.idAgo(Duration.ZERO, 0));
-      assertThat(StoreSubject.idsOf(follower.walkNewer(next, 50))).containsExactly(news);
+      assertThat(StoreFixture.idsOf(follower.walkNewer(next, 50))).containsExactly(news);
     }
   }
 
@@ -154,11 +154,11 @@ final class TombstoneOverwhelmIT {
   @Order(5)
   void latestPageThatWasCutInTheFuture_isFollowedFromThePast() {
     StoreSettings settings = database();
-    SettableWall wall = new SettableWall(Instant.ofEpochMilli(new Bucket(410).endUnixMillis()));
+    SettableClock wall = new SettableClock(Instant.ofEpochMilli(new Bucket(410).endUnixMillis()));
     wall.advance(Duration.ofDays(3));
     try (CqlStore impatient =
         CqlStores.open(settings.with(settings.reads().withMaxBucketReads(2)), wall, EVENTS)) {
-      StoreSubject reader = new StoreSubject(impatient, wall, System::nanoTime);
+      StoreFixture reader = new StoreFixture(impatient, wall, System::nanoTime);
       deletedButTheFirst(reader, 2_000);
       boolean sawCut = false;
       for (int i = 0; i < 60; i++) {
@@ -186,7 +186,7 @@ final class TombstoneOverwhelmIT {
     BulkContract.appendAll(subject, ids);
     subject.deleteBelow(ids.getLast(), WALL.micros());
     EVENTS.forget();
-    assertThat(StoreSubject.idsOf(subject.walkOlder(Slice.newest(), 50)))
+    assertThat(StoreFixture.idsOf(subject.walkOlder(Slice.newest(), 50)))
         .containsExactly(ids.getLast());
     assertThat(EVENTS.count(StoreEvent.READ_NARROWED)).isZero();
   }
@@ -238,7 +238,7 @@ final class TombstoneOverwhelmIT {
         .formatted(random.nextInt(1, 255), random.nextInt(1, 255), random.nextInt(1, 255));
   }
 
-  private static List<MessageId> ids(StoreSubject subject, int count) {
+  private static List<MessageId> ids(StoreFixture subject, int count) {
     List<MessageId> ids = new ArrayList<>();
     long start = subject.wall().millis() - Duration.ofDays(2).toMillis();
     for (int i = 0; i < count; i++) {
@@ -247,14 +247,14 @@ final class TombstoneOverwhelmIT {
     return ids;
   }
 
-  private static List<MessageId> deletedButTheFirst(StoreSubject subject, int count) {
+  private static List<MessageId> deletedButTheFirst(StoreFixture subject, int count) {
     List<MessageId> ids = ids(subject, count);
     BulkContract.appendAll(subject, ids);
     List<MessageId> doomed = ids.subList(1, count);
     for (int from = 0; from < doomed.size(); from += DeleteBulk.MAX_IDS) {
       List<MessageId> some =
           doomed.subList(from, Math.min(doomed.size(), from + DeleteBulk.MAX_IDS));
-      subject.ask(
+      subject.execute(
           new DeleteBulk(subject.channel(), new DeleteBulk.Ids(some), subject.wall().micros()));
     }
     return ids;

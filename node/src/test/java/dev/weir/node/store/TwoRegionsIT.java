@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class TwoRegionsIT {
 
-  private static final SettableWall WALL = CqlStores.wall();
+  private static final SettableClock WALL = CqlStores.wall();
   private static final RecordingEvents EVENTS = new RecordingEvents();
 
   @TempDir private static Path directory;
@@ -95,10 +95,10 @@ final class TwoRegionsIT {
     }
     eu = opening.get(0).join();
     us = opening.get(1).join();
-    try (Sessions sessions = CqlStores.sessions(settings(0))) {
+    try (CqlSessions sessions = CqlStores.sessions(settings(0))) {
       assertThat(sessions.first().checkSchemaAgreement()).isTrue();
     }
-    StoreSubject here = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId id = here.append(here.idAgo(Duration.ofMinutes(5), 0));
     await()
         .atMost(Duration.ofSeconds(20))
@@ -109,11 +109,11 @@ final class TwoRegionsIT {
   @Test
   @Order(2)
   void writeOfEveryRegion_isFoundInTheOther_asSoonAsItIsAcknowledged() {
-    StoreSubject here = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     for (int i = 0; i < 20; i++) {
-      here.ask(here.appendOf(here.idAgo(Duration.ofMinutes(5), i)));
+      here.execute(here.appendOf(here.idAgo(Duration.ofMinutes(5), i)));
       MessageId id = here.idAgo(Duration.ofMinutes(4), i);
-      here.ask(here.appendOf(id), here.call().kept(Durability.EVERY_REGION));
+      here.execute(here.appendOf(id), here.call().kept(Durability.EVERY_REGION));
       assertThat(here.at(us).ids(Slice.newest(), 1)).containsExactly(id);
     }
   }
@@ -125,7 +125,7 @@ final class TwoRegionsIT {
   @Test
   @Order(3)
   void whileARegionIsAway_nothingIsMarkedOrScrubbed() {
-    StoreSubject here = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId recent = here.append(here.idAgo(Duration.ofHours(1), 0));
     MessageId emptied = here.append(here.idAgo(Duration.ofDays(100), 0));
     here.delete(emptied);
@@ -155,7 +155,7 @@ final class TwoRegionsIT {
   @Test
   @Order(4)
   void whileARegionIsAway_strongReadsFailAndOthersGoOn() {
-    StoreSubject here = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId id = here.append(here.idAgo(Duration.ofMinutes(5), 0));
     assertThat(eu.spansRegions()).isTrue();
     assertThat(eu.consistency(ReadLevel.STRONG)).isEqualTo("ALL");
@@ -167,8 +167,8 @@ final class TwoRegionsIT {
             new History(here.channel(), Slice.since(id), 5),
             new Get(here.channel(), id))) {
       here.refuses(ErrorCode.UNAVAILABLE, read, here.call().at(ReadLevel.STRONG));
-      here.ask(read, here.call().at(ReadLevel.SESSION));
-      here.ask(read, here.call().at(ReadLevel.EVENTUAL));
+      here.execute(read, here.call().at(ReadLevel.SESSION));
+      here.execute(read, here.call().at(ReadLevel.EVENTUAL));
     }
     assertThat(here.get(id)).isPresent();
   }
@@ -177,10 +177,10 @@ final class TwoRegionsIT {
   @Order(4)
   void whileARegionIsAway_whatEveryRegionMustKeep_isRefused() {
     awaitKnownToBeAway();
-    StoreSubject here = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     Append append = here.appendOf(here.idAgo(Duration.ofMinutes(5), 0));
     here.refuses(ErrorCode.UNAVAILABLE, append, here.call().kept(Durability.EVERY_REGION));
-    here.ask(append, here.call().kept(Durability.REGION));
+    here.execute(append, here.call().kept(Durability.REGION));
     assertThat(here.get(append.id())).isPresent();
   }
 
@@ -188,10 +188,10 @@ final class TwoRegionsIT {
   @Order(5)
   void whatOnlyAnotherRegionAcknowledged_isSeenByStrongReadsAlone() {
     awaitKnownToBeAway();
-    StoreSubject there = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId id = there.append(there.idAgo(Duration.ofMinutes(5), 0));
     database.restart("us-1");
-    StoreSubject here = there.at(us);
+    StoreFixture here = there.at(us);
     await()
         .atMost(Duration.ofSeconds(60))
         .ignoreExceptions()
@@ -204,8 +204,8 @@ final class TwoRegionsIT {
         .ignoreExceptions()
         .untilAsserted(() ->
             assertThat(
-                    StoreSubject.idsOf(
-                        here.ask(newest, here.call().at(ReadLevel.STRONG)).messages()))
+                    StoreFixture.idsOf(
+                        here.execute(newest, here.call().at(ReadLevel.STRONG)).messages()))
                 .containsExactly(id));
     assertThat(here.ids(Slice.newest(), 5)).as("from then on it is here").containsExactly(id);
     assertThat(here.ids(Slice.since(new MessageId(id.value() - 1)), 5)).containsExactly(id);
@@ -217,7 +217,7 @@ final class TwoRegionsIT {
   void deletionOfEverythingBefore_needsEveryRegion_andFindsWhatOnlyAnotherHas() {
     database.kill("us-1");
     awaitKnownToBeAway();
-    StoreSubject there = new StoreSubject(eu, WALL, System::nanoTime);
+    StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId old = there.append(there.idAgo(Duration.ofDays(200), 0));
     DeleteBulk all =
         new DeleteBulk(
@@ -227,12 +227,12 @@ final class TwoRegionsIT {
     there.refuses(ErrorCode.UNAVAILABLE, all);
     assertThat(there.get(old)).isPresent();
     database.restart("us-1");
-    StoreSubject here = there.at(us);
+    StoreFixture here = there.at(us);
     await()
         .atMost(Duration.ofSeconds(60))
         .ignoreExceptions()
-        .untilAsserted(
-            () -> assertThat(here.ask(all, here.call().at(ReadLevel.EVENTUAL)).rest()).isEmpty());
+        .untilAsserted(() ->
+            assertThat(here.execute(all, here.call().at(ReadLevel.EVENTUAL)).rest()).isEmpty());
     await()
         .atMost(Duration.ofSeconds(20))
         .untilAsserted(() -> assertThat(there.get(old)).isEmpty());
@@ -243,8 +243,8 @@ final class TwoRegionsIT {
   @Order(7)
   @Tag("longest")
   void regionThatReturns_isRepairedInTheBackground() {
-    StoreSubject there = new StoreSubject(eu, WALL, System::nanoTime);
-    StoreSubject here = there.at(us);
+    StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
+    StoreFixture here = there.at(us);
     AtomicBoolean well = new AtomicBoolean();
     CatchUpRepair repair =
         new CatchUpRepair(
@@ -252,7 +252,7 @@ final class TwoRegionsIT {
             new CatchUpRepair.LocalDatabase(us, well::get, us::spansRegions),
             new Clocks(System::nanoTime, WALL));
     MessageId old = there.idAgo(Duration.ofDays(30), 0);
-    there.ask(there.appendOf(old), there.call().kept(Durability.EVERY_REGION));
+    there.execute(there.appendOf(old), there.call().kept(Durability.EVERY_REGION));
     database.kill("us-1");
     repair.tick();
     awaitKnownToBeAway();
@@ -288,7 +288,7 @@ final class TwoRegionsIT {
     var everywhere =
         SimpleStatement.newInstance("SELECT * FROM channel_buckets WHERE channel_id = 0")
             .setConsistencyLevel(DefaultConsistencyLevel.ALL);
-    try (Sessions sessions = CqlStores.sessions(settings(0))) {
+    try (CqlSessions sessions = CqlStores.sessions(settings(0))) {
       await()
           .atMost(Duration.ofSeconds(60))
           .untilAsserted(() ->

@@ -18,7 +18,7 @@ final class UnreliableLeases implements LeaseTable {
 
   private final RandomGenerator random;
   private final Map<Integer, LeaseRow> rows = new HashMap<>();
-  private final List<Runnable> underWay = new ArrayList<>();
+  private final List<Runnable> inProgress = new ArrayList<>();
 
   UnreliableLeases(RandomGenerator random) {
     this.random = random;
@@ -26,8 +26,8 @@ final class UnreliableLeases implements LeaseTable {
 
   /** Runs one random pending action, if any. */
   void step() {
-    if (!underWay.isEmpty()) {
-      underWay.remove(random.nextInt(underWay.size())).run();
+    if (!inProgress.isEmpty()) {
+      inProgress.remove(random.nextInt(inProgress.size())).run();
     }
   }
 
@@ -57,23 +57,23 @@ final class UnreliableLeases implements LeaseTable {
   public CompletionStage<Map<Integer, LeaseRow>> read(Call call) {
     CompletableFuture<Map<Integer, LeaseRow>> answer = new CompletableFuture<>();
     Map<Integer, LeaseRow> read = Map.copyOf(rows);
-    underWay.add(() -> answer.complete(read));
+    inProgress.add(() -> answer.complete(read));
     return answer;
   }
 
   private CompletionStage<LeaseOutcome> change(
       int worker, BiFunction<Optional<LeaseRow>, Optional<LeaseRow>, Optional<LeaseRow>> change) {
     CompletableFuture<LeaseOutcome> answer = new CompletableFuture<>();
-    underWay.add(() -> {
+    inProgress.add(() -> {
       Optional<LeaseRow> before = Optional.ofNullable(rows.get(worker));
       Optional<LeaseRow> after = change.apply(before, Optional.empty());
       after.ifPresent(row -> rows.put(worker, row));
       LeaseOutcome outcome =
           new LeaseOutcome(after.isPresent(), after.isPresent() ? Optional.empty() : before);
-      underWay.add(() -> answer.complete(outcome));
+      inProgress.add(() -> answer.complete(outcome));
     });
     if (random.nextInt(5) == 0) {
-      underWay.add(() ->
+      inProgress.add(() ->
           answer.completeExceptionally(
               new WeirException(ErrorCode.OUTCOME_UNKNOWN, "nobody knows")));
     }

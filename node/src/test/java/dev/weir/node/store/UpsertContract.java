@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
  */
 public interface UpsertContract {
 
-  StoreSubject subject();
+  StoreFixture subject();
 
   @Test
   default void append_isFound() {
     MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), 1));
-    assertThat(subject().get(id)).contains(StoreSubject.messageOf(id));
+    assertThat(subject().get(id)).contains(StoreFixture.messageOf(id));
     assertThat(subject().page(Slice.newest(), 10).messages())
-        .containsExactly(StoreSubject.messageOf(id));
+        .containsExactly(StoreFixture.messageOf(id));
   }
 
   @Test
@@ -31,7 +31,7 @@ public interface UpsertContract {
     subject().edit(id, "better", at);
     var message = subject().get(id).orElseThrow();
     assertThat(message.content()).isEqualTo("better");
-    assertThat(message.author()).isEqualTo(StoreSubject.authorOf(id));
+    assertThat(message.author()).isEqualTo(StoreFixture.authorOf(id));
     assertThat(message.editedAt().orElseThrow().toEpochMilli()).isEqualTo(at / 1_000);
     assertThat(message.editedAt().orElseThrow().getNano() / 1_000 % 1_000).isEqualTo(at % 1_000);
   }
@@ -113,7 +113,7 @@ public interface UpsertContract {
     for (int i = 29; i > 0; i -= 2) {
       alive.add(ids.get(i));
     }
-    assertThat(StoreSubject.idsOf(subject().walkOlder(Slice.newest(), 4))).isEqualTo(alive);
+    assertThat(StoreFixture.idsOf(subject().walkOlder(Slice.newest(), 4))).isEqualTo(alive);
     assertThat(subject().ids(Slice.newest(), 15)).isEqualTo(alive);
   }
 
@@ -133,8 +133,8 @@ public interface UpsertContract {
   /** An import may deliver an old edit before its message. Its age must not get it scrubbed. */
   @Test
   default void oldEditReadBeforeItsMessageArrives_isKept() {
-    MessageId id = StoreSubject.idAt("2013-02-02T02:02:02Z", 3);
-    MessageId other = subject().append(StoreSubject.idAt("2013-02-02T02:02:02Z", 4));
+    MessageId id = StoreFixture.idAt("2013-02-02T02:02:02Z", 3);
+    MessageId other = subject().append(StoreFixture.idAt("2013-02-02T02:02:02Z", 4));
     subject().edit(id, "edited", id.unixMicros() + 1_000);
     for (int i = 0; i < 5; i++) {
       assertThat(subject().ids(Slice.newest(), 10)).containsExactly(other);
@@ -148,7 +148,7 @@ public interface UpsertContract {
   /** With database-assigned timestamps, this deletion would lose against the append. */
   @Test
   default void deletionDatedLongAgo_deletesWhatWasWrittenNow() {
-    MessageId id = subject().append(StoreSubject.idAt("2020-02-02T02:02:02Z", 3));
+    MessageId id = subject().append(StoreFixture.idAt("2020-02-02T02:02:02Z", 3));
     subject().delete(id, id.unixMicros() + 1);
     assertThat(subject().get(id)).isEmpty();
   }

@@ -41,13 +41,13 @@ final class WorkerLeasesIT {
   private static final int NUMBERS = 511;
   private static final int FOR_CLIENTS = 447;
 
-  private static Sessions sessions;
-  private static Database database;
+  private static CqlSessions sessions;
+  private static CqlExecutor database;
 
   /** Each of the eight tests has a region of its own, so that it begins with every number free. */
   private static final AtomicInteger REGIONS = new AtomicInteger();
 
-  private final SettableWall wall = CqlStores.wall();
+  private final SettableClock wall = CqlStores.wall();
   private int region;
 
   @BeforeAll
@@ -56,7 +56,8 @@ final class WorkerLeasesIT {
     CqlStores.open(settings, CqlStores.wall(), StoreEvents.NONE).close();
     sessions = CqlStores.sessions(settings);
     sessions.first().execute("TRUNCATE worker_leases");
-    database = new Database(sessions, System::nanoTime, Duration.ofSeconds(10), Durability.REGION);
+    database =
+        new CqlExecutor(sessions, System::nanoTime, Duration.ofSeconds(10), Durability.REGION);
   }
 
   @AfterAll
@@ -77,18 +78,24 @@ final class WorkerLeasesIT {
     return node(LIFE, wall);
   }
 
-  private static CompletableFuture<WorkerGrant> ask(
+  private static CompletableFuture<WorkerGrant> execute(
       WorkerLeases node, UUID holder, OptionalInt kept) {
     Deadline deadline = Deadline.in(Duration.ofSeconds(60), System::nanoTime);
     return node.lease(holder, kept, deadline).toCompletableFuture();
   }
 
   private static WorkerLease lease(WorkerLeases node, UUID holder) {
-    return ask(node, holder, OptionalInt.empty()).orTimeout(60, TimeUnit.SECONDS).join().lease();
+    return execute(node, holder, OptionalInt.empty())
+        .orTimeout(60, TimeUnit.SECONDS)
+        .join()
+        .lease();
   }
 
   private static WorkerLease keep(WorkerLeases node, UUID holder, int kept) {
-    return ask(node, holder, OptionalInt.of(kept)).orTimeout(60, TimeUnit.SECONDS).join().lease();
+    return execute(node, holder, OptionalInt.of(kept))
+        .orTimeout(60, TimeUnit.SECONDS)
+        .join()
+        .lease();
   }
 
   private static UUID holder(long number) {
@@ -97,7 +104,7 @@ final class WorkerLeasesIT {
 
   @Test
   void lease_beginsNow_andLastsItsLife_orUntilItIsGivenBack() {
-    WorkerGrant grant = ask(node(), holder(1), OptionalInt.empty()).join();
+    WorkerGrant grant = execute(node(), holder(1), OptionalInt.empty()).join();
     assertThat(grant.lease().region()).isEqualTo(region);
     assertThat(grant.lease().fromMicros()).isEqualTo(wall.micros());
     assertThat(grant.lease().untilMicros()).isEqualTo(wall.micros() + 300_000_000);
@@ -142,7 +149,7 @@ final class WorkerLeasesIT {
 
   /** Retries, because two nodes contend for the last numbers. */
   private static CompletableFuture<WorkerGrant> untilDecided(WorkerLeases node, UUID holder) {
-    return ask(node, holder, OptionalInt.empty())
+    return execute(node, holder, OptionalInt.empty())
         .exceptionallyCompose(failure ->
             WeirException.of(failure).code() == ErrorCode.OVERLOADED
                 ? untilDecided(node, holder)
@@ -222,25 +229,26 @@ final class WorkerLeasesIT {
     TakeLease take = new TakeLease(database);
     long now = wall.micros();
     LeaseRow last = new LeaseRow(holder(0), now - 2, now);
-    assertThat(insert.ask(region, 5, last, call()).toCompletableFuture().join().applied()).isTrue();
+    assertThat(insert.execute(region, 5, last, call()).toCompletableFuture().join().applied())
+        .isTrue();
     List<CompletableFuture<LeaseOutcome>> attempts = new ArrayList<>();
     for (int i = 1; i <= 32; i++) {
       LeaseRow wanted = new LeaseRow(holder(i), now, now + 1_000 + i);
-      attempts.add(take.ask(region, 5, last, wanted, call()).toCompletableFuture());
+      attempts.add(take.execute(region, 5, last, wanted, call()).toCompletableFuture());
     }
     int applied = 0;
     for (CompletableFuture<LeaseOutcome> each : attempts) {
       LeaseOutcome outcome = each.exceptionally(WorkerLeasesIT::contention).join();
       applied += outcome.applied() ? 1 : 0;
-      assertThat(outcome.standing()).isNotEqualTo(Optional.of(last));
+      assertThat(outcome.current()).isNotEqualTo(Optional.of(last));
     }
     assertThat(applied).isLessThanOrEqualTo(1);
     LeaseOutcome late =
-        take.ask(region, 5, last, new LeaseRow(holder(99), now, now + 1), call())
+        take.execute(region, 5, last, new LeaseRow(holder(99), now, now + 1), call())
             .toCompletableFuture()
             .join();
     assertThat(late.applied()).isFalse();
-    assertThat(late.standing().orElseThrow().untilMicros()).isBetween(now + 1_001, now + 1_032);
+    assertThat(late.current().orElseThrow().untilMicros()).isBetween(now + 1_001, now + 1_032);
   }
 
   /** Under contention a transaction may end with an unknown outcome. */
@@ -303,7 +311,7 @@ final class WorkerLeasesIT {
     while (System.nanoTime() < end) {
       try {
         WorkerLease lease =
-            ask(nodes.get(random.nextInt(nodes.size())), holder, kept).join().lease();
+            execute(nodes.get(random.nextInt(nodes.size())), holder, kept).join().lease();
         history.add(new Held(holder, lease));
         kept = OptionalInt.of(lease.worker());
       } catch (CompletionException e) {

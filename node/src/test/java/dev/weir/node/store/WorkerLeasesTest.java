@@ -104,7 +104,7 @@ final class WorkerLeasesTest {
         skewMillis[random.nextInt(NODES)] = random.nextInt(-5_000, 5_000);
       }
       if (random.nextInt(4) == 0) {
-        ask(nodes.get(random.nextInt(NODES)), random.nextInt(HOLDERS), random);
+        execute(nodes.get(random.nextInt(NODES)), random.nextInt(HOLDERS), random);
       }
       if (random.nextInt(40) == 0) {
         giveBack(nodes.get(random.nextInt(NODES)), random.nextInt(HOLDERS), random);
@@ -142,7 +142,7 @@ final class WorkerLeasesTest {
   @Test
   void firstLease_readsNoTable_andAvoidsDeadReplicas() {
     UnreliableLeases table = new UnreliableLeases(NEVER_ZERO);
-    LeaseTable half = new HalfDeadLeases(table);
+    LeaseTable half = new PartlyUnavailableLeases(table);
     for (int i = 1; i <= 100; i++) {
       WorkerLease lease =
           done(table, node(half).lease(new UUID(0, i), OptionalInt.empty(), NEVER)).lease();
@@ -202,7 +202,7 @@ final class WorkerLeasesTest {
     var _ = node.end(holder, rest, new Deadline(Long.MAX_VALUE));
   }
 
-  private void ask(WorkerLeases node, int number, SplittableRandom random) {
+  private void execute(WorkerLeases node, int number, SplittableRandom random) {
     if (random.nextInt(10) == 0) {
       // Killed and started again: another holder.
       holders.remove(number);

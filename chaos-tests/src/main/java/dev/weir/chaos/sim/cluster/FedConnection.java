@@ -1,22 +1,22 @@
 package dev.weir.chaos.sim.cluster;
 
 import dev.weir.chaos.sim.kernel.Stream;
-import dev.weir.node.server.FarEnd;
-import dev.weir.node.server.HandFedConnection;
-import dev.weir.node.server.HandFedServer;
+import dev.weir.node.server.InMemoryConnection;
+import dev.weir.node.server.InMemoryRemoteEnd;
+import dev.weir.node.server.InMemoryServer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** A node's end of a connection: carries bytes between the network and the server's pipeline. */
-final class FedConnection implements FarEnd {
+final class FedConnection implements InMemoryRemoteEnd {
 
   private final Stream stream;
-  private final HandFedConnection connection;
+  private final InMemoryConnection connection;
   private final Dialogue dialogue;
   private boolean left;
   private boolean over;
 
-  FedConnection(Stream stream, HandFedServer server, Dialogue dialogue) {
+  FedConnection(Stream stream, InMemoryServer server, Dialogue dialogue) {
     this.stream = stream;
     this.dialogue = dialogue;
     this.connection = server.accept("a host", this);
@@ -35,7 +35,7 @@ final class FedConnection implements FarEnd {
       } else if (left && stream.isWritable()) {
         left = false;
         dialogue.waited();
-        connection.hasRoom();
+        connection.resumeWriting();
       }
     } catch (IOException e) {
       if (!over) {
@@ -46,7 +46,7 @@ final class FedConnection implements FarEnd {
   }
 
   @Override
-  public void take(ByteBuffer bytes) {
+  public void receive(ByteBuffer bytes) {
     ByteBuffer offered = bytes.duplicate();
     try {
       stream.write(bytes);

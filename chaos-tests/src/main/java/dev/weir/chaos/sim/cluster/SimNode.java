@@ -16,7 +16,7 @@ import dev.weir.chaos.sim.membership.RegionGroup;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeCore;
 import dev.weir.node.NodePlatform;
-import dev.weir.node.server.HandFedServer;
+import dev.weir.node.server.InMemoryServer;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -187,11 +187,11 @@ public final class SimNode {
   /** Accepts and serves the connections of one incarnation. */
   private final class Serving {
 
-    private final HandFedServer server;
+    private final InMemoryServer server;
     private final Turner turner;
 
     Serving(NodeCore started) {
-      this.server = new HandFedServer(started.acceptor(), host.ticker(), this::wanted);
+      this.server = new InMemoryServer(started.acceptor(), host.ticker(), this::wanted);
       this.turner = new Turner(host, this::turn, server::leftNanos);
     }
 
@@ -200,7 +200,7 @@ public final class SimNode {
     }
 
     private void turn() {
-      server.turn();
+      server.runTasks();
       stage.served(SimNode.this);
     }
 

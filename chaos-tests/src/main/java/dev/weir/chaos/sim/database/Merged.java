@@ -2,8 +2,8 @@ package dev.weir.chaos.sim.database;
 
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
-import dev.weir.node.store.Cells;
-import dev.weir.node.store.Paging;
+import dev.weir.node.store.InMemoryPaging;
+import dev.weir.node.store.RowCells;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A coordinator's merge of several replicas' rows: the latest cell wins. Records the differences in
  * visited rows for read repair.
  */
-final class Merged implements Paging.Rows {
+final class Merged implements InMemoryPaging.Rows {
 
   private final long channel;
   private final Rows[] replicas;
@@ -55,7 +55,7 @@ final class Merged implements Paging.Rows {
   }
 
   Optional<Message> get(MessageId id) {
-    Cells cells = look(id.value());
+    RowCells cells = look(id.value());
     return cells == null ? Optional.empty() : cells.message(id);
   }
 
@@ -74,14 +74,14 @@ final class Merged implements Paging.Rows {
     return new Way(from, true);
   }
 
-  private @Nullable Cells look(long id) {
+  private @Nullable RowCells look(long id) {
     if (single) {
       return replicas[0].get(id);
     }
-    Cells merged = null;
-    long covered = Cells.NEVER;
+    RowCells merged = null;
+    long covered = RowCells.NEVER;
     for (Rows each : replicas) {
-      Cells mine = each.get(id);
+      RowCells mine = each.get(id);
       if (mine != null && merged != mine) {
         merged = merged == null ? mine : merged.merge(mine);
       }
@@ -90,11 +90,11 @@ final class Merged implements Paging.Rows {
     if (merged == null) {
       return null;
     }
-    if (covered != Cells.NEVER) {
-      merged = merged.merge(Cells.deleted(covered));
+    if (covered != RowCells.NEVER) {
+      merged = merged.merge(RowCells.deleted(covered));
     }
     for (int i = 0; i < replicas.length; i++) {
-      Cells mine = replicas[i].get(id);
+      RowCells mine = replicas[i].get(id);
       if (mine != merged && !merged.equals(mine)) {
         lacking.get(i).add(new Mutation.Row(channel, id, merged));
       }
@@ -147,7 +147,7 @@ final class Merged implements Paging.Rows {
           at[i] += up ? 1 : -1;
         }
       }
-      Cells cells = look(best);
+      RowCells cells = look(best);
       next = cells == null ? null : cells.message(Rows.name(best)).orElse(null);
       return true;
     }

@@ -2,7 +2,7 @@ package dev.weir.chaos.sim.database;
 
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
-import dev.weir.node.store.Cells;
+import dev.weir.node.store.RowCells;
 import java.util.List;
 
 /** An idempotent write, as sent to replicas. */
@@ -13,7 +13,7 @@ sealed interface Mutation {
   Rows apply(Rows rows);
 
   /** One row. */
-  record Row(long channel, long id, Cells cells) implements Mutation {
+  record Row(long channel, long id, RowCells cells) implements Mutation {
 
     @Override
     public Rows apply(Rows rows) {
@@ -56,13 +56,13 @@ sealed interface Mutation {
                 new Row(
                     channel,
                     each.id().value(),
-                    Cells.appended(each.id(), each.author(), each.body())))
+                    RowCells.appended(each.id(), each.author(), each.body())))
             .toList());
   }
 
   /** A deletion of several messages. */
   static Mutation deleted(long channel, List<MessageId> ids, long atMicros) {
-    Cells tombstone = Cells.deleted(atMicros);
+    RowCells tombstone = RowCells.deleted(atMicros);
     return new Several(
         channel, ids.stream().map(id -> new Row(channel, id.value(), tombstone)).toList());
   }

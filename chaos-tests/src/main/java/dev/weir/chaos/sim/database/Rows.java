@@ -1,17 +1,17 @@
 package dev.weir.chaos.sim.database;
 
 import dev.weir.messages.MessageId;
-import dev.weir.node.store.Cells;
+import dev.weir.node.store.RowCells;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable snapshot of one channel on one replica: rows sorted by id, and range tombstones. */
 final class Rows {
 
-  static final Rows NONE = new Rows(new long[0], new Cells[0], 0, new long[0], new long[0]);
+  static final Rows NONE = new Rows(new long[0], new RowCells[0], 0, new long[0], new long[0]);
 
   private final long[] ids;
-  private final Cells[] cells;
+  private final RowCells[] cells;
   private final int size;
 
   /** Range tombstones. Each deletes the ids below its bound. */
@@ -19,7 +19,7 @@ final class Rows {
 
   private final long[] boundMicros;
 
-  private Rows(long[] ids, Cells[] cells, int size, long[] bounds, long[] boundMicros) {
+  private Rows(long[] ids, RowCells[] cells, int size, long[] bounds, long[] boundMicros) {
     this.ids = ids;
     this.cells = cells;
     this.size = size;
@@ -35,7 +35,7 @@ final class Rows {
     return ids[at];
   }
 
-  Cells cells(int at) {
+  RowCells cells(int at) {
     return cells[at];
   }
 
@@ -47,29 +47,29 @@ final class Rows {
     return Arrays.binarySearch(ids, 0, size, id);
   }
 
-  @Nullable Cells get(long id) {
+  @Nullable RowCells get(long id) {
     int at = find(id);
     return at < 0 ? null : cells[at];
   }
 
   /** Returns the rows after a write; this instance if nothing changes. */
-  Rows with(long id, Cells write) {
+  Rows with(long id, RowCells write) {
     long covered = deletedMicros(id);
-    Cells mine = covered == Cells.NEVER ? write : write.merge(Cells.deleted(covered));
+    RowCells mine = covered == RowCells.NEVER ? write : write.merge(RowCells.deleted(covered));
     int at = find(id);
     if (at >= 0) {
-      Cells merged = cells[at] == mine ? mine : cells[at].merge(mine);
+      RowCells merged = cells[at] == mine ? mine : cells[at].merge(mine);
       if (merged.equals(cells[at])) {
         return this;
       }
-      Cells[] changed = cells.clone();
+      RowCells[] changed = cells.clone();
       changed[at] = merged;
       return new Rows(ids, changed, size, bounds, boundMicros);
     }
     int place = -at - 1;
     int room = size < ids.length && place == size ? ids.length : size + 8 + size / 4;
     long[] moreIds = Arrays.copyOf(ids, room);
-    Cells[] moreCells = Arrays.copyOf(cells, room);
+    RowCells[] moreCells = Arrays.copyOf(cells, room);
     System.arraycopy(ids, place, moreIds, place + 1, size - place);
     System.arraycopy(cells, place, moreCells, place + 1, size - place);
     moreIds[place] = id;
@@ -79,9 +79,9 @@ final class Rows {
 
   /** Returns the rows with a range tombstone below {@code bound}. */
   Rows without(long bound, long atMicros) {
-    Cells[] left = cells.clone();
+    RowCells[] left = cells.clone();
     for (int i = 0; i < size && ids[i] < bound; i++) {
-      left[i] = left[i].merge(Cells.deleted(atMicros));
+      left[i] = left[i].merge(RowCells.deleted(atMicros));
     }
     long[] moreBounds = Arrays.copyOf(bounds, bounds.length + 1);
     long[] moreMicros = Arrays.copyOf(boundMicros, bounds.length + 1);
@@ -93,13 +93,13 @@ final class Rows {
   /** Returns the rows without older tombstones and without the rows that become empty. */
   Rows purged(long beforeMicros) {
     long[] leftIds = new long[size];
-    Cells[] leftCells = new Cells[size];
+    RowCells[] leftCells = new RowCells[size];
     int left = 0;
     for (int i = 0; i < size; i++) {
-      Cells purged = purged(cells[i], beforeMicros);
+      RowCells purged = purged(cells[i], beforeMicros);
       if (purged.author().isPresent()
           || purged.body().isPresent()
-          || purged.deletedAtMicros() != Cells.NEVER) {
+          || purged.deletedAtMicros() != RowCells.NEVER) {
         leftIds[left] = ids[i];
         leftCells[left++] = purged;
       }
@@ -117,15 +117,15 @@ final class Rows {
         leftIds, leftCells, left, Arrays.copyOf(leftBounds, kept), Arrays.copyOf(leftMicros, kept));
   }
 
-  private static Cells purged(Cells cells, long beforeMicros) {
-    return cells.deletedAtMicros() != Cells.NEVER && cells.deletedAtMicros() < beforeMicros
-        ? new Cells(cells.author(), cells.body(), Cells.NEVER)
+  private static RowCells purged(RowCells cells, long beforeMicros) {
+    return cells.deletedAtMicros() != RowCells.NEVER && cells.deletedAtMicros() < beforeMicros
+        ? new RowCells(cells.author(), cells.body(), RowCells.NEVER)
         : cells;
   }
 
   /** The timestamp of the latest range tombstone that covers the id. */
   long deletedMicros(long id) {
-    long latest = Cells.NEVER;
+    long latest = RowCells.NEVER;
     for (int i = 0; i < bounds.length; i++) {
       if (id < bounds[i]) {
         latest = Math.max(latest, boundMicros[i]);

@@ -13,7 +13,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Messages;
 import dev.weir.messages.Slice;
-import dev.weir.node.store.ClaimProtocol;
+import dev.weir.node.store.ImportClaimProtocol;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.UUID;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * The import tables on simulated replicas. Replicas store only messages, so each row is a message
  * in a reserved channel. Rows do not expire.
  */
-record SimClaims(Messages store) implements ClaimProtocol.Table {
+record SimClaims(Messages store) implements ImportClaimProtocol.Table {
 
   private static final ChannelId RUNNING = new ChannelId(-1);
 

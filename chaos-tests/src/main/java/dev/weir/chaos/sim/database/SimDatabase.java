@@ -3,7 +3,7 @@ package dev.weir.chaos.sim.database;
 import dev.weir.chaos.sim.kernel.Agenda;
 import dev.weir.chaos.sim.kernel.Host;
 import dev.weir.chaos.sim.kernel.Network;
-import dev.weir.node.store.Cells;
+import dev.weir.node.store.RowCells;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -81,10 +81,10 @@ public final class SimDatabase {
   }
 
   /** Counts the region's replicas whose row exists and matches the predicate. */
-  public int holders(int region, long channel, long id, Predicate<Cells> enough) {
+  public int holders(int region, long channel, long id, Predicate<RowCells> enough) {
     int count = 0;
     for (Replica each : replicas(region)) {
-      Cells cells = each.rows(channel).get(id);
+      RowCells cells = each.rows(channel).get(id);
       count += cells != null && enough.test(cells) ? 1 : 0;
     }
     return count;

@@ -21,10 +21,10 @@ import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
-import dev.weir.node.store.Cells;
-import dev.weir.node.store.ClaimProtocol;
-import dev.weir.node.store.Doomstones;
-import dev.weir.node.store.Paging;
+import dev.weir.node.store.FutureTimestampCheck;
+import dev.weir.node.store.ImportClaimProtocol;
+import dev.weir.node.store.InMemoryPaging;
+import dev.weir.node.store.RowCells;
 import dev.weir.node.store.Store;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.topology.ChannelId;
@@ -45,13 +45,13 @@ public final class SimStore implements Store {
 
   private final SimDatabase database;
   private final Statements statements;
-  private final Doomstones doomstones;
+  private final FutureTimestampCheck doomstones;
 
   /** Creates a store that dies with the node's process. */
   public SimStore(SimDatabase database, Host node, int region, StoreSettings settings) {
     this.database = database;
     this.statements = new Statements(database, node, region, settings);
-    this.doomstones = new Doomstones(node.wall(), settings.clockDrift());
+    this.doomstones = new FutureTimestampCheck(node.wall(), settings.clockDrift());
   }
 
   Statements statements() {
@@ -60,7 +60,7 @@ public final class SimStore implements Store {
 
   @Override
   public CompletionStage<Page> history(History request, Call call) {
-    return read(request.channel(), call, merged -> Paging.page(request, merged));
+    return read(request.channel(), call, merged -> InMemoryPaging.page(request, merged));
   }
 
   @Override
@@ -83,8 +83,8 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> append(Append request, Call call) {
     return checked(() -> {
-      doomstones.refuse(request.id());
-      Cells cells = Cells.appended(request.id(), request.author(), request.body());
+      doomstones.check(request.id());
+      RowCells cells = RowCells.appended(request.id(), request.author(), request.body());
       return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
     });
   }
@@ -92,7 +92,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
     return checked(() -> {
-      request.messages().forEach(message -> doomstones.refuse(message.id()));
+      request.messages().forEach(message -> doomstones.check(message.id()));
       return write(Mutation.appended(request.channel().value(), request.messages()), call);
     });
   }
@@ -100,8 +100,8 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return checked(() -> {
-      doomstones.refuse(request.atMicros());
-      Cells cells = Cells.edited(request.body(), request.atMicros());
+      doomstones.check(request.atMicros());
+      RowCells cells = RowCells.edited(request.body(), request.atMicros());
       return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
     });
   }
@@ -109,8 +109,8 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> delete(Delete request, Call call) {
     return checked(() -> {
-      doomstones.refuse(request.atMicros());
-      Cells cells = Cells.deleted(request.atMicros());
+      doomstones.check(request.atMicros());
+      RowCells cells = RowCells.deleted(request.atMicros());
       return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
     });
   }
@@ -118,7 +118,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
     return checked(() -> {
-      doomstones.refuse(request.atMicros());
+      doomstones.check(request.atMicros());
       long channel = request.channel().value();
       Mutation mutation =
           switch (request.selection()) {
@@ -137,7 +137,7 @@ public final class SimStore implements Store {
 
   @Override
   public CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return new ClaimProtocol(new SimClaims(this))
+    return new ImportClaimProtocol(new SimClaims(this))
         .claim(request, call)
         .thenApply(_ -> new ChannelPage(List.of(), Optional.empty()));
   }

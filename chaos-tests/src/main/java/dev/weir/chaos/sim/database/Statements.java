@@ -7,7 +7,7 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.store.FarLimit;
+import dev.weir.node.store.CrossRegionLimit;
 import dev.weir.node.store.StoreSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ final class Statements {
   private final int region;
   private final long requestTimeoutNanos;
   private final Durability usual;
-  private final FarLimit far;
+  private final CrossRegionLimit far;
 
   Statements(SimDatabase database, Host node, int region, StoreSettings settings) {
     this.database = database;
@@ -37,7 +37,7 @@ final class Statements {
     this.region = region;
     this.requestTimeoutNanos = settings.connection().requestTimeout().toNanos();
     this.usual = settings.durability();
-    this.far = new FarLimit(ticker);
+    this.far = new CrossRegionLimit(ticker);
   }
 
   int region() {
@@ -94,7 +94,7 @@ final class Statements {
           new WeirException(
               ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the database was asked"));
     }
-    if (isFar && !far.enter()) {
+    if (isFar && !far.tryAcquire()) {
       return CompletableFuture.failedStage(
           new WeirException(
               ErrorCode.OVERLOADED,
@@ -120,11 +120,11 @@ final class Statements {
 
   private void left(@Nullable Throwable thrown) {
     if (thrown == null) {
-      far.answered();
+      far.onSuccess();
     } else if (kind(thrown) == Kind.NO_ANSWER) {
-      far.unanswered();
+      far.onTimeout();
     } else {
-      far.refused();
+      far.onError();
     }
   }
 

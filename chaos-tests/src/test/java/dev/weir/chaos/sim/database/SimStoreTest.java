@@ -21,8 +21,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.store.Cells;
 import dev.weir.node.store.ReadLimits;
+import dev.weir.node.store.RowCells;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.WriteLimits;
@@ -187,7 +187,7 @@ class SimStoreTest {
   void quorumRead_tellsThoseWhoLackSomething_beforeItAnswers() {
     Replica only = database.replicas(0).get(1);
     only.take(
-        new Mutation.Row(CHANNEL.value(), id.value(), Cells.appended(id, 7, Body.of("hello"))),
+        new Mutation.Row(CHANNEL.value(), id.value(), RowCells.appended(id, 7, Body.of("hello"))),
         agenda.nanos(),
         () -> {});
     agenda.runUntil(agenda.nanos() + 100_000_000L);

@@ -73,8 +73,8 @@ final class ClientBugs {
             .in(CLIENT + "PendingRequest", "fail", returns(Value.none())),
         Bug.of("answered-twice", "A request is answered twice.", "I13")
             .in(
-                NODE + "server.Requests",
-                "sayOrRefuse",
+                NODE + "server.ConnectionRequests",
+                "respondOrRefuse",
                 callGoesTo("Runnable.run", Saboteur.class, "runTwice")));
   }
 
@@ -113,7 +113,7 @@ final class ClientBugs {
                 "I1",
                 "I7",
                 "I8")
-            .in(NODE + "store.KnownLeases", "tryFor", callGives("LeaseRow.isOver", Value.of(true)))
-            .in(NODE + "store.KnownLeases", "place", callGives("KnownLeases.rank", Value.of(0))));
+            .in(NODE + "store.LeaseCache", "tryFor", callGives("LeaseRow.isOver", Value.of(true)))
+            .in(NODE + "store.LeaseCache", "place", callGives("LeaseCache.rank", Value.of(0))));
   }
 }

@@ -73,22 +73,22 @@ final class DatabaseBugs {
   private static List<Bug> rows() {
     return List.of(
         Bug.of("author-lost", "Each message is shown with author 0.", "I7")
-            .in(STORE + "Cells", "message", fieldGives("Author.value", Value.none())),
+            .in(STORE + "RowCells", "message", fieldGives("Author.value", Value.none())),
         Bug.of("edit-time-lost", "No message says that it was edited.", "I7")
-            .in(STORE + "Cells", "message", callGives("Optional.map", Value.empty())),
+            .in(STORE + "RowCells", "message", callGives("Optional.map", Value.empty())),
         Bug.of(
                 "early-deletion-forgotten",
                 "A deletion that comes before what it deletes has no effect (trap 11).",
                 "I2",
                 "I5")
-            .in(STORE + "Cells", "merge", callGoesTo("Math.max", Saboteur.class, "second")),
+            .in(STORE + "RowCells", "merge", callGoesTo("Math.max", Saboteur.class, "second")),
         Bug.of(
                 "edit-writes-author",
                 "An edit writes the author as well, and so brings back what was deleted (trap 11).",
                 "I2",
                 "I5",
                 "I7")
-            .in(STORE + "Cells", "edited", bodyIs(Saboteur.class, "editedWithAuthor")),
+            .in(STORE + "RowCells", "edited", bodyIs(Saboteur.class, "editedWithAuthor")),
         Bug.of(
                 "timeout-told-as-failed",
                 "A write that timed out is told to have failed, though it may be kept (trap 15).",
@@ -107,6 +107,6 @@ final class DatabaseBugs {
                 "I4",
                 "I5",
                 "I12")
-            .in(STORE + "Doomstones", "refuse(long, String)", returns(Value.none())));
+            .in(STORE + "FutureTimestampCheck", "check(long, String)", returns(Value.none())));
   }
 }

@@ -52,7 +52,7 @@ final class ReleasedBugs {
                 "I1")
             .in(CLIENT + "Rescan", "isDue", returns(Value.of(false))),
         Bug.of("imports-share-a-channel", "An import gets a channel that another one has.", "I11")
-            .in("dev.weir.node.store.ClaimProtocol", "requireNone", returns(Value.none())),
+            .in("dev.weir.node.store.ImportClaimProtocol", "requireNone", returns(Value.none())),
         Bug.of(
                 "now-is-too-late",
                 "A deletion of everything before now is dated now, and refused.",

@@ -17,7 +17,7 @@ import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Served;
-import dev.weir.node.store.Cells;
+import dev.weir.node.store.RowCells;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,10 +165,10 @@ public final class Saboteur {
   }
 
   /** {@code Cells.edited}: with an author. */
-  public static Cells editedWithAuthor(Body body, long atMicros) {
-    return new Cells(
-        Optional.of(new Cells.Author(0, atMicros)),
-        Optional.of(new Cells.Text(body, Optional.of(atMicros), atMicros)),
-        Cells.NEVER);
+  public static RowCells editedWithAuthor(Body body, long atMicros) {
+    return new RowCells(
+        Optional.of(new RowCells.Author(0, atMicros)),
+        Optional.of(new RowCells.Text(body, Optional.of(atMicros), atMicros)),
+        RowCells.NEVER);
   }
 }

@@ -1,7 +1,7 @@
 package dev.weir.node.admin.http;
 
 import dev.weir.client.tls.Tls;
-import dev.weir.node.eventloops.Loops;
+import dev.weir.node.eventloops.EventLoops;
 import dev.weir.topology.NodeAddress;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -35,7 +35,7 @@ public final class HttpPort implements AutoCloseable {
   /** Small, because no route reads a body. */
   private static final int MAX_BODY_BYTES = 64 << 10;
 
-  private final Loops loops = Loops.start("weir-operators", 1);
+  private final EventLoops loops = EventLoops.start("weir-operators", 1);
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Callers callers;
   private final Optional<Tls> tls;

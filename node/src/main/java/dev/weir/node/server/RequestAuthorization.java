@@ -1,0 +1,128 @@
+package dev.weir.node.server;
+
+import dev.weir.client.protocol.Query;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Payload;
+import dev.weir.messages.WeirException;
+import dev.weir.node.auth.AuthenticatedClient;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Permissions;
+import dev.weir.node.auth.Role;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authorizes each request of one connection before it is processed. The first denial after each
+ * authentication is logged to {@code dev.weir.audit}. Event loop only.
+ */
+final class RequestAuthorization {
+
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
+
+  private final ClientAuthenticator authenticator;
+  private final Channel channel;
+  private Payload credentials = Payload.EMPTY;
+  private Optional<X509Certificate> certificate = Optional.empty();
+  private Optional<AuthenticatedClient> principal = Optional.empty();
+  private boolean audited;
+
+  RequestAuthorization(ClientAuthenticator authenticator, Channel channel) {
+    this.authenticator = authenticator;
+    this.channel = channel;
+  }
+
+  /**
+   * Checks that the client may send this. New credentials are verified and replace the old ones.
+   *
+   * @throws WeirException UNAUTHENTICATED, FORBIDDEN; DRAINING if the client must reconnect
+   */
+  void require(Query query) {
+    if (authenticator.isOpen()) {
+      return;
+    }
+    switch (query) {
+      case Query.Hello hello -> {
+        certificate = certificate();
+        authenticate(hello.credentials());
+      }
+      case Query.Authenticate renewed -> authenticate(renewed.credentials());
+      case Query.Ask ask -> require(ask, permissions -> permissions.missingFor(ask.request()));
+      case Query.NameMessage _, Query.LeaseWorker _, Query.ReturnWorker _ ->
+          require(query, permissions -> permissions.missingFor(Role.WRITE));
+      // Nodes have every role. Applications must not lease the worker ids reserved for nodes.
+      case Query.LeaseForNode _ ->
+          require(query, permissions -> permissions.missingFor(Role.ADMIN));
+      case Query.Ping _, Query.FollowTable _ -> require(query, permissions -> Optional.empty());
+    }
+  }
+
+  private void require(Query query, Function<Permissions, Optional<String>> missing) {
+    Optional<String> what = missing.apply(current().permissions());
+    if (what.isPresent()) {
+      throw forbidden(query, what.get());
+    }
+  }
+
+  private void authenticate(Payload shown) {
+    try {
+      principal = Optional.of(authenticator.authenticate(shown, certificate));
+      credentials = shown;
+      audited = false;
+    } catch (WeirException e) {
+      audit.info("{} is not let in: {}", channel.remoteAddress(), e.getMessage());
+      throw e;
+    }
+  }
+
+  private AuthenticatedClient current() {
+    AuthenticatedClient last =
+        principal.orElseThrow(
+            () -> new WeirException(ErrorCode.UNAUTHENTICATED, "bring new credentials"));
+    try {
+      AuthenticatedClient now = authenticator.revalidate(last, credentials, certificate);
+      principal = Optional.of(now);
+      return now;
+    } catch (WeirException e) {
+      // Avoids verifying the refused credentials again for each request.
+      principal = Optional.empty();
+      audit.info(
+          "{} ({}) may stay no longer: {}",
+          channel.remoteAddress(),
+          last.subject(),
+          e.getMessage());
+      throw e;
+    }
+  }
+
+  private WeirException forbidden(Query query, String missing) {
+    String subject = principal.map(AuthenticatedClient::subject).orElse("");
+    String message = "'%s' lacks %s".formatted(subject, missing);
+    // Read-only clients also request a worker lease automatically.
+    if (!audited && !(query instanceof Query.LeaseWorker)) {
+      audited = true;
+      audit.info("{} was refused something: {}", channel.remoteAddress(), message);
+    }
+    return new WeirException(ErrorCode.FORBIDDEN, message);
+  }
+
+  /** The client certificate that TLS has verified. */
+  private Optional<X509Certificate> certificate() {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      return Optional.empty();
+    }
+    try {
+      Certificate[] chain = tls.engine().getSession().getPeerCertificates();
+      return chain[0] instanceof X509Certificate own ? Optional.of(own) : Optional.empty();
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.weir.node.server;
+
+import dev.weir.messages.HybridClock;
+import dev.weir.messages.Ticker;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.topology.RangeTable;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** State shared by all connections of a server. */
+final class ServerContext {
+
+  /** Clients distrust a clock that is further ahead. */
+  private static final long MAX_LEAD_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+  private final ServerConfig config;
+  private final NodeIdentity identity;
+  private final ServerServices services;
+  private final ClientAuthenticator authenticator;
+  private final HybridClock clock;
+  private final Ticker ticker;
+  private final ServerCounters counters = new ServerCounters();
+  private final ByteBudget unsentBytes;
+  private final ByteBudget halfReadBytes;
+  private volatile Optional<EncodedTable> table = Optional.empty();
+  private volatile boolean draining;
+
+  ServerContext(
+      ServerConfig config,
+      NodeIdentity identity,
+      ServerServices services,
+      ClientAuthenticator authenticator,
+      HybridClock clock,
+      Ticker ticker) {
+    this.config = config;
+    this.identity = identity;
+    this.services = services;
+    this.authenticator = authenticator;
+    this.clock = clock;
+    this.ticker = ticker;
+    this.unsentBytes = new ByteBudget(config.memory().unsent());
+    this.halfReadBytes = new ByteBudget(config.memory().halfRead());
+  }
+
+  ServerConfig config() {
+    return config;
+  }
+
+  NodeIdentity identity() {
+    return identity;
+  }
+
+  ServerServices services() {
+    return services;
+  }
+
+  ClientAuthenticator authenticator() {
+    return authenticator;
+  }
+
+  /**
+   * The time sent with responses. It is monotonic, unless the system clock was far ahead and has
+   * been corrected. Clients and other nodes must not follow that wrong time.
+   */
+  long clockMicros() {
+    long wall = clock.wallMicros();
+    long lead = clock.lastMicros() - wall;
+    return lead > 0 && lead <= MAX_LEAD_MICROS ? wall + lead : wall;
+  }
+
+  Ticker ticker() {
+    return ticker;
+  }
+
+  ServerCounters counters() {
+    return counters;
+  }
+
+  /** The budget for responses that clients have not read. */
+  ByteBudget unsentBytes() {
+    return unsentBytes;
+  }
+
+  /** The budget for partially received frames. */
+  ByteBudget halfReadBytes() {
+    return halfReadBytes;
+  }
+
+  /** The node's current range table, once it has one. */
+  Optional<EncodedTable> table() {
+    return table;
+  }
+
+  void serveBy(RangeTable newer) {
+    table = Optional.of(new EncodedTable(newer));
+  }
+
+  boolean isDraining() {
+    return draining;
+  }
+
+  void drain() {
+    draining = true;
+  }
+}

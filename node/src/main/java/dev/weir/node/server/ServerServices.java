@@ -1,0 +1,34 @@
+package dev.weir.node.server;
+
+import dev.weir.client.protocol.Spread;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Room;
+import dev.weir.topology.ChannelId;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
+
+/**
+ * The services that a server calls to answer its clients.
+ *
+ * @param messages the request pipeline; may complete on any thread
+ * @param naming generates a message id that sorts after a time in Unix microseconds
+ * @param leaseHandler leases worker ids
+ * @param spreading advice for hot channels; called for each response, so it must be fast
+ * @param away percentage of channels that multi-region clients should send to other regions; called
+ *     for each response, so it must be fast
+ * @param timer records the latency of each pipeline request
+ */
+public record ServerServices(
+    Room messages,
+    LongFunction<MessageId> naming,
+    LeaseHandler leaseHandler,
+    Function<ChannelId, Optional<Spread>> spreading,
+    IntSupplier away,
+    RequestTimer timer) {
+
+  public ServerServices withAway(IntSupplier share) {
+    return new ServerServices(messages, naming, leaseHandler, spreading, share, timer);
+  }
+}

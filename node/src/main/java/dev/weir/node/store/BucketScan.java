@@ -1,0 +1,337 @@
+package dev.weir.node.store;
+
+import dev.weir.messages.Call;
+import dev.weir.messages.Message;
+import dev.weir.messages.ReadLevel;
+import dev.weir.topology.ChannelId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans a channel's buckets in one direction until a page is full. Read-ahead starts after the
+ * first bucket.
+ *
+ * <p>The scan returns a partial result when it runs out of reads, rows or time. A bucket that fails
+ * because of tombstones or a timeout is read in smaller ranges. After the first successful read, a
+ * failure only shortens the page. A cancelled scan stops before its next read.
+ *
+ * <p>Single use. Steps run sequentially, on the thread that completes each read.
+ */
+final class BucketScan {
+
+  /**
+   * Limits failures that may come from overload, which retries worsen. Tombstone failures do not
+   * count.
+   */
+  private static final int MAX_DOUBTFUL_FAILURES = 2;
+
+  /** A failed range is divided by this factor. */
+  private static final int NARROWING = 4;
+
+  /** The minimum timeout for which a further read is started. */
+  private static final long LEAST_NANOS = 1_000_000;
+
+  /**
+   * What a scan covers.
+   *
+   * @param from the first id
+   * @param to the last id, inclusive
+   */
+  record Bounds(ChannelId channel, ScanDirection direction, long from, long to, Call call) {
+
+    /** A scan to the channel's end in the given direction. */
+    Bounds(ChannelId channel, ScanDirection direction, long from, Call call) {
+      this(channel, direction, from, direction.farthest(), call);
+    }
+
+    /** Whether the scan covers the whole channel, newest first. */
+    boolean isWhole() {
+      return direction == ScanDirection.DOWN && from == Long.MAX_VALUE && to == Long.MIN_VALUE;
+    }
+
+    /** The part of a bucket within these bounds. */
+    IdRange window(Bucket bucket) {
+      return direction.within(bucket, from, to);
+    }
+  }
+
+  /** A range that is still to be scanned, with its read if that has started. */
+  private static final class Segment {
+    final IdRange range;
+    final boolean removable;
+    @Nullable CompletionStage<SelectMessages.Rows> read;
+
+    /**
+     * {@code removable}: the bucket may leave the index if empty, because the scan covers it and a
+     * newer one is indexed.
+     */
+    Segment(IdRange range, boolean removable) {
+      this.range = range;
+      this.removable = removable;
+    }
+  }
+
+  private final ReadContext context;
+  private final Bounds bounds;
+  private final PageBuilder builder;
+  private final Deque<Segment> segments = new ArrayDeque<>();
+  private int readsLeft;
+  private int rowsLeft;
+  private int scrubsLeft;
+  private boolean indexHasMore;
+  private long edge;
+  private boolean progressed;
+  private boolean cut;
+  private int doubtfulFailures;
+  private @Nullable Throwable lastFailure;
+  private @Nullable Bucket bucket;
+  private boolean bucketUntouched;
+
+  /** The bucket that is read in parallel with the index. */
+  private @Nullable Segment prefetched;
+
+  /** Includes a message that did not fit on the page. */
+  private int seenInFirstBucket;
+
+  private @Nullable Bucket first;
+
+  /** Creates a scan that may use {@code 1 / shares} of the request's read limits. */
+  BucketScan(ReadContext context, Bounds bounds, PageBuilder builder, int shares) {
+    this.context = context;
+    this.bounds = bounds;
+    this.builder = builder;
+    this.readsLeft = context.limits().maxBucketReads() / shares;
+    this.rowsLeft = context.limits().rowBudget() / shares;
+    this.scrubsLeft = context.limits().scrubs() / shares;
+    this.edge = bounds.from();
+  }
+
+  /**
+   * Starts reading the likely first bucket in parallel with the index. A wrong guess costs one
+   * extra read.
+   */
+  void prefetch(Bucket likely) {
+    Segment segment = new Segment(bounds.window(likely), false);
+    if (canBeWhole(segment.range) && read(segment) != null) {
+      readsLeft++;
+      prefetched = segment;
+    }
+  }
+
+  /** A lower bound of the first bucket's message count. */
+  int seenInFirstBucket() {
+    return seenInFirstBucket;
+  }
+
+  /**
+   * Scans the buckets in order.
+   *
+   * @param indexHasMore whether the index has further buckets in this direction
+   */
+  CompletionStage<ScanResult> run(List<Bucket> buckets, boolean indexHasMore) {
+    this.indexHasMore = indexHasMore;
+    for (int i = 0; i < buckets.size(); i++) {
+      IdRange range = bounds.window(buckets.get(i));
+      boolean removable =
+          switch (bounds.direction()) {
+            case DOWN -> i > 0 && range.low() == buckets.get(i).first();
+            case UP -> indexHasMore || i < buckets.size() - 1;
+          };
+      Segment segment = new Segment(range, removable);
+      if (prefetched != null && prefetched.range.equals(range)) {
+        segment.read = prefetched.read;
+        readsLeft--;
+      }
+      segments.add(segment);
+    }
+    first = buckets.isEmpty() ? null : buckets.getFirst();
+    return next();
+  }
+
+  private CompletionStage<ScanResult> next() {
+    if (segments.isEmpty() && !indexHasMore) {
+      return end(ScanResult.End.NOTHING_FURTHER);
+    }
+    if (builder.isFull()) {
+      return end(ScanResult.End.FULL);
+    }
+    if (segments.isEmpty()) {
+      return end(ScanResult.End.CUT);
+    }
+    CompletionStage<SelectMessages.Rows> read = readHead();
+    if (read == null) {
+      return stopOr(lastFailure);
+    }
+    readAhead();
+    Segment head = segments.removeFirst();
+    return read.handle((rows, error) -> error == null ? onRows(head, rows) : onFailure(head, error))
+        .thenCompose(Function.identity());
+  }
+
+  /** Reads the next segment up to its first split point. Returns null if a limit is reached. */
+  private @Nullable CompletionStage<SelectMessages.Rows> readHead() {
+    Segment head = segments.getFirst();
+    if (head.read != null) {
+      return head.read;
+    }
+    IdRange range = head.range;
+    IdRange part = readable(range);
+    if (!part.equals(range)) {
+      cut = true;
+      segments.removeFirst();
+      segments.addFirst(
+          new Segment(
+              bounds.direction().beyond(range, bounds.direction().end(part)), head.removable));
+      head = new Segment(part, head.removable);
+      segments.addFirst(head);
+    }
+    return read(head);
+  }
+
+  private void readAhead() {
+    if (!progressed || cut) {
+      return;
+    }
+    int ahead = context.limits().concurrency();
+    for (Segment segment : segments) {
+      if (ahead-- == 0) {
+        return;
+      }
+      if (segment.read == null && (!canBeWhole(segment.range) || read(segment) == null)) {
+        return;
+      }
+    }
+  }
+
+  /** The first part of a range that the database can probably read at once. */
+  private IdRange readable(IdRange range) {
+    return context.borders().first(bounds.channel(), range, bounds.direction());
+  }
+
+  private boolean canBeWhole(IdRange range) {
+    return readable(range).equals(range);
+  }
+
+  private @Nullable CompletionStage<SelectMessages.Rows> read(Segment segment) {
+    int limit = Math.min(Math.min(context.limits().fetchRows(), builder.missing() + 1), rowsLeft);
+    boolean further = progressed || lastFailure != null;
+    long left = context.database().leftNanos(bounds.call());
+    long nanos = further ? left / 2 : left;
+    if (readsLeft == 0 || limit < 1 || (further && nanos < LEAST_NANOS)) {
+      return null;
+    }
+    readsLeft--;
+    CompletionStage<SelectMessages.Rows> read =
+        context
+            .windows()
+            .execute(
+                context.windows().bind(bounds.channel(), segment.range, bounds.direction(), limit),
+                limit,
+                bounds.call(),
+                nanos);
+    segment.read = read;
+    return read;
+  }
+
+  private CompletionStage<ScanResult> onRows(Segment segment, SelectMessages.Rows read) {
+    IdRange range = segment.range;
+    if (read.rows().isEmpty() && !read.complete()) {
+      return narrowed(segment, new IllegalStateException("only deleted rows were found"), true);
+    }
+    progressed = true;
+    beginBucket(range);
+    for (StoredRow row : read.rows()) {
+      rowsLeft--;
+      bucketUntouched = false;
+      Optional<Message> message = row.message();
+      if (message.isPresent()) {
+        seenInFirstBucket += range.bucket().equals(first) ? 1 : 0;
+        switch (builder.offer(message.get())) {
+          case FULL -> {
+            return end(ScanResult.End.FULL);
+          }
+          case TOO_LARGE -> {
+            return end(ScanResult.End.CUT);
+          }
+          case TAKEN -> {}
+        }
+      } else if (scrubsLeft > 0 && context.scrubber().found(bounds.channel(), row)) {
+        scrubsLeft--;
+      }
+      edge = row.id().value();
+    }
+    if (read.complete()) {
+      edge = bounds.direction().end(range);
+      endBucket(segment);
+    } else {
+      segments.addFirst(new Segment(bounds.direction().beyond(range, edge), segment.removable));
+    }
+    return next();
+  }
+
+  private void beginBucket(IdRange range) {
+    if (!range.bucket().equals(bucket)) {
+      bucket = range.bucket();
+      bucketUntouched = bounds.direction().isWhole(range);
+    }
+  }
+
+  private void endBucket(Segment segment) {
+    IdRange range = segment.range;
+    boolean bucketDone =
+        segments.isEmpty() || !segments.getFirst().range.bucket().equals(range.bucket());
+    if (bucketDone
+        && bucketUntouched
+        && segment.removable
+        && bounds.call().level() != ReadLevel.EVENTUAL) {
+      context.cleanup().foundEmpty(bounds.channel(), range.bucket());
+    }
+  }
+
+  private CompletionStage<ScanResult> onFailure(Segment segment, Throwable error) {
+    CqlExecutor.throwIfCancelled(bounds.call());
+    boolean isOfDeletedRows = DriverErrors.isOfTombstones(error);
+    if (!isOfDeletedRows) {
+      doubtfulFailures++;
+    }
+    return DriverErrors.mayNeedSmallerRange(error) && doubtfulFailures <= MAX_DOUBTFUL_FAILURES
+        ? narrowed(segment, error, isOfDeletedRows)
+        : stopOr(error);
+  }
+
+  private CompletionStage<ScanResult> narrowed(
+      Segment segment, Throwable error, boolean isOfDeletedRows) {
+    lastFailure = error;
+    if (segment.range.span() <= IdRange.SMALLEST_SPAN) {
+      return stopOr(error);
+    }
+    context.events().record(StoreEvent.READ_NARROWED);
+    long span = Math.max(IdRange.SMALLEST_SPAN, segment.range.span() / NARROWING);
+    context
+        .borders()
+        .add(
+            bounds.channel(),
+            segment.range.bucket(),
+            bounds.direction().border(bounds.direction().part(segment.range, span)),
+            isOfDeletedRows ? ScanSplitPoints.Cause.DELETED_ROWS : ScanSplitPoints.Cause.SLOWNESS);
+    segments.addFirst(new Segment(segment.range, segment.removable));
+    return next();
+  }
+
+  /** Returns a partial result, or the failure if no read has succeeded. */
+  private CompletionStage<ScanResult> stopOr(@Nullable Throwable failure) {
+    return progressed || failure == null
+        ? end(ScanResult.End.CUT)
+        : CompletableFuture.failedStage(DriverErrors.ofRead(failure));
+  }
+
+  private CompletionStage<ScanResult> end(ScanResult.End end) {
+    return CompletableFuture.completedStage(new ScanResult(builder.messages(), end, edge));
+  }
+}

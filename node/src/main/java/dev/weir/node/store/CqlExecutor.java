@@ -1,0 +1,239 @@
+package dev.weir.node.store;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverTimeoutException;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.weir.messages.Call;
+import dev.weir.messages.Durability;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes statements with the call's consistency level and deadline, and translates driver errors.
+ */
+final class CqlExecutor implements AutoCloseable {
+
+  private static final Set<ConsistencyLevel> CROSS_REGION =
+      Set.of(DefaultConsistencyLevel.ALL, DefaultConsistencyLevel.EACH_QUORUM);
+
+  private static final Duration BACK_OFF = Duration.ofMillis(500);
+
+  private final CrossRegionLimit crossRegion;
+  private final CqlSessions sessions;
+  private final Ticker ticker;
+  private final Duration requestTimeout;
+  private final Durability defaultDurability;
+  private final KeyspaceReplication replication;
+
+  /**
+   * Creates an executor.
+   *
+   * @param defaultDurability the durability of writes that specify none
+   */
+  CqlExecutor(
+      CqlSessions sessions, Ticker ticker, Duration requestTimeout, Durability defaultDurability) {
+    this.crossRegion = new CrossRegionLimit(ticker);
+    this.sessions = sessions;
+    this.ticker = ticker;
+    this.requestTimeout = requestTimeout;
+    this.defaultDurability = defaultDurability;
+    this.replication = new KeyspaceReplication(sessions.first());
+  }
+
+  /** Blocks, so call it only while the store opens. */
+  PreparedStatement prepare(String cql) {
+    return sessions.prepare(cql);
+  }
+
+  /** Reads at the call's read level. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> read(T statement, Call call) {
+    return readWithin(statement, call, call.deadline().leftNanos(ticker));
+  }
+
+  /** Like {@link #read}, with a timeout of {@code nanos}. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> readWithin(
+      T statement, Call call, long nanos) {
+    return run(statement, consistency(call.level()), nanos, error -> readFailure(error, call));
+  }
+
+  /**
+   * Reads all pages of a small result. A page may be short or empty: ScyllaDB ends one after 10,000
+   * tombstones.
+   */
+  <T extends Statement<T>> CompletionStage<List<Row>> rows(T statement, Call call) {
+    return collected(statement, call, new ArrayList<>());
+  }
+
+  private <T extends Statement<T>> CompletionStage<List<Row>> collected(
+      T statement, Call call, List<Row> rows) {
+    return read(statement, call)
+        .thenCompose(page -> {
+          page.currentPage().forEach(rows::add);
+          return page.hasMorePages()
+              ? collected(nextPage(statement, page), call, rows)
+              : CompletableFuture.completedStage(rows);
+        });
+  }
+
+  /** The driver's own paging is not used, because it restarts the timeout for each page. */
+  static <T extends Statement<T>> T nextPage(T statement, AsyncResultSet page) {
+    return statement.setPagingState(page.getExecutionInfo().getPagingState());
+  }
+
+  /**
+   * EVENTUAL: one replica. SESSION: a local quorum. STRONG: all replicas, or a local quorum if
+   * there is only one region.
+   */
+  ConsistencyLevel consistency(ReadLevel level) {
+    return switch (level) {
+      case EVENTUAL -> DefaultConsistencyLevel.LOCAL_ONE;
+      case SESSION -> DefaultConsistencyLevel.LOCAL_QUORUM;
+      case STRONG ->
+          replication.spansRegions()
+              ? DefaultConsistencyLevel.ALL
+              : DefaultConsistencyLevel.LOCAL_QUORUM;
+    };
+  }
+
+  /** Whether the keyspace has replicas in several data centres. */
+  boolean spansRegions() {
+    return replication.spansRegions();
+  }
+
+  /** Writes to a quorum of the local region or of every region, by the call's durability. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> write(T statement, Call call) {
+    ConsistencyLevel level =
+        switch (durability(call)) {
+          case REGION -> DefaultConsistencyLevel.LOCAL_QUORUM;
+          case EVERY_REGION -> DefaultConsistencyLevel.EACH_QUORUM;
+        };
+    return run(statement, level, call.deadline().leftNanos(ticker), DriverErrors::ofWrite);
+  }
+
+  Durability durability(Call call) {
+    return call.durability().orElse(defaultDurability);
+  }
+
+  /**
+   * Runs a lightweight transaction, serialized per partition within the local region. After a
+   * timeout it may still be applied.
+   */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> writeIf(T statement, Call call) {
+    return run(
+        statement.setSerialConsistencyLevel(DefaultConsistencyLevel.LOCAL_SERIAL),
+        DefaultConsistencyLevel.LOCAL_QUORUM,
+        call.deadline().leftNanos(ticker),
+        DriverErrors::ofWrite);
+  }
+
+  /** Reads from all replicas of all regions; fails if one is down. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> readAllReplicas(T statement) {
+    return run(
+        statement, DefaultConsistencyLevel.ALL, requestTimeout.toNanos(), DriverErrors::ofRead);
+  }
+
+  /** Writes to a local quorum, with the default timeout. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> writeInBackground(T statement) {
+    return run(
+        statement,
+        DefaultConsistencyLevel.LOCAL_QUORUM,
+        requestTimeout.toNanos(),
+        DriverErrors::ofWrite);
+  }
+
+  /**
+   * Aborts a cancelled read; called before each of its statements. Writes are never aborted,
+   * because they may be partly applied.
+   *
+   * @throws WeirException DEADLINE_EXCEEDED
+   */
+  static void throwIfCancelled(Call call) {
+    if (call.caller().isGone()) {
+      throw new WeirException(
+          ErrorCode.DEADLINE_EXCEEDED,
+          "the read was given up: nobody waits for its answer any more");
+    }
+  }
+
+  /** Time until the call's deadline; zero or negative once it has passed. */
+  long leftNanos(Call call) {
+    return call.deadline().leftNanos(ticker);
+  }
+
+  private WeirException readFailure(Throwable error, Call call) {
+    return DriverErrors.isTimeout(error) && call.deadline().hasPassed(ticker)
+        ? new WeirException(
+            ErrorCode.DEADLINE_EXCEEDED, "the deadline passed while the database was read", error)
+        : DriverErrors.ofRead(error);
+  }
+
+  private <T extends Statement<T>> CompletionStage<AsyncResultSet> run(
+      T statement, ConsistencyLevel level, long nanos, Function<Throwable, WeirException> failure) {
+    if (nanos <= 0) {
+      return CompletableFuture.failedStage(
+          new WeirException(
+              ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the database was asked"));
+    }
+    Duration timeout = Duration.ofNanos(Math.min(nanos, requestTimeout.toNanos()));
+    boolean isCrossRegion = CROSS_REGION.contains(level) && replication.spansRegions();
+    if (isCrossRegion && !crossRegion.tryAcquire()) {
+      return CompletableFuture.failedStage(
+          new WeirException(
+              ErrorCode.OVERLOADED,
+              "%d statements wait for other regions, as many as may".formatted(crossRegion.limit()),
+              BACK_OFF));
+    }
+    return execute(statement.setConsistencyLevel(level).setTimeout(timeout))
+        .whenComplete((result, error) -> {
+          if (isCrossRegion) {
+            releasePermit(error);
+          }
+        })
+        .exceptionallyCompose(error -> CompletableFuture.failedStage(failure.apply(error)));
+  }
+
+  private CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+    try {
+      return sessions.execute(statement);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  private void releasePermit(@Nullable Throwable error) {
+    if (error == null) {
+      crossRegion.onSuccess();
+    } else if (DriverErrors.unwrap(error) instanceof DriverTimeoutException) {
+      crossRegion.onTimeout();
+    } else {
+      crossRegion.onError();
+    }
+  }
+
+  DatabaseAvailability condition(String keyspace) {
+    return new DatabaseAvailability(sessions.first(), keyspace);
+  }
+
+  long connectedNodes() {
+    return sessions.connectedNodes();
+  }
+
+  @Override
+  public void close() {
+    sessions.close();
+  }
+}

@@ -1,0 +1,129 @@
+package dev.weir.node.store;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Node;
+import com.datastax.oss.driver.api.core.metadata.NodeShardingInfo;
+import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.store.netty.ContactPointResolver;
+import dev.weir.node.store.netty.DriverEventLoops;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One driver session per event loop, so that a request and its statements stay on one thread.
+ *
+ * <p>Each session connects to every database node, and on ScyllaDB to every shard. There are at
+ * most {@value #MAX_SESSIONS} sessions; further loops share them. If they would exceed {@value
+ * #MAX_CONNECTIONS} connections per database node, a single session spreads its connections over
+ * all loops.
+ */
+final class CqlSessions implements AutoCloseable {
+
+  static final int MAX_SESSIONS = 8;
+
+  /** Per database node, which also serves all other Weir nodes. */
+  static final int MAX_CONNECTIONS = 64;
+
+  private final EventLoops loops;
+  private final ContactPointResolver contacts;
+  private final DriverEventLoops sockets;
+  private final List<CqlSession> each = new ArrayList<>();
+
+  private CqlSessions(
+      StoreConnection connection, EventLoops loops, ContactPointResolver.Hosts hosts) {
+    this.loops = loops;
+    this.contacts = new ContactPointResolver(connection.contactPoints(), hosts);
+    this.sockets = new DriverEventLoops(loops, contacts);
+  }
+
+  /**
+   * Opens the sessions, and creates the keyspace if it is missing and the settings allow it.
+   * Blocks.
+   *
+   * @param loops closed with the sessions
+   */
+  static CqlSessions open(StoreConnection connection, EventLoops loops, MeterRegistry registry) {
+    return open(connection, loops, registry, InetAddress::getAllByName);
+  }
+
+  /** Opens the sessions with a custom host resolver. */
+  static CqlSessions open(
+      StoreConnection connection,
+      EventLoops loops,
+      MeterRegistry registry,
+      ContactPointResolver.Hosts hosts) {
+    CqlSessions sessions = new CqlSessions(connection, loops, hosts);
+    try {
+      sessions.openAll(new SessionOpener(connection, sessions.contacts, registry));
+      return sessions;
+    } catch (RuntimeException e) {
+      sessions.close();
+      throw e;
+    }
+  }
+
+  private void openAll(SessionOpener opener) {
+    int wanted = Math.min(loops.count(), MAX_SESSIONS);
+    each.add(opener.open(() -> sockets.builder(0)));
+    if (wanted > 1 && wanted * shards() > MAX_CONNECTIONS) {
+      each.removeFirst().close();
+      each.add(opener.open(sockets::builder));
+      return;
+    }
+    for (int loop = 1; loop < wanted; loop++) {
+      int own = loop;
+      each.add(opener.open(() -> sockets.builder(own)));
+    }
+  }
+
+  /** The highest shard count of any database node; 1 for Cassandra. */
+  private int shards() {
+    return first().getMetadata().getNodes().values().stream()
+        .map(Node::getShardingInfo)
+        .filter(Objects::nonNull)
+        .mapToInt(NodeShardingInfo::getShardsCount)
+        .max()
+        .orElse(1);
+  }
+
+  /** The session for schema and metadata work. */
+  CqlSession first() {
+    return each.getFirst();
+  }
+
+  /** Runs a statement in the session of the calling thread. */
+  CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
+    return each.get(Math.floorMod(loops.currentIndex(), each.size())).executeAsync(statement);
+  }
+
+  /** Prepares a statement in all sessions. Blocks. */
+  PreparedStatement prepare(String cql) {
+    each.stream().skip(1).forEach(session -> session.prepare(cql));
+    return first().prepare(cql);
+  }
+
+  /** The lowest count of connected nodes among the sessions. */
+  long connectedNodes() {
+    return each.stream().mapToLong(CqlSessions::connectedNodes).min().orElse(0);
+  }
+
+  private static long connectedNodes(CqlSession session) {
+    return session.getMetadata().getNodes().values().stream()
+        .filter(node -> node.getOpenConnections() > 0)
+        .count();
+  }
+
+  @Override
+  public void close() {
+    each.forEach(CqlSession::close);
+    sockets.close();
+    loops.close();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.weir.node.store;
+
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Removes empty buckets from a channel's index, so that reads skip them. Runs in the background;
+ * after a failure, a later read triggers it again.
+ *
+ * <p>A removal must never hide a message:
+ *
+ * <pre>
+ *  1. reader: at time R, finds the bucket empty on all replicas of all regions
+ *  2. writer: writes a message and, with it or later, an index entry with timestamp W
+ *  3. reader: deletes the index entry with timestamp R - drift
+ * </pre>
+ *
+ * <p>The entry survives because W &gt; R - drift, provided that clock skew plus the statement
+ * timeout stays below the drift. A message acknowledged before R in any region is seen in step 1.
+ * If step 1 fails, nothing is removed.
+ */
+final class EmptyBucketCleanup {
+
+  /** Minimum time since the bucket's end; {@link IndexedBucketCache} relies on it. */
+  static final Duration AFTER_END = Duration.ofDays(1);
+
+  private static final long MICROS_PER_MILLI = 1_000;
+
+  private final SelectFromAllReplicas everywhere;
+  private final DeleteBucket deleteBucket;
+  private final InstantSource wall;
+  private final Duration clockDrift;
+  private final StoreEvents events;
+  private final BackgroundLimiter<BucketKey> limiter;
+
+  EmptyBucketCleanup(
+      CqlExecutor database, InstantSource wall, Duration clockDrift, StoreEvents events) {
+    this.everywhere = new SelectFromAllReplicas(database, events);
+    this.deleteBucket = new DeleteBucket(database);
+    this.wall = wall;
+    this.clockDrift = clockDrift;
+    this.events = events;
+    this.limiter = new BackgroundLimiter<>(wall);
+  }
+
+  /**
+   * Reports a bucket that a read found empty. The index must hold a newer bucket, because the
+   * newest entry always stays.
+   */
+  void foundEmpty(ChannelId channel, Bucket bucket) {
+    if (hasLongEnded(bucket) && limiter.tryAcquire(new BucketKey(channel, bucket))) {
+      long startMillis = wall.millis();
+      finish(
+          everywhere
+              .isEmpty(channel, bucket)
+              .thenCompose(empty ->
+                  empty
+                      ? mark(channel, bucket, startMillis)
+                      : CompletableFuture.completedStage(false)));
+    }
+  }
+
+  /**
+   * Reports a bucket that a range tombstone covers entirely. The index must hold a newer bucket.
+   */
+  void purged(ChannelId channel, Bucket bucket) {
+    if (hasLongEnded(bucket) && limiter.tryAcquire(new BucketKey(channel, bucket))) {
+      finish(mark(channel, bucket, wall.millis()));
+    }
+  }
+
+  /** Deletes the index entry, unless it was written after {@code startMillis} minus the drift. */
+  CompletionStage<Boolean> mark(ChannelId channel, Bucket bucket, long startMillis) {
+    long atMicros = (startMillis - clockDrift.toMillis()) * MICROS_PER_MILLI - 1;
+    return deleteBucket.execute(channel, bucket, atMicros).thenApply(done -> true);
+  }
+
+  private boolean hasLongEnded(Bucket bucket) {
+    return wall.millis() > bucket.endUnixMillis() + AFTER_END.toMillis();
+  }
+
+  private void finish(CompletionStage<Boolean> work) {
+    var _ =
+        work.whenComplete((marked, error) -> {
+          limiter.release();
+          if (error != null) {
+            events.record(StoreEvent.MARK_FAILED);
+          } else if (marked) {
+            events.record(StoreEvent.BUCKET_MARKED_EMPTY);
+          }
+        });
+  }
+}

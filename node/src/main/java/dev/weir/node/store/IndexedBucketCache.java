@@ -1,0 +1,48 @@
+package dev.weir.node.store;
+
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/**
+ * Caches the buckets that this node has indexed, which saves most appends a second write.
+ *
+ * <p>Only buckets that are current or ended less than 12 hours ago are cached. Cleanup starts 24
+ * hours after a bucket's end, so the cache tolerates 12 hours of clock skew.
+ */
+final class IndexedBucketCache {
+
+  /** How long after its end a bucket is still trusted to stay in the index. */
+  static final Duration TRUSTED_AFTER_END = Duration.ofHours(12);
+
+  /** Entries are rewritten at this interval, in case the database has lost one. */
+  private static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
+
+  private final LruCache<BucketKey, Long> writtenAtMillis;
+  private final InstantSource wall;
+
+  IndexedBucketCache(int maxSize, InstantSource wall) {
+    this.writtenAtMillis = new LruCache<>(maxSize);
+    this.wall = wall;
+  }
+
+  boolean isKnown(ChannelId channel, Bucket bucket) {
+    if (!isTrusted(bucket)) {
+      return false;
+    }
+    Optional<Long> written = writtenAtMillis.get(new BucketKey(channel, bucket));
+    return written.isPresent() && wall.millis() - written.get() < REFRESHED_AFTER.toMillis();
+  }
+
+  /** Records an acknowledged index entry. */
+  void wrote(ChannelId channel, Bucket bucket, long sentAtMillis) {
+    if (isTrusted(bucket)) {
+      writtenAtMillis.put(new BucketKey(channel, bucket), sentAtMillis);
+    }
+  }
+
+  private boolean isTrusted(Bucket bucket) {
+    return wall.millis() < bucket.endUnixMillis() + TRUSTED_AFTER_END.toMillis();
+  }
+}

@@ -1,0 +1,227 @@
+package dev.weir.node.store;
+
+import dev.weir.messages.Acknowledged;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.BulkProgress;
+import dev.weir.messages.Call;
+import dev.weir.messages.Caller;
+import dev.weir.messages.Delete;
+import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Deletes single messages, or everything below an id with one range tombstone per bucket.
+ *
+ * <p>A concurrent import may write into buckets that are not indexed yet. Each side writes and then
+ * reads, so the later one sees the earlier one:
+ *
+ * <pre>
+ *   deletion                                import
+ *   1. deletes in the indexed buckets       1. writes messages and index entries
+ *   2. records the deletion bound           2. reads the deletion bound
+ *   3. deletes in newly indexed buckets     3. deletes below it in its buckets
+ * </pre>
+ */
+final class MessageDeleter {
+
+  private static final int IDS_PER_STATEMENT = 100;
+
+  private final CqlExecutor database;
+  private final SelectBuckets index;
+  private final DeleteMessages deleteMessages;
+  private final DeleteBelow deleteBelow;
+  private final EmptyBucketCleanup cleanup;
+  private final DeletionLog imports;
+  private final WriteLimits limits;
+
+  MessageDeleter(
+      CqlExecutor database,
+      SelectBuckets index,
+      EmptyBucketCleanup cleanup,
+      DeletionLog imports,
+      WriteLimits limits) {
+    this.database = database;
+    this.index = index;
+    this.deleteMessages = new DeleteMessages(database);
+    this.deleteBelow = new DeleteBelow(database);
+    this.cleanup = cleanup;
+    this.imports = imports;
+    this.limits = limits;
+  }
+
+  CompletionStage<Acknowledged> delete(Delete request, Call call) {
+    List<MessageId> ids = List.of(request.id());
+    CompletionStage<Acknowledged> deletion =
+        database
+            .write(
+                deleteMessages.bind(
+                    request.channel(), Bucket.of(request.id()), ids, request.atMicros()),
+                call)
+            .thenApply(done -> new Acknowledged());
+    return imports.with(request.channel(), ids, deletion, call);
+  }
+
+  CompletionStage<BulkProgress> bulk(DeleteBulk request, Call call) {
+    return switch (request.selection()) {
+      case DeleteBulk.Ids some ->
+          imports.with(
+              request.channel(),
+              some.ids(),
+              some(request.channel(), some.ids(), request.atMicros(), call),
+              call);
+      case DeleteBulk.Before before -> below(request, before.id(), call);
+    };
+  }
+
+  private CompletionStage<BulkProgress> some(
+      ChannelId channel, List<MessageId> ids, long atMicros, Call call) {
+    Map<Bucket, List<MessageId>> buckets = new TreeMap<>();
+    for (MessageId id : ids) {
+      buckets.computeIfAbsent(Bucket.of(id), _ -> new ArrayList<>()).add(id);
+    }
+    List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
+    buckets.forEach((bucket, all) -> {
+      for (int from = 0; from < all.size(); from += IDS_PER_STATEMENT) {
+        List<MessageId> part = all.subList(from, Math.min(from + IDS_PER_STATEMENT, all.size()));
+        statements.add(
+            () -> database.write(deleteMessages.bind(channel, bucket, part, atMicros), call));
+      }
+    });
+    return StatementGroup.all(statements, limits.concurrency())
+        .thenApply(done -> new BulkProgress(Optional.empty()));
+  }
+
+  private CompletionStage<BulkProgress> below(DeleteBulk request, MessageId bound, Call call) {
+    if (bound.value() <= MessageId.MIN.value()) {
+      return CompletableFuture.completedStage(new BulkProgress(Optional.empty()));
+    }
+    Set<Bucket> deleted = new TreeSet<>();
+    return sweep(request, bound, deleted, call)
+        .thenCompose(done ->
+            imports
+                .keepBelow(request.channel(), bound, call)
+                .thenCompose(kept -> sweep(request, bound, deleted, call))
+                .exceptionallyCompose(error -> CompletableFuture.failedStage(notKept(error))))
+        .thenApply(found -> progress(request, found));
+  }
+
+  /**
+   * Deletes in the newest indexed buckets that are not in {@code deleted}, and adds them to that
+   * set. Returns the indexed buckets, at most one more than a request handles.
+   *
+   * <p>The index is read at {@link ReadLevel#STRONG}, because an entry may exist only in a remote
+   * region. The two newest buckets are always included, because a live append may not be indexed
+   * yet.
+   *
+   * <p>The sweep continues if the caller disconnects.
+   */
+  private CompletionStage<List<Bucket>> sweep(
+      DeleteBulk request, MessageId bound, Set<Bucket> deleted, Call call) {
+    Bucket newest = Bucket.of(bound.value() - 1);
+    return index
+        .execute(
+            request.channel(),
+            newest,
+            ScanDirection.DOWN,
+            limits.bulkBuckets() + 1,
+            call.with(Caller.STAYS).at(ReadLevel.STRONG))
+        .exceptionallyCompose(error -> CompletableFuture.failedStage(notRead(error)))
+        .thenCompose(found -> {
+          Set<Bucket> fresh = new TreeSet<>(handled(found));
+          fresh.add(newest);
+          fresh.add(new Bucket(newest.number() - 1));
+          fresh.removeAll(deleted);
+          deleted.addAll(fresh);
+          return deleteBelow(request.channel(), fresh, bound, request.atMicros(), call)
+              .thenApply(done -> found);
+        });
+  }
+
+  private List<Bucket> handled(List<Bucket> found) {
+    return found.subList(0, Math.min(limits.bulkBuckets(), found.size()));
+  }
+
+  private CompletionStage<Void> deleteBelow(
+      ChannelId channel, Set<Bucket> buckets, MessageId bound, long atMicros, Call call) {
+    List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
+    for (Bucket bucket : buckets) {
+      statements.add(
+          () -> database.write(deleteBelow.bind(channel, bucket, bound, atMicros), call));
+    }
+    return StatementGroup.all(statements, limits.concurrency());
+  }
+
+  /**
+   * Deletes imported messages below the channel's deletion bound. The tombstone has the bound's
+   * timestamp, which covers every lower id.
+   */
+  CompletionStage<Void> reapplyRangeDeletion(AppendAll imported, Call call) {
+    List<MessageId> ids = imported.messages().stream().map(Message::id).toList();
+    return imports
+        .below(imported.channel(), call)
+        .thenCompose(below -> {
+          if (below.isEmpty()) {
+            return CompletableFuture.<Void>completedStage(null);
+          }
+          MessageId bound = below.get();
+          Set<Bucket> buckets = new TreeSet<>();
+          ids.stream().filter(id -> id.compareTo(bound) < 0).map(Bucket::of).forEach(buckets::add);
+          return deleteBelow(imported.channel(), buckets, bound, bound.unixMicros(), call);
+        })
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedStage(
+                DriverErrors.unknown(
+                    "the messages were kept, but may have been deleted meanwhile",
+                    DriverErrors.unwrap(error))));
+  }
+
+  private static WeirException notKept(Throwable error) {
+    return DriverErrors.unknown(
+        "the messages were deleted, but an import may bring them back", DriverErrors.unwrap(error));
+  }
+
+  private WeirException notRead(Throwable error) {
+    WeirException failure = DriverErrors.ofRead(error);
+    return failure.code() == ErrorCode.UNAVAILABLE && database.spansRegions()
+        ? new WeirException(
+            ErrorCode.UNAVAILABLE,
+            "all messages before one can be deleted only while every region answers; try again"
+                + " later: "
+                + failure.getMessage(),
+            failure)
+        : failure;
+  }
+
+  /**
+   * Also removes all buckets but the newest from the index. They lie wholly below the bound, so the
+   * tombstone covers any message that arrives late.
+   */
+  private BulkProgress progress(DeleteBulk request, List<Bucket> found) {
+    List<Bucket> buckets = handled(found);
+    for (Bucket bucket : buckets.subList(Math.min(1, buckets.size()), buckets.size())) {
+      cleanup.purged(request.channel(), bucket);
+    }
+    if (found.size() == buckets.size()) {
+      return new BulkProgress(Optional.empty());
+    }
+    MessageId reached = new MessageId(buckets.getLast().first());
+    return new BulkProgress(
+        Optional.of(
+            new DeleteBulk(request.channel(), new DeleteBulk.Before(reached), request.atMicros())));
+  }
+}

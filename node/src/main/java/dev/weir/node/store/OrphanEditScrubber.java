@@ -1,0 +1,85 @@
+package dev.weir.node.store;
+
+import dev.weir.messages.MessageId;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Removes orphan edits: rows left by an edit of a deleted message, which every read would fetch and
+ * discard. Runs in the background; after a failure, a later read triggers it again.
+ *
+ * <p>Such a row may also await its append, from a remote region or a later import. Removing it
+ * would then delete the message. The edit's timestamp is no guide, because imports carry old edits.
+ * A row is therefore removed only if this node has seen it unchanged for {@code scrubAfter} and no
+ * replica has the message. The tombstone has the edit's timestamp, so a later edit survives.
+ */
+final class OrphanEditScrubber {
+
+  /** With more orphan edits than this, entries may be evicted before they are old enough. */
+  private static final int MAX_SIGHTINGS = 10_000;
+
+  private record OrphanEdit(ChannelId channel, MessageId id, long editedAtMicros) {}
+
+  private final CqlExecutor database;
+  private final SelectFromAllReplicas everywhere;
+  private final DeleteMessages deleteMessages;
+  private final InstantSource wall;
+  private final Duration scrubAfter;
+  private final StoreEvents events;
+  private final LruCache<OrphanEdit, Long> firstSeenMillis = new LruCache<>(MAX_SIGHTINGS);
+  private final BackgroundLimiter<OrphanEdit> limiter;
+
+  OrphanEditScrubber(
+      CqlExecutor database, InstantSource wall, Duration scrubAfter, StoreEvents events) {
+    this.database = database;
+    this.everywhere = new SelectFromAllReplicas(database, events);
+    this.deleteMessages = new DeleteMessages(database);
+    this.wall = wall;
+    this.scrubAfter = scrubAfter;
+    this.events = events;
+    this.limiter = new BackgroundLimiter<>(wall);
+  }
+
+  /** Reports a row that was read. Returns whether its removal was started. */
+  boolean found(ChannelId channel, StoredRow row) {
+    OptionalLong edited = row.orphanEditMicros();
+    if (edited.isEmpty()) {
+      return false;
+    }
+    OrphanEdit half = new OrphanEdit(channel, row.id(), edited.getAsLong());
+    long now = wall.millis();
+    boolean known = now - firstSeenMillis.getOrPut(half, now) >= scrubAfter.toMillis();
+    if (!known || !limiter.tryAcquire(half)) {
+      return false;
+    }
+    var _ =
+        everywhere
+            .orphanEditMicros(channel, row.id())
+            .thenCompose(written -> remove(half, written))
+            .whenComplete((removed, error) -> {
+              limiter.release();
+              if (error != null) {
+                events.record(StoreEvent.SCRUB_FAILED);
+              } else if (removed) {
+                events.record(StoreEvent.HALF_ROW_SCRUBBED);
+              }
+            });
+    return true;
+  }
+
+  private CompletionStage<Boolean> remove(OrphanEdit half, OptionalLong writtenMicros) {
+    if (writtenMicros.isEmpty() || writtenMicros.getAsLong() != half.editedAtMicros) {
+      return CompletableFuture.completedStage(false);
+    }
+    return database
+        .writeInBackground(
+            deleteMessages.bind(
+                half.channel, Bucket.of(half.id), List.of(half.id), half.editedAtMicros))
+        .thenApply(done -> true);
+  }
+}

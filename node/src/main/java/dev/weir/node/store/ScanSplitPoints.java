@@ -1,0 +1,69 @@
+package dev.weir.node.store;
+
+import dev.weir.messages.Ticker;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * Remembers where scans had to split a bucket that the database could not read at once. Later scans
+ * split there too, instead of failing first.
+ *
+ * <p>A split point is the lowest id of the upper part.
+ */
+final class ScanSplitPoints {
+
+  /** The reason for a split, which determines how long it is remembered. */
+  enum Cause {
+    /** Tombstones remain for days. */
+    DELETED_ROWS(Duration.ofHours(1)),
+    /** The database may recover at any moment. */
+    SLOWNESS(Duration.ofMinutes(1));
+
+    private final Duration lasts;
+
+    Cause(Duration lasts) {
+      this.lasts = lasts;
+    }
+  }
+
+  private static final int MAX_BUCKETS = 1_024;
+  private static final int MAX_BORDERS = 256;
+
+  private final Ticker ticker;
+
+  /** For each bucket: split point to expiry time, in ticker nanoseconds. */
+  private final LruCache<BucketKey, ConcurrentSkipListMap<Long, Long>> buckets =
+      new LruCache<>(MAX_BUCKETS);
+
+  ScanSplitPoints(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /** The range up to its first split point, or all of it. */
+  IdRange first(ChannelId channel, IdRange range, ScanDirection direction) {
+    return buckets
+        .get(new BucketKey(channel, range.bucket()))
+        .map(borders -> {
+          long now = ticker.nanos();
+          borders.values().removeIf(end -> end - now <= 0);
+          return direction.first(range, borders.navigableKeySet());
+        })
+        .orElse(range);
+  }
+
+  void add(ChannelId channel, Bucket bucket, long border, Cause cause) {
+    ConcurrentSkipListMap<Long, Long> borders =
+        buckets.getOrPut(new BucketKey(channel, bucket), new ConcurrentSkipListMap<>());
+    borders.put(border, ticker.nanos() + cause.lasts.toNanos());
+    if (borders.size() > MAX_BORDERS) {
+      // Never evict the new split point, or the scan would fail there again.
+      Map.Entry<Long, Long> lowest = borders.firstEntry();
+      var _ =
+          lowest != null && lowest.getKey() == border
+              ? borders.pollLastEntry()
+              : borders.pollFirstEntry();
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package dev.weir.node.store;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Migrates a keyspace to the current schema.
+ *
+ * <p>Nodes may migrate concurrently without a lock. Each statement is idempotent, and each table's
+ * id derives from its name ({@code ${messages.id}}). With random ids, concurrent coordinators would
+ * create two conflicting tables.
+ */
+final class SchemaMigrations {
+
+  /** The steps in order. A released step never changes. */
+  static final List<String> STEPS =
+      List.of(
+          "001-messages.cql",
+          "002-worker-leases.cql",
+          "003-region-orders.cql",
+          "004-imports.cql",
+          "005-import-claims.cql",
+          "006-channel-names.cql");
+
+  /**
+   * Later steps only add tables, and are recorded under negative versions. A node rejects a version
+   * higher than it knows, and older nodes must still start.
+   */
+  private static final int LAST_NUMBERED = 3;
+
+  private static final String HISTORY =
+      """
+      CREATE TABLE IF NOT EXISTS schema_migrations (
+        version int PRIMARY KEY,
+        name text,
+        applied_at timestamp
+      ) WITH id = ${schema_migrations.id}
+      """;
+
+  /** All tables that the steps create. */
+  static final List<String> TABLES =
+      STEPS.stream()
+          .flatMap(step -> SchemaTable.of(read(step)).stream())
+          .map(SchemaTable::name)
+          .toList();
+
+  private static final String COLUMNS =
+      "SELECT table_name, column_name, type FROM system_schema.columns WHERE keyspace_name = ?";
+
+  private static final Pattern TABLE_ID = Pattern.compile("\\$\\{(\\w+)\\.id}");
+  private static final Pattern COMMENT = Pattern.compile("--[^\n]*");
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private final CqlSession session;
+  private final String keyspace;
+  private final InstantSource wall;
+
+  SchemaMigrations(CqlSession session, String keyspace, InstantSource wall) {
+    this.session = session;
+    this.keyspace = keyspace;
+    this.wall = wall;
+  }
+
+  /**
+   * Applies the missing steps. Blocks until the database reaches schema agreement.
+   *
+   * @throws WeirException SCHEMA_TOO_NEW if a newer Weir has changed the schema; CONFIG_INVALID,
+   *     before any change, if a foreign table has one of Weir's names; UNAVAILABLE if a table was
+   *     dropped
+   */
+  void apply() {
+    refuseForeign();
+    change(HISTORY);
+    Set<Integer> versions = versions();
+    int version = versions.stream().max(Integer::compare).orElse(0);
+    if (version > LAST_NUMBERED) {
+      throw new WeirException(
+          ErrorCode.SCHEMA_TOO_NEW,
+          "keyspace '%s' has schema version %d; this node knows versions up to %d"
+              .formatted(keyspace, version, LAST_NUMBERED));
+    }
+    refuseMissing(versions);
+    for (int step = 1; step <= STEPS.size(); step++) {
+      if (versions.contains(recorded(step))) {
+        continue;
+      }
+      String name = STEPS.get(step - 1);
+      for (String statement : COMMENT.matcher(read(name)).replaceAll("").split(";", -1)) {
+        if (!statement.isBlank()) {
+          change(statement);
+        }
+      }
+      record(recorded(step), name);
+    }
+  }
+
+  /** The version under which a step is recorded. */
+  private static int recorded(int step) {
+    return step <= LAST_NUMBERED ? step : -step;
+  }
+
+  /**
+   * Runs before any change, because {@code IF NOT EXISTS} would silently accept a foreign table.
+   */
+  private void refuseForeign() {
+    Map<String, Map<String, String>> present = tables();
+    Stream.concat(Stream.of(HISTORY), STEPS.stream().map(SchemaMigrations::read))
+        .flatMap(cql -> SchemaTable.of(cql).stream())
+        .filter(table -> present.containsKey(table.name()))
+        .forEach(table ->
+            table
+                .difference(present.getOrDefault(table.name(), Map.of()))
+                .ifPresent(difference -> {
+                  throw new WeirException(
+                      ErrorCode.CONFIG_INVALID,
+                      "keyspace '%s' has a table '%s' that is not Weir's: %s. Nothing was changed. Name a keyspace of Weir's own in database.keyspace"
+                          .formatted(keyspace, table.name(), difference));
+                }));
+  }
+
+  private void refuseMissing(Set<Integer> versions) {
+    // Read after the versions, because a step is recorded only after schema agreement.
+    Set<String> present = tables().keySet();
+    for (int step = 1; step <= STEPS.size(); step++) {
+      if (versions.contains(recorded(step))) {
+        SchemaTable.of(read(STEPS.get(step - 1))).stream()
+            .filter(table -> !present.contains(table.name()))
+            .findFirst()
+            .ifPresent(table -> {
+              throw new WeirException(ErrorCode.UNAVAILABLE, missing(keyspace, table.name()));
+            });
+      }
+    }
+  }
+
+  /** Describes a missing table and how to restore it. */
+  static String missing(String keyspace, String table) {
+    int step = 1;
+    while (SchemaTable.of(read(STEPS.get(step - 1))).stream()
+        .noneMatch(made -> made.name().equals(table))) {
+      step++;
+    }
+    return "table '%s' of keyspace '%s' is missing. Restore it from a backup; or give up what was in it: DELETE FROM %s.schema_migrations WHERE version = %d, and the next node that starts makes it anew"
+        .formatted(table, keyspace, keyspace, recorded(step));
+  }
+
+  /** All tables of the keyspace: name → column → type. */
+  private Map<String, Map<String, String>> tables() {
+    Map<String, Map<String, String>> tables = new HashMap<>();
+    for (Row row : execute(SimpleStatement.newInstance(COLUMNS, keyspace))) {
+      tables
+          .computeIfAbsent(row.getString(0), name -> new HashMap<>())
+          .put(row.getString(1), row.getString(2));
+    }
+    return tables;
+  }
+
+  /** The versions of the applied steps. */
+  private Set<Integer> versions() {
+    Set<Integer> versions = new HashSet<>();
+    for (Row row : execute(SimpleStatement.newInstance("SELECT version FROM schema_migrations"))) {
+      versions.add(row.getInt(0));
+    }
+    return versions;
+  }
+
+  private void record(int version, String name) {
+    execute(
+        SimpleStatement.newInstance(
+            "INSERT INTO schema_migrations (version, name, applied_at) VALUES (?, ?, ?)",
+            version,
+            name,
+            Instant.ofEpochMilli(wall.millis())));
+  }
+
+  private void change(String statement) {
+    String cql =
+        TABLE_ID
+            .matcher(statement)
+            .replaceAll(match ->
+                UUID.nameUUIDFromBytes(
+                        (keyspace + "." + match.group(1)).getBytes(StandardCharsets.UTF_8))
+                    .toString());
+    ResultSet result = execute(SimpleStatement.newInstance(cql));
+    if (!result.getExecutionInfo().isSchemaInAgreement() && !session.checkSchemaAgreement()) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE,
+          "the members of the database do not agree on the schema of keyspace '%s'"
+              .formatted(keyspace));
+    }
+  }
+
+  private ResultSet execute(SimpleStatement statement) {
+    return session.execute(statement.setTimeout(TIMEOUT));
+  }
+
+  private static String read(String name) {
+    try (InputStream in = SchemaMigrations.class.getResourceAsStream("schema/" + name)) {
+      if (in == null) {
+        throw new IllegalStateException("the class path lacks schema/" + name);
+      }
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

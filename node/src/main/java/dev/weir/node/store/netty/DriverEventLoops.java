@@ -1,0 +1,87 @@
+package dev.weir.node.store.netty;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.context.DriverContext;
+import com.datastax.oss.driver.api.core.session.ProgrammaticArguments;
+import com.datastax.oss.driver.internal.core.context.NettyOptions;
+import dev.weir.node.eventloops.EventLoops;
+import io.netty.channel.DefaultEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.netty.util.HashedWheelTimer;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a store's driver sessions on the node's event loops. The sessions share one timer and one
+ * admin thread.
+ */
+public final class DriverEventLoops implements AutoCloseable {
+
+  private static final String THREADS = "weir-database";
+
+  /** The resolution of the driver's timeouts. */
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
+
+  private final EventLoops loops;
+  private final ContactPointResolver contacts;
+
+  /** Used only on the admin thread. */
+  private final Random random = new Random();
+
+  private final HashedWheelTimer timer =
+      new HashedWheelTimer(
+          new DefaultThreadFactory(THREADS + "-timer", true), TICK.toNanos(), TimeUnit.NANOSECONDS);
+
+  /** Keeps slow metadata refreshes off the event loops. */
+  private final EventLoopGroup adminLoop =
+      new DefaultEventLoopGroup(1, new DefaultThreadFactory(THREADS, true));
+
+  /** The caller keeps ownership of {@code loops}. */
+  public DriverEventLoops(EventLoops loops, ContactPointResolver contacts) {
+    this.loops = loops;
+    this.contacts = contacts;
+    timer.start();
+  }
+
+  /** Whether the TLS handshake timed out, as it does while the database starts. */
+  public static boolean isHandshakeTimeout(Throwable failure) {
+    return failure instanceof SslHandshakeTimeoutException;
+  }
+
+  /** Like {@link CqlSession#builder()}, for a session on one event loop. */
+  public CqlSessionBuilder builder(int loop) {
+    return builder(loops.loop(loop));
+  }
+
+  /** A builder for a session that spreads its connections over all loops. */
+  public CqlSessionBuilder builder() {
+    return builder(loops.group());
+  }
+
+  private CqlSessionBuilder builder(EventLoopGroup own) {
+    NettyOptions options = new SessionNettyOptions(own, loops.transport(), adminLoop, timer);
+    return new CqlSessionBuilder() {
+      @Override
+      protected DriverContext buildContext(
+          DriverConfigLoader configuration, ProgrammaticArguments arguments) {
+        return new ReconnectingDriverContext(configuration, arguments, options, contacts, random);
+      }
+    };
+  }
+
+  /** Stops the shared threads. Close all sessions first. */
+  @Override
+  public void close() {
+    adminLoop
+        .shutdownGracefully(0, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    timer.stop();
+  }
+}

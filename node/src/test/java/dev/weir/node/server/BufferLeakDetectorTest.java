@@ -1,0 +1,26 @@
+package dev.weir.node.server;
+
+import static org.awaitility.Awaitility.await;
+
+import io.netty.buffer.ByteBufAllocator;
+import org.junit.jupiter.api.Test;
+
+/** The leak detector finds a deliberate leak. */
+class BufferLeakDetectorTest {
+
+  private static final String HINT = "lost on purpose";
+
+  @Test
+  void buffer_thatIsLost_isFound() {
+    lose();
+    await()
+        .until(() -> {
+          BufferLeakDetector.search();
+          return BufferLeakDetector.forget(records -> records.contains(HINT));
+        });
+  }
+
+  private static void lose() {
+    var unused = ByteBufAllocator.DEFAULT.directBuffer(1).touch(HINT);
+  }
+}

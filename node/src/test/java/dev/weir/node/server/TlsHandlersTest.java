@@ -1,0 +1,350 @@
+package dev.weir.node.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.client.Ground;
+import dev.weir.client.Peers;
+import dev.weir.client.PeersConfig;
+import dev.weir.client.RegionLink;
+import dev.weir.client.WeirClient;
+import dev.weir.client.tls.Tls;
+import dev.weir.messages.Acknowledged;
+import dev.weir.messages.Answer;
+import dev.weir.messages.Append;
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Found;
+import dev.weir.messages.Get;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Receipt;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.messages.WeirException;
+import dev.weir.node.auth.TestCertificateAuthority;
+import dev.weir.node.sharedanswers.EncodeOnce;
+import dev.weir.node.sharedanswers.SharedAnswer;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.Epoch;
+import dev.weir.topology.Member;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.RangeTable;
+import dev.weir.topology.Region;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocket;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Fault F35: certificates that are expired, of the wrong authority, missing, replaced. */
+@Execution(ExecutionMode.CONCURRENT)
+class TlsHandlersTest {
+
+  private static final Duration SHORT = Duration.ofMillis(300);
+  private static final MessageId ID = MessageId.floor(1_500_000_000_000L);
+
+  @TempDir private Path directory;
+  private SecuredServer door;
+
+  @BeforeEach
+  void open() throws IOException {
+    door = new SecuredServer(directory, SecuredServer.LONG, SecuredServer.LONG);
+  }
+
+  @AfterEach
+  void close() {
+    door.close();
+  }
+
+  private CompletableFuture<Found> get(WeirClient client) {
+    return client.get(new Get(new ChannelId(1), ID), client.call()).toCompletableFuture();
+  }
+
+  private void assertServes(WeirClient client) throws Exception {
+    CompletableFuture<Found> asked = get(client);
+    Message message = Message.created(ID, 7, Body.of("hello"));
+    door.messages.take().answer(new Found(Optional.of(message)));
+    assertThat(asked.get().message()).contains(message);
+  }
+
+  private static void assertNotConnected(ThrowingCallable connecting, String why) {
+    assertThatThrownBy(connecting)
+        .isInstanceOfSatisfying(
+            WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_CONNECTED))
+        .hasMessageContaining(why);
+  }
+
+  /** Shortens timeouts, because the client would keep retrying. */
+  private static ClientConfig hurried(ClientConfig config) {
+    ClientConfig.Connecting usual = ClientConfig.Connecting.DEFAULT;
+    return config.withConnecting(
+        new ClientConfig.Connecting(
+            Duration.ofSeconds(3),
+            Duration.ofSeconds(3),
+            usual.minBackoff(),
+            usual.maxBackoff(),
+            usual.pingInterval(),
+            usual.suspectAfter()));
+  }
+
+  @Test
+  void certificateOfTheAuthority_isAsGoodAsANode() throws Exception {
+    assertServes(door.connect(door.config(door.authority.issue("peer", true))));
+  }
+
+  /** Frames of all sizes, so that TLS record boundaries fall anywhere. */
+  @Test
+  void everything_arrives_whateverItsSize() throws Exception {
+    WeirClient client = door.connect(door.config(door.authority.issue("peer", true)));
+    for (int round = 0; round < 5; round++) {
+      CompletableFuture<?>[] asked = new CompletableFuture<?>[200];
+      for (int i = 0; i < asked.length; i++) {
+        Message message = message(i);
+        asked[i] =
+            client
+                .append(new Append(new ChannelId(i), ID, i, message.body()), client.call())
+                .thenCompose(
+                    done -> client.get(new Get(new ChannelId(message.author()), ID), client.call()))
+                .thenAccept(found -> assertThat(found.message()).contains(message))
+                .toCompletableFuture();
+      }
+      for (int i = 0; i < 2 * asked.length; i++) {
+        FakeMessages.Asked next = door.messages.take();
+        if (next.request() instanceof Get wanted) {
+          next.answer(new Found(Optional.of(message((int) wanted.channel().value()))));
+        } else {
+          Append given = (Append) next.request();
+          assertThat(given.body()).isEqualTo(message((int) given.author()).body());
+          next.answer(new Acknowledged());
+        }
+      }
+      CompletableFuture.allOf(asked).get();
+    }
+  }
+
+  private static Message message(int number) {
+    return Message.created(ID, number, Body.of(("%04d".formatted(number)).repeat(number * 17)));
+  }
+
+  /** Encryption must not modify the shared bytes. */
+  @Test
+  void answerForMany_isWhatEachGets() throws Exception {
+    WeirClient client = door.connect(door.config(door.authority.issue("peer", true)));
+    List<CompletableFuture<Found>> asked = Stream.generate(() -> get(client)).limit(100).toList();
+    Found found = new Found(Optional.of(message(300)));
+    try (EncodeOnce whole = new EncodeOnce(found)) {
+      for (int i = 0; i < asked.size(); i++) {
+        door.messages.take().tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
+      }
+      for (CompletableFuture<Found> each : asked) {
+        assertThat(each.get()).isEqualTo(found);
+      }
+    }
+  }
+
+  @Test
+  void nodeOfAnotherAuthority_isNotTrusted() {
+    Path other = new TestCertificateAuthority(directory, "other").certificate();
+    ClientConfig config = ClientConfig.of(door.address.toString()).withTls(Tls.trusting(other));
+    assertNotConnected(() -> door.connect(hurried(config)), "PKIX path");
+  }
+
+  @Test
+  void nodeWithAnExpiredCertificate_isNotTrusted() {
+    door.authority.issue("node", false);
+    assertThat(door.tls.refresh()).isTrue();
+    assertNotConnected(() -> door.connect(hurried(door.config())), "validity check failed");
+  }
+
+  @Test
+  void nodeOfAnotherName_isNotTrusted() {
+    ClientConfig config =
+        ClientConfig.of("localhost:" + door.address.port())
+            .withTls(Tls.trusting(door.authority.certificate()));
+    assertNotConnected(() -> door.connect(hurried(config)), "No name matching localhost");
+  }
+
+  @Test
+  void clientInTheClear_isToldWhatItLacks() {
+    ClientConfig config = ClientConfig.of(door.address.toString());
+    assertThatThrownBy(() -> door.connect(config))
+        .isInstanceOfSatisfying(
+            WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED))
+        .hasMessageContaining("this node speaks TLS alone");
+  }
+
+  @Test
+  void clientWithoutCertificateOrToken_isToldSo() {
+    assertThatThrownBy(() -> door.connect(door.config()))
+        .isInstanceOfSatisfying(
+            WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED))
+        .hasMessageContaining("show an access token, or a certificate");
+  }
+
+  @Test
+  void clientWithAnExpiredCertificate_isClosed() {
+    TestCertificateAuthority.Leaf expired = door.authority.issue("peer", false);
+    assertThatThrownBy(() -> door.connect(hurried(door.config(expired))))
+        .isInstanceOf(WeirException.class);
+    assertThat(door.messages.waiting()).isZero();
+  }
+
+  @Test
+  void clientOfAnotherAuthority_isNotLetIn() {
+    TestCertificateAuthority.Leaf stranger =
+        new TestCertificateAuthority(directory, "other").issue("peer", true);
+    assertThatThrownBy(() -> door.connect(hurried(door.config(stranger))))
+        .isInstanceOf(WeirException.class);
+    assertThat(door.messages.waiting()).isZero();
+  }
+
+  /** A node's certificate grants all permissions at peers and in remote regions. */
+  @Test
+  void nodes_askEachOther_andOtherRegions() throws Exception {
+    TestCertificateAuthority.Leaf own = door.authority.issue("eu-2", true);
+    Ground ground =
+        Ground.machine()
+            .withTls(
+                Tls.trusting(door.authority.certificate())
+                    .withCertificate(own.certificate(), own.key()));
+    NodeId node = new NodeId("eu-1");
+    Region region = new Region("eu");
+    Call call = Call.by(Deadline.in(Duration.ofSeconds(10), System::nanoTime));
+    Get anywhere = new Get(new ChannelId(-7), ID);
+    try (Peers peers = Peers.on(PeersConfig.of(new NodeId("eu-2")), ground);
+        RegionLink link = RegionLink.on(region, List.of(door.address), Runnable::run, ground)) {
+      peers.learn(
+          RangeTable.of(
+              region,
+              new Epoch(1, node),
+              List.of(new Member(node, door.address)),
+              new int[] {0},
+              new int[] {-1}));
+      await().until(() -> link.isReachable() && door.server.acceptor().connections() == 2);
+      for (Room room : List.of(link, new Peer(peers, node))) {
+        await()
+            .until(() -> {
+              CompletableFuture<Served<Found>> asked =
+                  room.pass(anywhere, call).toCompletableFuture();
+              door.messages
+                  .takeUnless(asked::isDone)
+                  .ifPresent(served -> served.answer(new Found(Optional.empty())));
+              return asked.handle((found, failure) -> failure == null).get();
+            });
+      }
+    }
+  }
+
+  private record Peer(Peers peers, NodeId node) implements Room {
+    @Override
+    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+      return peers.ask(node, request, call);
+    }
+  }
+
+  /** A full CA rotation is invisible to the client. */
+  @Test
+  void authorities_areReplaced_andNobodyIsDropped() throws Exception {
+    WeirClient before = door.connect(door.config(door.authority.issue("peer", true)));
+    CompletableFuture<Found> underWay = get(before);
+    FakeMessages.Asked asked = door.messages.take();
+    TestCertificateAuthority next = new TestCertificateAuthority(directory, "next");
+    Files.write(
+        door.authorities, Files.readAllBytes(next.certificate()), StandardOpenOption.APPEND);
+    assertThat(door.tls.refresh()).isTrue();
+    next.issue("node", true);
+    assertThat(door.tls.refresh()).isTrue();
+    TestCertificateAuthority.Leaf own = next.issue("new-peer", true);
+    WeirClient after =
+        door.connect(
+            ClientConfig.of(door.address.toString())
+                .withTls(
+                    Tls.trusting(next.certificate())
+                        .withCertificate(own.certificate(), own.key())));
+    assertServes(after);
+    asked.answer(new Found(Optional.empty()));
+    assertThat(underWay.get().message()).isEmpty();
+    assertServes(before);
+    assertThat(door.server.acceptor().connections()).isEqualTo(2);
+    assertNotConnected(() -> door.connect(hurried(door.config())), "PKIX path");
+  }
+
+  /** No request is served on an expired certificate, and none is lost. */
+  @Test
+  void certificateThatExpires_isReplaced_andNothingFails() throws Exception {
+    Instant until = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(4);
+    WeirClient client = door.connect(door.config(door.authority.issue("peer", until)));
+    assertServes(client);
+    door.authority.issue("peer", true);
+    await().until(() -> Instant.now().isAfter(until));
+    assertServes(client);
+  }
+
+  /** Key and certificate do not match between the writes of their two files. */
+  @Test
+  void halfReplaced_leavesWhatWasThere() throws Exception {
+    Path key = directory.resolve("node.key");
+    String old = Files.readString(key);
+    door.authority.issue("node", true);
+    Files.writeString(key, old);
+    assertThatThrownBy(door.tls::refresh).hasMessageContaining("is not the key of");
+    assertServes(door.connect(door.config(door.authority.issue("peer", true))));
+  }
+
+  @Test
+  void handshake_endsWithinTheTimeOfHello() throws Exception {
+    door.close();
+    door =
+        new SecuredServer(Files.createDirectory(directory.resolve("2")), SHORT, SecuredServer.LONG);
+    try (Socket silent = new Socket("127.0.0.1", door.address.port());
+        Socket half = new Socket("127.0.0.1", door.address.port())) {
+      half.getOutputStream().write(new byte[] {22, 3, 1, 64, 0, 1});
+      await().until(() -> door.server.acceptor().connections() == 2);
+      await().until(() -> door.server.acceptor().connections() == 0);
+      assertThat(silent.getInputStream().readAllBytes()).hasSizeLessThan(100);
+    }
+  }
+
+  @Test
+  void halfRecord_isCutWhenTheConnectionIsIdle() throws Exception {
+    door.close();
+    door =
+        new SecuredServer(Files.createDirectory(directory.resolve("2")), SecuredServer.LONG, SHORT);
+    TestCertificateAuthority.Leaf own = door.authority.issue("peer", true);
+    Tls tls =
+        Tls.trusting(door.authority.certificate()).withCertificate(own.certificate(), own.key());
+    tls.refresh();
+    try (Socket plain = new Socket("127.0.0.1", door.address.port());
+        SSLSocket socket =
+            (SSLSocket)
+                tls.context()
+                    .getSocketFactory()
+                    .createSocket(plain, "127.0.0.1", door.address.port(), true)) {
+      socket.startHandshake();
+      plain.getOutputStream().write(new byte[] {23, 3, 3, 64, 0, 1, 2, 3});
+      await().until(() -> door.server.acceptor().connections() == 0);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.weir.node.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+final class ScanSplitPointsTest {
+
+  private static final ChannelId CHANNEL = new ChannelId(42);
+  private static final Bucket BUCKET = new Bucket(400);
+
+  private final AtomicLong nanos = new AtomicLong();
+  private final ScanSplitPoints borders = new ScanSplitPoints(nanos::get);
+
+  @Test
+  void withoutBorders_allIsReadAtOnce() {
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(100, 200));
+    assertThat(first(100, 200, ScanDirection.UP)).isEqualTo(window(100, 200));
+  }
+
+  @Test
+  void bothDirections_endAtTheNextBorder() {
+    add(130, ScanSplitPoints.Cause.DELETED_ROWS);
+    add(170, ScanSplitPoints.Cause.DELETED_ROWS);
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(170, 200));
+    assertThat(first(100, 169, ScanDirection.DOWN)).isEqualTo(window(130, 169));
+    assertThat(first(100, 129, ScanDirection.DOWN)).isEqualTo(window(100, 129));
+    assertThat(first(100, 200, ScanDirection.UP)).isEqualTo(window(100, 129));
+    assertThat(first(130, 200, ScanDirection.UP)).isEqualTo(window(130, 169));
+    assertThat(first(170, 200, ScanDirection.UP)).isEqualTo(window(170, 200));
+  }
+
+  @Test
+  void bordersOfSlowness_areForgottenSoon() {
+    add(130, ScanSplitPoints.Cause.DELETED_ROWS);
+    add(170, ScanSplitPoints.Cause.SLOWNESS);
+    nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(130, 200));
+    nanos.addAndGet(Duration.ofHours(1).toNanos());
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(100, 200));
+  }
+
+  @Test
+  void otherBuckets_haveBordersOfTheirOwn() {
+    add(130, ScanSplitPoints.Cause.DELETED_ROWS);
+    IdRange other = new IdRange(new Bucket(401), 100, 200);
+    assertThat(borders.first(CHANNEL, other, ScanDirection.DOWN)).isEqualTo(other);
+  }
+
+  /** Without its latest split point, a scan would fail at the same place forever. */
+  @Test
+  void latestBorder_isNeverTheOneForgotten() {
+    for (long border = 2_000; border > 1_000; border--) {
+      add(border, ScanSplitPoints.Cause.DELETED_ROWS);
+      assertThat(first(500, border, ScanDirection.DOWN)).isEqualTo(window(border, border));
+    }
+    for (long border = 3_000; border < 4_000; border++) {
+      add(border, ScanSplitPoints.Cause.DELETED_ROWS);
+      assertThat(first(border - 1, 5_000, ScanDirection.UP))
+          .isEqualTo(window(border - 1, border - 1));
+    }
+  }
+
+  private void add(long border, ScanSplitPoints.Cause cause) {
+    borders.add(CHANNEL, BUCKET, border, cause);
+  }
+
+  private IdRange first(long low, long high, ScanDirection direction) {
+    return borders.first(CHANNEL, window(low, high), direction);
+  }
+
+  private static IdRange window(long low, long high) {
+    return new IdRange(BUCKET, low, high);
+  }
+}
