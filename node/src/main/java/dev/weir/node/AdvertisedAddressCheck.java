@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
-import dev.weir.node.config.Key;
+import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
@@ -41,7 +41,8 @@ final class AdvertisedAddressCheck {
     }
   }
 
-  private static void refuseAny(Settings settings, Key<?> key, NodeAddress address, String advice) {
+  private static void refuseAny(
+      Settings settings, ConfigKey<?> key, NodeAddress address, String advice) {
     if (isAny(address)) {
       settings.reject(key, advice);
     }

@@ -5,8 +5,8 @@ import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.bridge.BridgeConfig.RegionMembers;
 import dev.weir.node.bridge.RegionDigest;
 import dev.weir.node.cluster.ClusterConfig;
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.config.Settings;
 import dev.weir.node.server.NodeIdentity;
 import dev.weir.topology.NodeAddress;
@@ -26,8 +26,8 @@ final class BridgeConfigKeys {
   /** Stands for the port of bridge.listen until that is known. */
   private static final int OWN_PORT = 0;
 
-  static final Key<NodeAddress> LISTEN =
-      Keys.of(
+  static final ConfigKey<NodeAddress> LISTEN =
+      ConfigKeys.of(
           "bridge.listen",
           "127.0.0.1:7900",
           "HOST:PORT, the port 1 to " + BridgeConfig.MAX_PORT,
@@ -35,8 +35,8 @@ final class BridgeConfigKeys {
               + " it are used, too. Anything but loopback needs cluster.tls or insecure: true.",
           BridgeConfigKeys::listen);
 
-  static final Key<Map<Region, RegionMembers>> MEMBERS =
-      Keys.of(
+  static final ConfigKey<Map<Region, RegionMembers>> MEMBERS =
+      ConfigKeys.of(
           "bridge.members",
           "",
           "REGION = HOST:PORT, …; REGION/NUMBER = …; up to %d regions with %d nodes each"
@@ -47,7 +47,7 @@ final class BridgeConfigKeys {
               + " region was heard of.",
           BridgeConfigKeys::members);
 
-  static final List<Key<?>> OWN = List.of(LISTEN, MEMBERS);
+  static final List<ConfigKey<?>> OWN = List.of(LISTEN, MEMBERS);
 
   private BridgeConfigKeys() {}
 

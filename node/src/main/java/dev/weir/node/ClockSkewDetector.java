@@ -6,7 +6,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.Check;
+import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.server.LeaseHandler;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ClockSkewDetector {
   private static final int MIN_DISAGREEING = 2;
 
   private final Duration drift;
-  private volatile Check check = new Check("clock", true, "not compared yet");
+  private volatile ReadinessCheck check = new ReadinessCheck("clock", true, "not compared yet");
 
   ClockSkewDetector(Duration drift) {
     this.drift = drift;
@@ -58,8 +58,10 @@ final class ClockSkewDetector {
                   // The direction flips when the sentence is about this node's clock.
                   lead.isNegative() == right ? "behind" : "ahead");
     }
-    Check before = check;
-    check = new Check("clock", right, right ? detail : detail + ": set it, by NTP for example");
+    ReadinessCheck before = check;
+    check =
+        new ReadinessCheck(
+            "clock", right, right ? detail : detail + ": set it, by NTP for example");
     if (before.ok() && !right) {
       log.error("this node's clock is wrong, others serve its channels: {}", check.detail());
     } else if (!before.ok() && right) {
@@ -68,7 +70,7 @@ final class ClockSkewDetector {
   }
 
   /** Returns the verdict as a readiness check. */
-  Check check() {
+  ReadinessCheck check() {
     return check;
   }
 
@@ -96,7 +98,7 @@ final class ClockSkewDetector {
   }
 
   private Optional<WeirException> skewError() {
-    Check now = check;
+    ReadinessCheck now = check;
     return now.ok()
         ? Optional.empty()
         : Optional.of(

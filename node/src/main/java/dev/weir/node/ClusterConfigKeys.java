@@ -2,8 +2,8 @@ package dev.weir.node;
 
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.config.Settings;
 import dev.weir.node.ownership.OwnershipConfig;
 import dev.weir.node.ownership.OwnershipSettings;
@@ -34,16 +34,16 @@ final class ClusterConfigKeys {
   /** The port beside it must exist, too. */
   private static final int MAX_PORT = 65_535 - ClusterConfig.WATCH_OFFSET;
 
-  static final Key<DiscoveryMethod> DISCOVERY =
-      Keys.oneOf(
+  static final ConfigKey<DiscoveryMethod> DISCOVERY =
+      ConfigKeys.oneOf(
           "cluster.discovery",
           DiscoveryMethod.NONE,
           DiscoveryMethod.class,
           "How the nodes of a region find each other: by cluster.members, by files in"
               + " cluster.directory, by the addresses of cluster.dns-name; none for a node alone.");
 
-  static final Key<NodeAddress> LISTEN =
-      Keys.of(
+  static final ConfigKey<NodeAddress> LISTEN =
+      ConfigKeys.of(
           "cluster.listen",
           "127.0.0.1:7500",
           "HOST:PORT, the port 1 to " + MAX_PORT,
@@ -51,8 +51,8 @@ final class ClusterConfigKeys {
               + " Anything but loopback needs cluster.tls or insecure: true.",
           ClusterConfigKeys::listen);
 
-  static final Key<List<NodeAddress>> MEMBERS =
-      Keys.list(
+  static final ConfigKey<List<NodeAddress>> MEMBERS =
+      ConfigKeys.list(
           "cluster.members",
           "",
           "HOST:PORT, HOST:PORT, …; up to " + MAX_MEMBERS,
@@ -60,79 +60,79 @@ final class ClusterConfigKeys {
           NodeAddress::parse,
           addresses -> addresses.size() <= MAX_MEMBERS);
 
-  static final Key<String> DIRECTORY =
-      Keys.text(
+  static final ConfigKey<String> DIRECTORY =
+      ConfigKeys.text(
           "cluster.directory",
           "",
           "With discovery directory: one that all of the region's nodes can write to.");
 
-  static final Key<String> DNS_NAME =
-      Keys.text(
+  static final ConfigKey<String> DNS_NAME =
+      ConfigKeys.text(
           "cluster.dns-name",
           "",
           "With discovery dns: a name with the addresses of all nodes, such as a headless service"
               + " of Kubernetes. All listen at the same port.");
 
-  static final Key<Duration> FAILURE_TIMEOUT =
-      Keys.duration(
+  static final ConfigKey<Duration> FAILURE_TIMEOUT =
+      ConfigKeys.duration(
           "cluster.failure-timeout",
           "3s",
           "1s",
           "60s",
           "How long a node may be silent until the others suspect it.");
 
-  static final Key<String> KEYSTORE =
-      Keys.text(
+  static final ConfigKey<String> KEYSTORE =
+      ConfigKeys.text(
           "cluster.tls.keystore",
           "",
           "A PKCS#12 file with this node's key and certificate for the cluster alone; if empty,"
               + " server.tls counts, if it has authorities. With neither, nodes do not encrypt.");
 
-  static final Key<String> TRUSTSTORE =
-      Keys.text(
+  static final ConfigKey<String> TRUSTSTORE =
+      ConfigKeys.text(
           "cluster.tls.truststore",
           "",
           "A PKCS#12 file with the certificates that sign those of the region's nodes.");
 
-  static final Key<String> PASSWORD_FILE =
-      Keys.text(
+  static final ConfigKey<String> PASSWORD_FILE =
+      ConfigKeys.text(
           "cluster.tls.password-file",
           "",
           "A file with the password of both on its first line; secrets are never settings.");
 
-  static final Key<Integer> RANGES =
-      Keys.number(
+  static final ConfigKey<Integer> RANGES =
+      ConfigKeys.number(
           "cluster.ranges",
           ChannelRange.DEFAULT_COUNT,
           1,
           ChannelRange.MAX_COUNT,
           "Into how many ranges the channels are cut; the same in every node of the region.");
 
-  static final Key<Integer> WEIGHT =
-      Keys.number(
+  static final ConfigKey<Integer> WEIGHT =
+      ConfigKeys.number(
           "cluster.weight",
           1,
           1,
           Candidate.MAX_WEIGHT,
           "How many ranges this node takes in comparison with others.");
 
-  static final Key<Duration> RESTART =
-      Keys.duration(
+  static final ConfigKey<Duration> RESTART =
+      ConfigKeys.duration(
           "cluster.restart",
           "60s",
           "0s",
           "1h",
           "How long the ranges of a node that was stopped in order are kept for it.");
 
-  static final Key<Duration> HOLD_DOWN =
-      Keys.duration(
+  static final ConfigKey<Duration> HOLD_DOWN =
+      ConfigKeys.duration(
           "cluster.hold-down",
           "10s",
           "0s",
           "10m",
           "How long a node that comes back from a crash gets no ranges.");
 
-  static final List<Key<?>> OWN =
+  static final List<ConfigKey<?>> OWN =
       List.of(
           DISCOVERY,
           LISTEN,
@@ -197,7 +197,7 @@ final class ClusterConfigKeys {
     };
   }
 
-  private static String given(Settings settings, Key<String> key, String what) {
+  private static String given(Settings settings, ConfigKey<String> key, String what) {
     String value = settings.get(key);
     if (value.isEmpty()) {
       settings.reject(key, "this cluster.discovery needs " + what);
@@ -221,7 +221,7 @@ final class ClusterConfigKeys {
     }
   }
 
-  private static Path readable(Settings settings, Key<String> key, String value) {
+  private static Path readable(Settings settings, ConfigKey<String> key, String value) {
     Path path = Path.of(value);
     if (value.isEmpty() || !Files.isReadable(path)) {
       settings.reject(key, "name a PKCS#12 file that can be read");

@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.client.tls.Pem;
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.Key;
+import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,11 +25,11 @@ import java.util.Optional;
  */
 public final class ConfigWarnings {
 
-  private static final List<Key<String>> CHAINS =
+  private static final List<ConfigKey<String>> CHAINS =
       List.of(SecurityConfigKeys.CERTIFICATE, DatabaseConfigKeys.TLS_CERTIFICATE);
-  private static final List<Key<String>> AUTHORITIES =
+  private static final List<ConfigKey<String>> AUTHORITIES =
       List.of(SecurityConfigKeys.AUTHORITIES, DatabaseConfigKeys.TLS_AUTHORITIES);
-  private static final List<Key<String>> SECRETS =
+  private static final List<ConfigKey<String>> SECRETS =
       List.of(
           SecurityConfigKeys.KEY,
           DatabaseConfigKeys.TLS_KEY,
@@ -65,7 +65,7 @@ public final class ConfigWarnings {
     return List.copyOf(warnings);
   }
 
-  private void check(Key<String> key, FileCheck check) {
+  private void check(ConfigKey<String> key, FileCheck check) {
     SecurityConfigKeys.path(settings, key)
         .ifPresent(file -> {
           try {

@@ -2,8 +2,8 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.Durability;
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.config.Settings;
 import dev.weir.node.store.DatabaseTls;
 import dev.weir.node.store.ReadLimits;
@@ -20,8 +20,8 @@ import java.util.TreeMap;
 /** The keys {@code database.*}: where the messages are kept, and what a request may cost there. */
 final class DatabaseConfigKeys {
 
-  static final Key<List<NodeAddress>> CONTACT_POINTS =
-      Keys.list(
+  static final ConfigKey<List<NodeAddress>> CONTACT_POINTS =
+      ConfigKeys.list(
           "database.contact-points",
           "127.0.0.1:9042",
           "HOST:PORT, HOST:PORT, …; 1 to " + StoreConnection.MAX_CONTACT_POINTS,
@@ -30,24 +30,24 @@ final class DatabaseConfigKeys {
           addresses ->
               !addresses.isEmpty() && addresses.size() <= StoreConnection.MAX_CONTACT_POINTS);
 
-  static final Key<String> LOCAL_DATACENTER =
-      Keys.of(
+  static final ConfigKey<String> LOCAL_DATACENTER =
+      ConfigKeys.of(
           "database.local-datacenter",
           "",
           "letters, digits, dots, hyphens and underscores, at most 64",
           "The region's data centre in the database; the region's name if empty.",
           text -> checked(text, text.isEmpty() || StoreConnection.isDatacenter(text)));
 
-  static final Key<String> KEYSPACE =
-      Keys.of(
+  static final ConfigKey<String> KEYSPACE =
+      ConfigKeys.of(
           "database.keyspace",
           "weir",
           "lower-case letters, digits and underscores, a letter first, at most 48",
           "The keyspace that holds the messages.",
           text -> checked(text, StoreConnection.isKeyspace(text)));
 
-  static final Key<Map<String, Integer>> CREATE_REPLICATION =
-      Keys.of(
+  static final ConfigKey<Map<String, Integer>> CREATE_REPLICATION =
+      ConfigKeys.of(
           "database.create-replication",
           "",
           "DATACENTER=REPLICAS, … with 1 to "
@@ -56,134 +56,134 @@ final class DatabaseConfigKeys {
           "Creates the keyspace with these replicas if it does not exist; if empty, it must exist.",
           DatabaseConfigKeys::replication);
 
-  static final Key<String> USERNAME =
-      Keys.text("database.username", "", "The database's user; none if empty.");
+  static final ConfigKey<String> USERNAME =
+      ConfigKeys.text("database.username", "", "The database's user; none if empty.");
 
-  static final Key<String> PASSWORD_FILE =
-      Keys.text(
+  static final ConfigKey<String> PASSWORD_FILE =
+      ConfigKeys.text(
           "database.password-file",
           "",
           "A file with the user's password on its first line; secrets are never settings.");
 
-  static final Key<String> TLS_AUTHORITIES =
-      Keys.text(
+  static final ConfigKey<String> TLS_AUTHORITIES =
+      ConfigKeys.text(
           "database.tls.authorities",
           "",
           "A PEM file with the certificates that sign those of the database; if empty, connections"
               + " to it are not encrypted. Read again when it changes, as the next two.");
 
-  static final Key<String> TLS_CERTIFICATE =
-      Keys.text(
+  static final ConfigKey<String> TLS_CERTIFICATE =
+      ConfigKeys.text(
           "database.tls.certificate",
           "",
           "A PEM file with the certificate that this node shows to the database, if it asks.");
 
-  static final Key<String> TLS_KEY =
-      Keys.text("database.tls.key", "", "A PEM file with that certificate's key.");
+  static final ConfigKey<String> TLS_KEY =
+      ConfigKeys.text("database.tls.key", "", "A PEM file with that certificate's key.");
 
-  static final Key<Boolean> TLS_VERIFY_HOSTS =
-      Keys.flag(
+  static final ConfigKey<Boolean> TLS_VERIFY_HOSTS =
+      ConfigKeys.flag(
           "database.tls.verify-hosts",
           true,
           "Whether a database node's certificate must have the address that it is reached at.");
 
-  static final Key<Duration> REQUEST_TIMEOUT =
-      Keys.duration(
+  static final ConfigKey<Duration> REQUEST_TIMEOUT =
+      ConfigKeys.duration(
           "database.request-timeout", "1s", "50ms", "30s", "How long one statement may take.");
 
-  static final Key<Duration> WAIT =
-      Keys.duration(
+  static final ConfigKey<Duration> WAIT =
+      ConfigKeys.duration(
           "database.wait", "60s", "0s", "1h", "How long a starting node waits for the database.");
 
-  static final Key<Duration> SCRUB_AFTER =
-      Keys.duration(
+  static final ConfigKey<Duration> SCRUB_AFTER =
+      ConfigKeys.duration(
           "database.scrub-after",
           "1d",
           "1m",
           "365d",
           "How long a node must have known an edit without its message before it removes it.");
 
-  static final Key<Durability> DURABILITY =
-      Keys.oneOf(
+  static final ConfigKey<Durability> DURABILITY =
+      ConfigKeys.oneOf(
           "database.durability",
           Durability.REGION,
           Durability.class,
           "What must keep a write that does not say: a quorum of the region, or of every region.");
 
-  static final Key<Integer> MAX_BUCKET_READS =
-      Keys.number(
+  static final ConfigKey<Integer> MAX_BUCKET_READS =
+      ConfigKeys.number(
           "database.reads.max-bucket-reads",
           ReadLimits.DEFAULT.maxBucketReads(),
           2,
           256,
           "The most partitions of messages that one read of a history touches.");
 
-  static final Key<Integer> READ_CONCURRENCY =
-      Keys.number(
+  static final ConfigKey<Integer> READ_CONCURRENCY =
+      ConfigKeys.number(
           "database.reads.concurrency",
           ReadLimits.DEFAULT.concurrency(),
           1,
           16,
           "Partitions read at once after the first one did not fill the page.");
 
-  static final Key<Integer> ROW_BUDGET =
-      Keys.number(
+  static final ConfigKey<Integer> ROW_BUDGET =
+      ConfigKeys.number(
           "database.reads.row-budget",
           ReadLimits.DEFAULT.rowBudget(),
           1_100,
           100_000,
           "Rows that one read looks at before it ends its page early.");
 
-  static final Key<Integer> FETCH_ROWS =
-      Keys.number(
+  static final ConfigKey<Integer> FETCH_ROWS =
+      ConfigKeys.number(
           "database.reads.fetch-rows",
           ReadLimits.DEFAULT.fetchRows(),
           16,
           1_001,
           "Rows fetched at once.");
 
-  static final Key<Integer> SCRUBS =
-      Keys.number(
+  static final ConfigKey<Integer> SCRUBS =
+      ConfigKeys.number(
           "database.reads.scrubs",
           ReadLimits.DEFAULT.scrubs(),
           0,
           1_000,
           "Edits of deleted messages that one read removes in the background.");
 
-  static final Key<Integer> BATCH_ROWS =
-      Keys.number(
+  static final ConfigKey<Integer> BATCH_ROWS =
+      ConfigKeys.number(
           "database.writes.batch-rows",
           WriteLimits.DEFAULT.batchRows(),
           1,
           1_000,
           "Messages in one batch of an import.");
 
-  static final Key<Integer> BATCH_BYTES =
-      Keys.number(
+  static final ConfigKey<Integer> BATCH_BYTES =
+      ConfigKeys.number(
           "database.writes.batch-bytes",
           WriteLimits.DEFAULT.batchBytes(),
           1_024,
           1_048_576,
           "Bytes of messages in one batch of an import; a larger message goes alone.");
 
-  static final Key<Integer> WRITE_CONCURRENCY =
-      Keys.number(
+  static final ConfigKey<Integer> WRITE_CONCURRENCY =
+      ConfigKeys.number(
           "database.writes.concurrency",
           WriteLimits.DEFAULT.concurrency(),
           1,
           64,
           "Statements of one request in flight.");
 
-  static final Key<Integer> BULK_BUCKETS =
-      Keys.number(
+  static final ConfigKey<Integer> BULK_BUCKETS =
+      ConfigKeys.number(
           "database.writes.bulk-buckets",
           WriteLimits.DEFAULT.bulkBuckets(),
           1,
           256,
           "Partitions that one step of a bulk deletion handles.");
 
-  static final Key<Integer> KNOWN_BUCKETS =
-      Keys.number(
+  static final ConfigKey<Integer> KNOWN_BUCKETS =
+      ConfigKeys.number(
           "database.writes.known-buckets",
           WriteLimits.DEFAULT.knownBuckets(),
           0,
@@ -191,7 +191,7 @@ final class DatabaseConfigKeys {
           "Partitions remembered as being in the index, about 100 bytes each.");
 
   /** All of them. */
-  static final List<Key<?>> OWN =
+  static final List<ConfigKey<?>> OWN =
       List.of(
           CONTACT_POINTS,
           LOCAL_DATACENTER,

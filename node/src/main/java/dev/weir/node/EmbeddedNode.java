@@ -2,11 +2,11 @@ package dev.weir.node;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.ConfigFile;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseRestarter;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
@@ -54,12 +54,12 @@ public final class EmbeddedNode implements AutoCloseable {
   public static EmbeddedNode start(NodeConfig config, Path directory) {
     StoreConnection connection = config.store().connection();
     NodeAddress address = connection.contactPoints().getFirst();
-    Member member =
-        new Member(
+    CassandraMember member =
+        new CassandraMember(
             "database",
             address.host(),
             address.port(),
-            Member.STORAGE_PORT,
+            CassandraMember.STORAGE_PORT,
             connection.localDatacenter(),
             "r1");
     DatabaseSpec database = new DatabaseSpec("weir", List.of(member), directory, TUNING);

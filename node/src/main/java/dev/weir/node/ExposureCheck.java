@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
-import dev.weir.node.config.Key;
+import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
@@ -53,7 +53,7 @@ final class ExposureCheck {
   }
 
   private static void requireLoopback(
-      Settings settings, Key<?> key, NodeAddress listen, String advice) {
+      Settings settings, ConfigKey<?> key, NodeAddress listen, String advice) {
     if (!isLoopback(listen)) {
       settings.reject(key, advice);
     }

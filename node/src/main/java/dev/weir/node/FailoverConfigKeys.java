@@ -1,7 +1,7 @@
 package dev.weir.node;
 
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.config.Settings;
 import dev.weir.node.failover.FailoverSettings;
 import java.time.Duration;
@@ -12,8 +12,8 @@ final class FailoverConfigKeys {
 
   private static final FailoverSettings DEFAULT = FailoverSettings.DEFAULT;
 
-  static final Key<Duration> SLOW_CALL =
-      Keys.duration(
+  static final ConfigKey<Duration> SLOW_CALL =
+      ConfigKeys.duration(
           "failover.slow-call",
           millis(DEFAULT.slowCall()),
           "10ms",
@@ -21,24 +21,24 @@ final class FailoverConfigKeys {
           "A call of the database that takes as long is slow; if half of them are, or fail, the"
               + " region is left. No probe waits longer.");
 
-  static final Key<Duration> SILENCE =
-      Keys.duration(
+  static final ConfigKey<Duration> SILENCE =
+      ConfigKeys.duration(
           "failover.silence",
           millis(DEFAULT.silence()),
           "50ms",
           "30s",
           "A database that completes nothing for as long, though several calls wait, is left.");
 
-  static final Key<Duration> PROBE_EVERY =
-      Keys.duration(
+  static final ConfigKey<Duration> PROBE_EVERY =
+      ConfigKeys.duration(
           "failover.probe-every",
           millis(DEFAULT.probeEvery()),
           "10ms",
           "10s",
           "How often the database is probed.");
 
-  static final Key<Duration> HOLD_DOWN =
-      Keys.duration(
+  static final ConfigKey<Duration> HOLD_DOWN =
+      ConfigKeys.duration(
           "failover.hold-down",
           millis(DEFAULT.holdDown()),
           "100ms",
@@ -46,8 +46,8 @@ final class FailoverConfigKeys {
           "How long a region that was left is not returned to; a relapse doubles it, up to fifteen"
               + " times as long.");
 
-  static final Key<Duration> HEDGE_AFTER =
-      Keys.duration(
+  static final ConfigKey<Duration> HEDGE_AFTER =
+      ConfigKeys.duration(
           "failover.hedge-after",
           millis(DEFAULT.hedgeAfter()),
           "10ms",
@@ -55,16 +55,16 @@ final class FailoverConfigKeys {
           "A read that takes longer, and twice as long as nearly all, is sent to another region,"
               + " too.");
 
-  static final Key<Duration> LOCAL_LIMIT =
-      Keys.duration(
+  static final ConfigKey<Duration> LOCAL_LIMIT =
+      ConfigKeys.duration(
           "failover.local-limit",
           millis(DEFAULT.localLimit()),
           "50ms",
           "30s",
           "What the own region has not answered by then is sent to another, if one is there.");
 
-  static final Key<Duration> REMOTE_LIMIT =
-      Keys.duration(
+  static final ConfigKey<Duration> REMOTE_LIMIT =
+      ConfigKeys.duration(
           "failover.remote-limit",
           millis(DEFAULT.remoteLimit()),
           "50ms",
@@ -72,32 +72,32 @@ final class FailoverConfigKeys {
           "What another region has not answered by then is sent to the next; the last one has all"
               + " the time that is left.");
 
-  static final Key<Integer> LOCAL_IN_FLIGHT =
-      Keys.number(
+  static final ConfigKey<Integer> LOCAL_IN_FLIGHT =
+      ConfigKeys.number(
           "failover.local-in-flight",
           DEFAULT.localInFlight(),
           1,
           1_000_000,
           "Requests that the own region's database has not answered; more are OVERLOADED.");
 
-  static final Key<Integer> CROSS_REGION_IN_FLIGHT =
-      Keys.number(
+  static final ConfigKey<Integer> CROSS_REGION_IN_FLIGHT =
+      ConfigKeys.number(
           "failover.cross-region-in-flight",
           DEFAULT.crossRegionInFlight(),
           1,
           1_000_000,
           "The same of each other region; more go to the next one.");
 
-  static final Key<Integer> CHANNEL_BREAKERS =
-      Keys.number(
+  static final ConfigKey<Integer> CHANNEL_BREAKERS =
+      ConfigKeys.number(
           "failover.channel-breakers",
           DEFAULT.channels(),
           1,
           100_000,
           "Channels that fail while the region is well, and are watched one by one.");
 
-  static final Key<Integer> RETRY_CREDIT =
-      Keys.number(
+  static final ConfigKey<Integer> RETRY_CREDIT =
+      ConfigKeys.number(
           "failover.retry-credit",
           DEFAULT.retryCredit(),
           0,
@@ -105,7 +105,7 @@ final class FailoverConfigKeys {
           "Requests that may be tried again before others have earned it; each that is tried at all"
               + " earns a tenth.");
 
-  static final List<Key<?>> OWN =
+  static final List<ConfigKey<?>> OWN =
       List.of(
           SLOW_CALL,
           SILENCE,

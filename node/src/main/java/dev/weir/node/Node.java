@@ -5,7 +5,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
-import dev.weir.node.admin.Check;
+import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.bridge.RegionBridge;
@@ -137,7 +137,7 @@ public final class Node implements AutoCloseable {
     awaitLease(core);
     address = server.start();
     closeOnStop(() -> server.drain(config.drainTimeout()));
-    Supplier<List<Check>> checks = () -> checks(core, store, server);
+    Supplier<List<ReadinessCheck>> checks = () -> checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, checks);
     RegionOperations regions =
         new RegionOperations(
@@ -230,7 +230,7 @@ public final class Node implements AutoCloseable {
   }
 
   /** Starts the bridge, if one is configured. */
-  private Optional<RegionBridge> bridge(NodeCore core, Supplier<List<Check>> checks) {
+  private Optional<RegionBridge> bridge(NodeCore core, Supplier<List<ReadinessCheck>> checks) {
     if (config.bridge().isEmpty()) {
       return Optional.empty();
     }
@@ -240,7 +240,7 @@ public final class Node implements AutoCloseable {
             config.advertise().orElse(address),
             core.membership(),
             core.rateMeter(),
-            () -> checks.get().stream().allMatch(Check::ok),
+            () -> checks.get().stream().allMatch(ReadinessCheck::ok),
             () -> health(core.failover()));
     RegionBridge bridge =
         closeOnStop(
@@ -306,30 +306,31 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private static List<Check> checks(NodeCore core, CqlStore store, WeirServer server) {
+  private static List<ReadinessCheck> checks(NodeCore core, CqlStore store, WeirServer server) {
     return List.of(
         databaseCheck(store, core.failover()),
         serverCheck(core, server.longestStall()),
         core.clock(),
-        new Check("ranges", core.table().isPresent(), ranges(core.ownership())));
+        new ReadinessCheck("ranges", core.table().isPresent(), ranges(core.ownership())));
   }
 
-  private static Check serverCheck(NodeCore core, Duration silence) {
+  private static ReadinessCheck serverCheck(NodeCore core, Duration silence) {
     if (core.acceptor().isDraining() || core.membership().isDraining()) {
-      return new Check("server", false, "draining");
+      return new ReadinessCheck("server", false, "draining");
     }
     if (silence.compareTo(BLOCKED) > 0) {
-      return new Check("server", false, "a thread blocked for %d ms".formatted(silence.toMillis()));
+      return new ReadinessCheck(
+          "server", false, "a thread blocked for %d ms".formatted(silence.toMillis()));
     }
-    return new Check("server", true, core.acceptor().connections() + " connections");
+    return new ReadinessCheck("server", true, core.acceptor().connections() + " connections");
   }
 
   /** The node stays ready while a remote region can serve its requests. */
-  private static Check databaseCheck(CqlStore store, FailoverStatus failover) {
+  private static ReadinessCheck databaseCheck(CqlStore store, FailoverStatus failover) {
     Optional<String> missing = store.missing();
     if (missing.isPresent()) {
       // Failover cannot help, because all regions share the keyspace.
-      return new Check("database", false, missing.get());
+      return new ReadinessCheck("database", false, missing.get());
     }
     long nodes = store.connectedNodes();
     Optional<String> shortage = store.shortage();
@@ -338,14 +339,14 @@ public final class Node implements AutoCloseable {
             + " nodes of the data centre connected"
             + shortage.map(what -> "; " + what).orElse("");
     if (nodes > 0 && shortage.isEmpty()) {
-      return new Check("database", true, connected);
+      return new ReadinessCheck("database", true, connected);
     }
     return failover.regions().stream()
         .filter(region -> !region.local() && region.reachable())
         .findFirst()
         .map(region ->
-            new Check("database", true, connected + ", " + region.region() + " stands in"))
-        .orElseGet(() -> new Check("database", false, connected));
+            new ReadinessCheck("database", true, connected + ", " + region.region() + " stands in"))
+        .orElseGet(() -> new ReadinessCheck("database", false, connected));
   }
 
   private static String ranges(OwnershipStatus status) {

@@ -3,8 +3,8 @@ package dev.weir.node;
 import dev.weir.messages.Body;
 import dev.weir.messages.MessageId;
 import dev.weir.node.admission.AdmissionLimits;
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.server.ServerConfig;
@@ -19,24 +19,24 @@ import java.util.stream.Stream;
 /** The keys of a node's configuration, but for the cluster's and the database's. */
 public final class NodeConfigKeys {
 
-  static final Key<NodeId> ID =
-      Keys.of(
+  static final ConfigKey<NodeId> ID =
+      ConfigKeys.of(
           "id",
           "node-1",
           "lower-case letters, digits, dots and hyphens, at most 63",
           "The node's name, unique over all regions.",
           NodeId::new);
 
-  static final Key<Region> REGION =
-      Keys.of(
+  static final ConfigKey<Region> REGION =
+      ConfigKeys.of(
           "region",
           "eu",
           "lower-case letters, digits and hyphens, at most 32",
           "The region it serves; the same word as the database's data centre makes life easy.",
           Region::new);
 
-  static final Key<NodeAddress> LISTEN =
-      Keys.of(
+  static final ConfigKey<NodeAddress> LISTEN =
+      ConfigKeys.of(
           "listen",
           "127.0.0.1:7400",
           "HOST:PORT",
@@ -44,16 +44,16 @@ public final class NodeConfigKeys {
               + " server.tls.authorities: see docs/security.md.",
           NodeAddress::parse);
 
-  static final Key<Optional<NodeAddress>> ADVERTISE =
-      Keys.of(
+  static final ConfigKey<Optional<NodeAddress>> ADVERTISE =
+      ConfigKeys.of(
           "advertise",
           "",
           "HOST:PORT, or nothing",
           "Where clients and other nodes reach this node, if that is not what it listens at.",
           text -> text.isEmpty() ? Optional.empty() : Optional.of(NodeAddress.parse(text)));
 
-  static final Key<NodeAddress> ADMIN_LISTEN =
-      Keys.of(
+  static final ConfigKey<NodeAddress> ADMIN_LISTEN =
+      ConfigKeys.of(
           "admin.listen",
           "127.0.0.1:7480",
           "HOST:PORT",
@@ -61,15 +61,15 @@ public final class NodeConfigKeys {
               + " loopback too.",
           NodeAddress::parse);
 
-  static final Key<Boolean> INSECURE =
-      Keys.flag(
+  static final ConfigKey<Boolean> INSECURE =
+      ConfigKeys.flag(
           "insecure",
           false,
           "Allows to listen beyond loopback without encryption or authentication: closed test"
               + " networks only. Said at every start.");
 
-  static final Key<Integer> IDS_REGION =
-      Keys.number(
+  static final ConfigKey<Integer> IDS_REGION =
+      ConfigKeys.number(
           "ids.region",
           0,
           0,
@@ -77,79 +77,79 @@ public final class NodeConfigKeys {
           "The region's number in message ids, another in each region; of its workers' numbers the"
               + " nodes take care.");
 
-  static final Key<Integer> LIMITS_CONNECTIONS =
-      Keys.number(
+  static final ConfigKey<Integer> LIMITS_CONNECTIONS =
+      ConfigKeys.number(
           "limits.connections",
           ServerConfig.DEFAULT_CONNECTIONS,
           1,
           1_000_000,
           "Connections at once.");
 
-  static final Key<Integer> LIMITS_CONNECTION_IN_FLIGHT =
-      Keys.number(
+  static final ConfigKey<Integer> LIMITS_CONNECTION_IN_FLIGHT =
+      ConfigKeys.number(
           "limits.connection-in-flight",
           ServerConfig.DEFAULT_IN_FLIGHT,
           1,
           65_536,
           "Requests in flight of one connection before it is read no further.");
 
-  static final Key<Integer> LIMITS_IN_FLIGHT =
-      Keys.number(
+  static final ConfigKey<Integer> LIMITS_IN_FLIGHT =
+      ConfigKeys.number(
           "limits.in-flight",
           AdmissionLimits.DEFAULT_IN_FLIGHT,
           1,
           1_000_000,
           "Requests in flight of the whole node; more are answered OVERLOADED.");
 
-  static final Key<Boolean> LIMITS_ADAPTIVE =
-      Keys.flag(
+  static final ConfigKey<Boolean> LIMITS_ADAPTIVE =
+      ConfigKeys.flag(
           "limits.adaptive",
           true,
           "Gives the database less at once when that makes it faster; limits.in-flight is the most"
               + " then.");
 
-  static final Key<Integer> LIMITS_LEAST_IN_FLIGHT =
-      Keys.number(
+  static final ConfigKey<Integer> LIMITS_LEAST_IN_FLIGHT =
+      ConfigKeys.number(
           "limits.least-in-flight",
           AdmissionLimits.DEFAULT_LEAST_IN_FLIGHT,
           1,
           1_000_000,
           "Requests that the database is given at once however slow it is, with limits.adaptive.");
 
-  static final Key<Integer> LIMITS_CONTENT_BYTES =
-      Keys.number(
+  static final ConfigKey<Integer> LIMITS_CONTENT_BYTES =
+      ConfigKeys.number(
           "limits.content-bytes",
           AdmissionLimits.DEFAULT_CONTENT_BYTES,
           1,
           Body.MAX_BYTES,
           "The longest text of a message, in bytes of UTF-8.");
 
-  static final Key<Integer> LIMITS_PAYLOAD_BYTES =
-      Keys.number(
+  static final ConfigKey<Integer> LIMITS_PAYLOAD_BYTES =
+      ConfigKeys.number(
           "limits.payload-bytes",
           AdmissionLimits.DEFAULT_PAYLOAD_BYTES,
           0,
           Body.MAX_BYTES,
           "The longest payload of a message, in bytes.");
 
-  static final Key<Duration> LIMITS_CLOCK_DRIFT =
-      Keys.duration(
+  static final ConfigKey<Duration> LIMITS_CLOCK_DRIFT =
+      ConfigKeys.duration(
           "limits.clock-drift",
           "60s",
           "1s",
           "10m",
           "How far clocks may be apart: later ids and times are refused.");
 
-  static final Key<Duration> DRAIN_TIMEOUT =
-      Keys.duration(
+  static final ConfigKey<Duration> DRAIN_TIMEOUT =
+      ConfigKeys.duration(
           "drain.timeout",
           "10s",
           "0s",
           "10m",
           "How long a stopping node waits for the requests in flight.");
 
-  static final Key<Duration> WARM_UP =
-      Keys.duration(
+  static final ConfigKey<Duration> WARM_UP =
+      ConfigKeys.duration(
           "warm-up",
           "2s",
           "0s",
@@ -157,18 +157,20 @@ public final class NodeConfigKeys {
           "How long a starting node reads what the database holds before it takes ranges, so that"
               + " no client waits for its JVM to load and compile.");
 
-  static final Key<LogFormat> LOG_FORMAT =
-      Keys.oneOf("log.format", LogFormat.TEXT, LogFormat.class, "How a line of the log looks.");
+  static final ConfigKey<LogFormat> LOG_FORMAT =
+      ConfigKeys.oneOf(
+          "log.format", LogFormat.TEXT, LogFormat.class, "How a line of the log looks.");
 
-  static final Key<LogLevel> LOG_LEVEL =
-      Keys.oneOf("log.level", LogLevel.INFO, LogLevel.class, "The least urgent lines logged.");
+  static final ConfigKey<LogLevel> LOG_LEVEL =
+      ConfigKeys.oneOf(
+          "log.level", LogLevel.INFO, LogLevel.class, "The least urgent lines logged.");
 
   /**
    * The node's own keys; {@link SecurityConfigKeys}, {@link ClusterConfigKeys}, {@link
    * BridgeConfigKeys}, {@link HotChannelConfigKeys}, {@link FlightConfigKeys}, {@link
    * RegionConfigKeys}, {@link FailoverConfigKeys} and {@link DatabaseConfigKeys} have the rest.
    */
-  static final List<Key<?>> OWN =
+  static final List<ConfigKey<?>> OWN =
       List.of(
           ID,
           REGION,
@@ -193,7 +195,7 @@ public final class NodeConfigKeys {
   private NodeConfigKeys() {}
 
   /** Every key that exists, in the order in which the example shows them. */
-  public static List<Key<?>> all() {
+  public static List<ConfigKey<?>> all() {
     return Stream.of(
             OWN,
             SecurityConfigKeys.OWN,

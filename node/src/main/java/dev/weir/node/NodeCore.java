@@ -5,8 +5,8 @@ import dev.weir.messages.HybridClock;
 import dev.weir.messages.Room;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
-import dev.weir.node.admin.Check;
-import dev.weir.node.admin.RequestTimes;
+import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.admin.RequestMetrics;
 import dev.weir.node.auth.ServerSecurity;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.FailoverStatus;
@@ -60,7 +60,7 @@ public final class NodeCore implements AutoCloseable {
   private final RegionClients regionClients;
   private final RegionOverrides overrides;
   private final RequestPipeline requestPipeline;
-  private final RequestTimes times;
+  private final RequestMetrics times;
   private final ServerSecurity serverSecurity;
   private final ConnectionAcceptor acceptor;
   private final ServerSideMessageIds idGenerator;
@@ -87,7 +87,7 @@ public final class NodeCore implements AutoCloseable {
                   config,
                   new PipelineDependencies(
                       nodePlatform, membership, regionClients, overrides, clock)));
-      this.times = new RequestTimes(nodePlatform.registry());
+      this.times = new RequestMetrics(nodePlatform.registry());
       this.serverSecurity = serverSecurity();
       ScheduledExecutorService scheduler = nodePlatform.thread("weir-lease");
       closeOnStop(scheduler::shutdownNow);
@@ -254,7 +254,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the readiness check of the clock. */
-  Check clock() {
+  ReadinessCheck clock() {
     return clocks.check();
   }
 

@@ -1,14 +1,14 @@
 package dev.weir.node;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.admin.Check;
+import dev.weir.node.admin.AdminOperations;
 import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
-import dev.weir.node.admin.Operations;
-import dev.weir.node.admin.OrderedView;
+import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.RangesView;
+import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RegionCommand;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.node.ownership.OwnershipStatus;
@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Implements the admin API on a running node. */
-final class NodeOperations implements Operations {
+final class NodeOperations implements AdminOperations {
 
   private static final Duration DRAIN_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -42,7 +42,7 @@ final class NodeOperations implements Operations {
   private final NodeIdentity identity;
   private final Membership membership;
   private final RegionOperations regions;
-  private final Supplier<List<Check>> checks;
+  private final Supplier<List<ReadinessCheck>> checks;
   private final NodeStatusSampler monitor;
   private final Ticker ticker;
 
@@ -50,7 +50,7 @@ final class NodeOperations implements Operations {
       NodeIdentity identity,
       Membership membership,
       RegionOperations regions,
-      Supplier<List<Check>> checks,
+      Supplier<List<ReadinessCheck>> checks,
       NodeStatusSampler monitor,
       Ticker ticker) {
     this.identity = identity;
@@ -62,18 +62,18 @@ final class NodeOperations implements Operations {
   }
 
   @Override
-  public List<Check> checks() {
+  public List<ReadinessCheck> checks() {
     return checks.get();
   }
 
   @Override
   public NodeView status() {
     OwnershipStatus status = membership.status();
-    List<Check> results = checks();
+    List<ReadinessCheck> results = checks();
     return new NodeView(
         identity.node().name(),
         identity.region().toString(),
-        results.stream().allMatch(Check::ok),
+        results.stream().allMatch(ReadinessCheck::ok),
         results,
         status.degraded(),
         status.table().map(table -> view(table.epoch())),
@@ -175,7 +175,7 @@ final class NodeOperations implements Operations {
   }
 
   @Override
-  public OrderedView order(String region, RegionCommand command, String by) {
+  public OrderResultView override(String region, RegionCommand command, String by) {
     return regions.override(region, command, by);
   }
 

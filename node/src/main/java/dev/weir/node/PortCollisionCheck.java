@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.ClusterConfig.Discovery;
-import dev.weir.node.config.Key;
+import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
@@ -18,7 +18,7 @@ final class PortCollisionCheck {
   private static final int RELAY = BridgeConfig.RELAY_OFFSET;
 
   /** A port that a setting takes. */
-  private record Taken(Key<?> key, String host, int port) {
+  private record Taken(ConfigKey<?> key, String host, int port) {
 
     boolean collidesWith(Taken other) {
       return port == other.port && port != 0 && isSameMachineAddress(host, other.host);
@@ -51,7 +51,7 @@ final class PortCollisionCheck {
   }
 
   private static void add(
-      Settings settings, List<Taken> taken, Key<?> key, NodeAddress listen, int... offsets) {
+      Settings settings, List<Taken> taken, ConfigKey<?> key, NodeAddress listen, int... offsets) {
     List<Taken> own = new ArrayList<>();
     for (int offset : offsets) {
       Taken port = new Taken(key, listen.host(), listen.port() + offset);

@@ -1,8 +1,8 @@
 package dev.weir.node;
 
 import dev.weir.messages.MessageId;
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.config.Settings;
 import dev.weir.topology.Region;
 import java.util.ArrayList;
@@ -15,8 +15,8 @@ import java.util.Set;
 final class RegionConfigKeys {
 
   /** Read as text first: {@link #read} says what is wrong with it. */
-  static final Key<String> PEERS =
-      Keys.of(
+  static final ConfigKey<String> PEERS =
+      ConfigKeys.of(
           "regions.peers",
           "",
           RemoteRegionConfig.FORM + "; NAME/NUMBER = …, or nothing",
@@ -26,7 +26,7 @@ final class RegionConfigKeys {
               + " this region's database fails.",
           text -> text);
 
-  static final List<Key<?>> OWN = List.of(PEERS);
+  static final List<ConfigKey<?>> OWN = List.of(PEERS);
 
   private RegionConfigKeys() {}
 

@@ -4,8 +4,8 @@ import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.AccessConfig;
 import dev.weir.node.auth.ClientAuthenticator;
-import dev.weir.node.config.Key;
-import dev.weir.node.config.Keys;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigKeys;
 import dev.weir.node.config.Settings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,56 +19,56 @@ import java.util.Optional;
  */
 final class SecurityConfigKeys {
 
-  static final Key<String> CERTIFICATE =
-      Keys.text(
+  static final ConfigKey<String> CERTIFICATE =
+      ConfigKeys.text(
           "server.tls.certificate",
           "",
           "A PEM file with this node's certificate, and those between it and an authority; if"
               + " empty, nothing is encrypted. Read again when it changes, as all files here.");
 
-  static final Key<String> KEY =
-      Keys.text(
+  static final ConfigKey<String> KEY =
+      ConfigKeys.text(
           "server.tls.key",
           "",
           "A PEM file with that certificate's key, which nobody else may read.");
 
-  static final Key<String> AUTHORITIES =
-      Keys.text(
+  static final ConfigKey<String> AUTHORITIES =
+      ConfigKeys.text(
           "server.tls.authorities",
           "",
           "A PEM file with the certificates that sign those of all nodes. Whoever proves himself by"
               + " one that they signed may do everything, as nodes must.");
 
-  static final Key<String> ISSUERS =
-      Keys.text(
+  static final ConfigKey<String> ISSUERS =
+      ConfigKeys.text(
           "auth.keys",
           "",
           "A PEM file with the public keys, Ed25519 or P-256, of those who issue access tokens: the"
               + " new one beside the old one while they change.");
 
-  static final Key<String> REVOKED =
-      Keys.text(
+  static final ConfigKey<String> REVOKED =
+      ConfigKeys.text(
           "auth.revoked",
           "",
           "A file with what counts no more, one a line: an access token's jti or sub, a"
               + " certificate's serial number or subject.");
 
-  static final Key<String> AUDIENCE =
-      Keys.text("auth.audience", "weir", "For whom access tokens must be issued (aud).");
+  static final ConfigKey<String> AUDIENCE =
+      ConfigKeys.text("auth.audience", "weir", "For whom access tokens must be issued (aud).");
 
-  static final Key<Duration> LEEWAY =
-      Keys.duration(
+  static final ConfigKey<Duration> LEEWAY =
+      ConfigKeys.duration(
           "auth.leeway", "10s", "0s", "5m", "How far the issuer's clock may be from this node's.");
 
-  static final Key<Duration> LONGEST_LIFE =
-      Keys.duration(
+  static final ConfigKey<Duration> LONGEST_LIFE =
+      ConfigKeys.duration(
           "auth.longest-life",
           "1d",
           "1m",
           "3650d",
           "The most that an access token may have left: one that lasts longer is refused.");
 
-  static final List<Key<?>> OWN =
+  static final List<ConfigKey<?>> OWN =
       List.of(CERTIFICATE, KEY, AUTHORITIES, ISSUERS, REVOKED, AUDIENCE, LEEWAY, LONGEST_LIFE);
 
   private SecurityConfigKeys() {}
@@ -111,14 +111,14 @@ final class SecurityConfigKeys {
     return access;
   }
 
-  static Optional<Path> path(Settings settings, Key<String> key) {
+  static Optional<Path> path(Settings settings, ConfigKey<String> key) {
     return Optional.of(settings.get(key))
         .filter(name -> !name.isEmpty())
         .map(Path::of)
         .map(Path::toAbsolutePath);
   }
 
-  static void check(Settings settings, Key<String> key, Runnable reading) {
+  static void check(Settings settings, ConfigKey<String> key, Runnable reading) {
     try {
       reading.run();
     } catch (WeirException e) {

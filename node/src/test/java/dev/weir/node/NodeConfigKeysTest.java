@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.config.Key;
+import dev.weir.node.config.ConfigKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -120,18 +120,18 @@ class NodeConfigKeysTest {
   }
 
   /** All but those that have a test of their own. */
-  private static List<Key<?>> others() {
-    List<Key<?>> others = new ArrayList<>(NodeConfigKeys.all());
+  private static List<ConfigKey<?>> others() {
+    List<ConfigKey<?>> others = new ArrayList<>(NodeConfigKeys.all());
     others.removeAll(DatabaseConfigKeys.OWN);
     others.removeAll(SecurityConfigKeys.OWN);
     return others;
   }
 
-  private static Stream<String> lines(List<Key<?>> keys) {
+  private static Stream<String> lines(List<ConfigKey<?>> keys) {
     return keys.stream().map(NodeConfigKeysTest::line);
   }
 
-  private static String line(Key<?> key) {
+  private static String line(ConfigKey<?> key) {
     return "%s | %s | %s".formatted(key.name(), key.fallback(), key.allowed());
   }
 }

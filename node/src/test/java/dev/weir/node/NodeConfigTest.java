@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.node.auth.TestCertificateAuthority;
 import dev.weir.node.bridge.BridgeConfig;
+import dev.weir.node.config.ConfigExample;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.Example;
-import dev.weir.node.config.Problem;
+import dev.weir.node.config.ConfigProblem;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ class NodeConfigTest {
     return NodeConfig.read(Optional.of(new ConfigFile("node.yaml", yaml)), Map.of(), flags);
   }
 
-  private static List<Problem> problems(String yaml) {
+  private static List<ConfigProblem> problems(String yaml) {
     try {
       read(yaml, Map.of());
       return List.of();
@@ -45,7 +45,7 @@ class NodeConfigTest {
 
   @Test
   void example_isTheDefaults() {
-    String yaml = String.join("\n", Example.lines(NodeConfigKeys.all()));
+    String yaml = String.join("\n", ConfigExample.lines(NodeConfigKeys.all()));
     assertThat(read(yaml, Map.of()))
         .isEqualTo(NodeConfig.read(Optional.empty(), Map.of(), Map.of()));
     assertThat(yaml).contains("  # How long one statement may take.\n");
@@ -94,13 +94,13 @@ class NodeConfigTest {
             .formatted(own.certificate(), own.key());
     String authorities = "    authorities: %s\n".formatted(authority.certificate());
     String keys = "auth:\n  keys: %s\n".formatted(directory.resolve("issuers.pem"));
-    assertThat(problems(tls)).extracting(Problem::key).containsExactly("listen");
+    assertThat(problems(tls)).extracting(ConfigProblem::key).containsExactly("listen");
     assertThat(read(tls + authorities, Map.of()).isProtected()).isTrue();
     assertThat(read(tls + keys, Map.of()).isProtected()).isTrue();
     String cluster =
         "advertise: 10.0.0.1:7400\ncluster:\n  discovery: static\n  members: 127.0.0.1:7500\n";
     assertThat(problems(tls + keys + cluster))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("server.tls.authorities");
     assertThat(problems(tls + authorities + keys + cluster)).isEmpty();
   }
@@ -120,23 +120,23 @@ class NodeConfigTest {
     String told = everywhere + "advertise: 10.0.0.1:7400\n";
     assertThat(problems(told + cluster.formatted("10.0.0.1"))).isEmpty();
     assertThat(problems(told + cluster.formatted("0.0.0.0")))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("cluster.listen");
     assertThat(problems(told + "bridge: {listen: '0.0.0.0:7900', members: 'eu = 10.0.0.1:7900'}\n"))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("bridge.listen");
     assertThat(problems("advertise: 0.0.0.0:7400\n"))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("advertise");
   }
 
   @Test
   void filesOfKeys_areReadBeforeANodeStarts(@TempDir Path directory) {
     assertThat(problems("auth:\n  keys: issuers.pem\n"))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("server.tls.certificate");
     assertThat(problems("server:\n  tls:\n    certificate: a.pem\n"))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("server.tls.key");
     TestCertificateAuthority.Leaf own =
         new TestCertificateAuthority(directory, "ca").issue("node", true);
@@ -162,10 +162,10 @@ class NodeConfigTest {
       assertThat(read(tls.formatted(good), Map.of()).store().connection().tls()).isPresent();
     }
     assertThat(problems(tls.formatted(pair)))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("database.tls.authorities");
     assertThat(problems(tls.formatted(authorities + ", certificate: a.pem")))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("database.tls.key");
     assertThat(problems(tls.formatted("authorities: 'no.pem'")))
         .singleElement()
@@ -182,12 +182,12 @@ class NodeConfigTest {
     assertThat(bridge.regions().get(new Region("eu")).nodes()).hasSize(2);
     assertThat(bridge.regions().get(new Region("us")).number()).hasValue(1);
     assertThat(problems("region: ap\nbridge:\n  members: 'eu = 10.0.0.1:7900'\n"))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("bridge.members");
     for (String wrong :
         List.of("eu", "eu = x", "eu = h:1; eu = h:2", "eu/8 = h:1", "eu = h:65000")) {
       assertThat(problems("bridge:\n  members: '%s'\n".formatted(wrong)))
-          .extracting(Problem::key)
+          .extracting(ConfigProblem::key)
           .containsExactly("bridge.members");
     }
   }
@@ -196,7 +196,7 @@ class NodeConfigTest {
   void bridgeBeyondLoopback_needsProtection_ifThereIsOne() {
     assertThat(read("bridge:\n  listen: 10.0.0.1:7900\n", Map.of()).bridge()).isEmpty();
     String open = "bridge:\n  listen: 10.0.0.1:7900\n  members: 'eu = 10.0.0.1:7900'\n";
-    assertThat(problems(open)).extracting(Problem::key).containsExactly("bridge.listen");
+    assertThat(problems(open)).extracting(ConfigProblem::key).containsExactly("bridge.listen");
     assertThat(read(open + "insecure: true\n", Map.of()).bridge()).isPresent();
   }
 
@@ -219,7 +219,7 @@ class NodeConfigTest {
                   create-replication: "eu=10"
                   username: weir
                 """))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactlyInAnyOrder(
             "ids.region",
             "limits.content-bytes",
@@ -254,7 +254,7 @@ class NodeConfigTest {
                 listen: 127.0.0.1:7600
                 cluster: {discovery: static, listen: "127.0.0.1:7500", members: "127.0.0.1:7500"}
                 """))
-        .extracting(Problem::toString)
+        .extracting(ConfigProblem::toString)
         .singleElement()
         .asString()
         .contains("cluster.listen", "7600", "as listen does");
@@ -264,10 +264,10 @@ class NodeConfigTest {
                 admin: {listen: "127.0.0.1:9000"}
                 bridge: {members: "eu = 127.0.0.1:7900"}
                 """))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("bridge.listen");
     assertThat(problems("{listen: '127.0.0.1:7480'}"))
-        .extracting(Problem::key)
+        .extracting(ConfigProblem::key)
         .containsExactly("admin.listen");
     assertThat(problems("{listen: '127.0.0.2:7480'}")).isEmpty();
     assertThat(problems("{listen: '127.0.0.1:0', admin: {listen: '127.0.0.1:0'}}")).isEmpty();

@@ -18,7 +18,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
@@ -198,7 +198,7 @@ class NodeIT {
   void operators_seeRegionAndChannels() throws Exception {
     Channel read = channel();
     read.append(1, "read often");
-    NodeView status = Documents.read(bytes("/status"), NodeView.class);
+    NodeView status = AdminJson.read(bytes("/status"), NodeView.class);
     assertThat(status.ready()).isTrue();
     assertThat(status.members())
         .singleElement()
@@ -208,13 +208,13 @@ class NodeIT {
           assertThat(member.owned()).isEqualTo(status.ranges()).isPositive();
           assertThat(member.coordinator()).isTrue();
         });
-    RangesView ranges = Documents.read(bytes("/ranges"), RangesView.class);
+    RangesView ranges = AdminJson.read(bytes("/ranges"), RangesView.class);
     assertThat(ranges.epoch()).isEqualTo(status.epoch());
     assertThat(ranges.owners()).hasSize(status.ranges()).containsOnly(0);
     await()
         .untilAsserted(() -> {
           read.latest(10);
-          assertThat(Documents.read(bytes("/top"), HotChannel[].class))
+          assertThat(AdminJson.read(bytes("/top"), HotChannel[].class))
               .anySatisfy(hot -> {
                 assertThat(hot.channel()).isEqualTo(read.id().toString());
                 assertThat(hot.readsPerSecond()).isPositive();
@@ -226,13 +226,13 @@ class NodeIT {
   @Test
   void operators_drainTheNode_andUndoIt() throws Exception {
     try {
-      NodeView drained = Documents.read(post("/drain"), NodeView.class);
+      NodeView drained = AdminJson.read(post("/drain"), NodeView.class);
       assertThat(drained.members().getFirst().phase()).isEqualTo(MemberView.DRAINING);
       assertThat(drained.ready()).isFalse();
       assertThat(get("/readyz").statusCode()).isEqualTo(503);
       assertThat(channel().latest(1)).isEqualTo(Page.EMPTY);
     } finally {
-      NodeView again = Documents.read(post("/drain?undo"), NodeView.class);
+      NodeView again = AdminJson.read(post("/drain?undo"), NodeView.class);
       assertThat(again.members().getFirst().phase()).isEqualTo(MemberView.SERVING);
       assertThat(again.ready()).isTrue();
     }

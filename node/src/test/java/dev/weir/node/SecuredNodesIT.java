@@ -11,7 +11,7 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
-import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.auth.ChannelScope;
 import dev.weir.node.auth.Permissions;
@@ -69,7 +69,7 @@ class SecuredNodesIT {
     await()
         .atMost(SOON)
         .until(() ->
-            Documents.read(get(tls, first, "/status", admin).body(), NodeView.class)
+            AdminJson.read(get(tls, first, "/status", admin).body(), NodeView.class)
                     .members()
                     .stream()
                     .filter(member -> member.owned() > 0)

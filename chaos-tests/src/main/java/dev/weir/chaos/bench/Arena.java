@@ -19,8 +19,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
-import dev.weir.node.cli.Shell;
-import dev.weir.node.embedded.Member;
+import dev.weir.node.cli.CommandContext;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -57,7 +57,7 @@ final class Arena implements AutoCloseable {
   private final BareDriver driver;
   private final Channels channels;
 
-  private Arena(Shell shell, Settings settings) throws IOException {
+  private Arena(CommandContext shell, Settings settings) throws IOException {
     ticker = shell.ticker();
     progress = BenchScenario.progress(shell);
     cluster =
@@ -74,7 +74,8 @@ final class Arena implements AutoCloseable {
                   .withLimits(LIMITS)
                   .withCallbacks(Runnable::run));
       driver =
-          new BareDriver(new InetSocketAddress(DATABASE, Member.CQL_PORT), region.region().name());
+          new BareDriver(
+              new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT), region.region().name());
       channels = new Channels(driver, shell.clock().millis());
     } catch (RuntimeException e) {
       cluster.close();
@@ -83,7 +84,7 @@ final class Arena implements AutoCloseable {
   }
 
   /** Starts the database, the node and both clients. Blocks until they are ready. */
-  static Arena start(Shell shell, Settings settings) throws IOException {
+  static Arena start(CommandContext shell, Settings settings) throws IOException {
     return new Arena(shell, settings);
   }
 

@@ -1,6 +1,6 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ interface BenchScenario {
    * Starts the processes, measures, prints the report and stops the processes. Returns the exit
    * status.
    */
-  int run(Shell shell, Settings settings) throws IOException, InterruptedException;
+  int run(CommandContext shell, Settings settings) throws IOException, InterruptedException;
 
   /** Creates a directory for the data and logs of the processes. */
   static Path directory() throws IOException {
@@ -27,7 +27,7 @@ interface BenchScenario {
   }
 
   /** Returns the receiver of progress messages. */
-  static Consumer<String> progress(Shell shell) {
+  static Consumer<String> progress(CommandContext shell) {
     return step -> shell.output().note("  " + step);
   }
 }

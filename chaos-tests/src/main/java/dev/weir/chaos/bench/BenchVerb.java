@@ -4,13 +4,13 @@ import dev.weir.chaos.bench.load.NoFigureException;
 import dev.weir.chaos.bench.report.Comparison;
 import dev.weir.chaos.failover.Scenario;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
-import dev.weir.node.cli.Shell;
-import dev.weir.node.cli.Verb;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
-import dev.weir.node.logging.Logs;
+import dev.weir.node.logging.LogSetup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -37,20 +37,20 @@ import picocli.CommandLine.Parameters;
       "  weir bench run storm -o json > after.json",
       "  weir bench compare before.json after.json"
     })
-public final class BenchVerb implements Verb {
+public final class BenchVerb implements CliCommand {
 
   @Override
-  public int run(Shell shell) {
+  public int run(CommandContext shell) {
     throw WeirException.invalid(
         "say weir bench ls, weir bench run SCENARIO, or weir bench compare A.json B.json");
   }
 
   /** {@code weir bench ls}. */
   @Command(name = "ls", header = "Lists the scenarios.", footer = "  weir bench ls")
-  static final class LsVerb implements Verb {
+  static final class LsVerb implements CliCommand {
 
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext shell) {
       Map<String, String> scenarios = new LinkedHashMap<>();
       BenchScenarios.ALL.forEach(each -> scenarios.put(each.name(), each.meaning()));
       if (shell.output().isJson()) {
@@ -68,7 +68,7 @@ public final class BenchVerb implements Verb {
       header = "Compares the ratios of two runs of a scenario.",
       description = "Ends with 1 if a target was met by the first and is missed by the second.",
       footer = "  weir bench compare before.json after.json")
-  static final class CompareVerb implements Verb {
+  static final class CompareVerb implements CliCommand {
 
     @Parameters(index = "0", paramLabel = "A.json", description = "What the earlier run printed.")
     private Path before = Path.of("A.json");
@@ -77,7 +77,7 @@ public final class BenchVerb implements Verb {
     private Path after = Path.of("B.json");
 
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext shell) {
       return Comparison.of(before, after).tell(shell.output());
     }
   }
@@ -95,7 +95,7 @@ public final class BenchVerb implements Verb {
         "  weir bench run flights --operations 1000000 --rounds 5 -o json",
         "  weir bench run failover --drill database-killed,link-cut",
       })
-  static final class RunVerb implements Verb {
+  static final class RunVerb implements CliCommand {
 
     @Parameters(paramLabel = "SCENARIO", description = "What weir bench ls lists.")
     private String scenario = "";
@@ -153,8 +153,8 @@ public final class BenchVerb implements Verb {
     private List<String> nodeJvm = List.of();
 
     @Override
-    public int run(Shell shell) throws IOException, InterruptedException {
-      Logs.configure(LogFormat.TEXT, LogLevel.WARN);
+    public int run(CommandContext shell) throws IOException, InterruptedException {
+      LogSetup.configure(LogFormat.TEXT, LogLevel.WARN);
       Settings settings =
           new Settings(
               messages,

@@ -15,7 +15,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class ColdScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     try (Arena arena = Arena.start(shell, settings)) {
       arena.fill(CHANNELS, MESSAGES);
       Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));

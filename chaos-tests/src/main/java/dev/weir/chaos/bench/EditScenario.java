@@ -11,7 +11,7 @@ import dev.weir.chaos.bench.report.Target;
 import dev.weir.messages.Body;
 import dev.weir.messages.Edit;
 import dev.weir.messages.MessageId;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class EditScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     try (Arena arena = Arena.start(shell, settings)) {
       arena.fill(CHANNELS, 1);
       Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));

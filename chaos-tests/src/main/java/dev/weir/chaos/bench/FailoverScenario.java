@@ -6,8 +6,8 @@ import dev.weir.chaos.failover.FailoverReport;
 import dev.weir.chaos.failover.Finding;
 import dev.weir.chaos.failover.Scenario;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Shell;
 import java.io.IOException;
 import java.util.List;
 
@@ -25,7 +25,7 @@ final class FailoverScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     List<Scenario> drills = settings.drills().stream().map(FailoverScenario::drill).toList();
     List<Finding> findings =
         new FailoverBench(DrillPlan.FULL, shell.ticker(), BenchScenario.progress(shell))

@@ -6,7 +6,7 @@ import dev.weir.chaos.bench.report.Figures;
 import dev.weir.chaos.bench.report.Ratio;
 import dev.weir.chaos.bench.report.Report;
 import dev.weir.chaos.bench.report.Target;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ final class FanoutScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException {
+  public int run(CommandContext shell, Settings settings) throws IOException {
     List<String> warnings = new ArrayList<>();
     List<Rival> rivals = new ArrayList<>();
     try {
@@ -64,7 +64,8 @@ final class FanoutScenario implements BenchScenario {
     }
   }
 
-  private static Map<String, List<Figure>> measure(List<Rival> rivals, int rounds, Shell shell) {
+  private static Map<String, List<Figure>> measure(
+      List<Rival> rivals, int rounds, CommandContext shell) {
     Consumer<String> progress = BenchScenario.progress(shell);
     progress.accept("warming up");
     for (Rival rival : rivals) {

@@ -1,7 +1,7 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Shell;
 import java.io.IOException;
 
 /** Many readers of a channel, over three nodes. */
@@ -18,7 +18,7 @@ final class FlightsScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     FlightsPlan plan =
         new FlightsPlan(
             settings.rounds().orElse(5),

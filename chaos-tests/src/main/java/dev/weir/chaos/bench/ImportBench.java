@@ -8,8 +8,8 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Ticker;
-import dev.weir.node.embedded.Member;
-import dev.weir.node.importer.Checkpoints;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.importer.CheckpointFile;
 import dev.weir.node.importer.ImportListener;
 import dev.weir.node.importer.ImportOptions;
 import dev.weir.node.importer.ImportSummary;
@@ -68,7 +68,8 @@ final class ImportBench {
     try (Cluster _ = Cluster.start(List.of(region), ClusterTuning.FAST, directory, progress);
         WeirClient client = WeirClient.connect(ClientConfig.of(NODE.toString()));
         BareDriver driver =
-            new BareDriver(new InetSocketAddress(DATABASE, Member.CQL_PORT), REGION.name())) {
+            new BareDriver(
+                new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT), REGION.name())) {
       progress.accept("warming up");
       driver(driver, History.of("warm-d", WARM_UP_MESSAGES, 1));
       weir(client, History.of("warm-w", WARM_UP_MESSAGES, 1));
@@ -127,7 +128,8 @@ final class ImportBench {
             new SplittableRandom(1));
     long begun = ticker.nanos();
     ImportSummary summary =
-        importer.run(ImportSource.of("bench", new ByteArrayInputStream(lines)), Checkpoints.none());
+        importer.run(
+            ImportSource.of("bench", new ByteArrayInputStream(lines)), CheckpointFile.none());
     long nanos = ticker.nanos() - begun;
     if (summary.added() != history.size()) {
       throw new IllegalStateException(

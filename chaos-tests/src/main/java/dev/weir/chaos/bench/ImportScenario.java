@@ -4,7 +4,7 @@ import dev.weir.chaos.bench.report.Figures;
 import dev.weir.chaos.bench.report.Ratio;
 import dev.weir.chaos.bench.report.Report;
 import dev.weir.chaos.bench.report.Target;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.util.List;
 
@@ -22,7 +22,7 @@ final class ImportScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     ImportBench.Plan plan =
         new ImportBench.Plan(
             settings.messages(), settings.rounds().orElse(5), settings.concurrency());

@@ -4,7 +4,7 @@ import dev.weir.chaos.bench.load.NoFigureException;
 import dev.weir.chaos.bench.micro.CodecBenchmark;
 import dev.weir.chaos.bench.report.Figures;
 import dev.weir.chaos.bench.report.Report;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class MicroScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     Path log = BenchScenario.directory().resolve("jmh.txt");
     BenchScenario.progress(shell).accept("JMH writes to " + log);
     List<List<Object>> rows = new ArrayList<>();

@@ -1,7 +1,7 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Shell;
 import java.io.IOException;
 
 /** A node that is asked for more than its database can do. */
@@ -18,7 +18,7 @@ final class OverloadScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     OverloadBench.Result result =
         new OverloadBench(shell.ticker(), BenchScenario.progress(shell))
             .run(BenchScenario.directory());

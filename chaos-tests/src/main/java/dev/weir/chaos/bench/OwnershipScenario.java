@@ -4,7 +4,7 @@ import dev.weir.chaos.bench.RegionTrial.Figures;
 import dev.weir.chaos.bench.report.Ratio;
 import dev.weir.chaos.bench.report.Report;
 import dev.weir.chaos.bench.report.Target;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.util.List;
 
@@ -24,7 +24,7 @@ final class OwnershipScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     int rate = (int) settings.perSecond().orElse(1_000);
     OwnershipBench.Result result =
         new OwnershipBench(rate, shell.ticker(), BenchScenario.progress(shell))

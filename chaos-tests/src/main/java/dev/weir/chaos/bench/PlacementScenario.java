@@ -4,7 +4,7 @@ import dev.weir.chaos.bench.report.Figures;
 import dev.weir.chaos.bench.report.Ratio;
 import dev.weir.chaos.bench.report.Report;
 import dev.weir.chaos.bench.report.Target;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.util.List;
 
@@ -22,7 +22,7 @@ final class PlacementScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     PlacementBench.Result result =
         new PlacementBench(shell.ticker()).run(2 * settings.rounds().orElse(5));
     Ratio millis =

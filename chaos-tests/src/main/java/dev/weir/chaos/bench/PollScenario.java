@@ -10,7 +10,7 @@ import dev.weir.chaos.bench.report.Report;
 import dev.weir.chaos.bench.report.Target;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ final class PollScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     try (Arena arena = Arena.start(shell, settings)) {
       arena.fill(1, POLLERS + PAGE);
       Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));

@@ -11,7 +11,7 @@ import dev.weir.chaos.bench.report.Report;
 import dev.weir.chaos.bench.report.Target;
 import dev.weir.chaos.cluster.Patience;
 import dev.weir.messages.Slice;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ final class ScaleScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     try (Arena arena = Arena.start(shell, settings)) {
       Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
       Map<String, List<Sample>> samples =
@@ -96,7 +96,7 @@ final class ScaleScenario implements BenchScenario {
         each -> each.microsPerAnswer(each.cpu().nodeNanos()));
   }
 
-  private static double connect(Arena arena, Shell shell, List<List<Object>> rows)
+  private static double connect(Arena arena, CommandContext shell, List<List<Object>> rows)
       throws IOException {
     double before = IdleConnections.residentBytes(arena.pid()) / MEGABYTE;
     rows.add(List.of(0, before));

@@ -11,7 +11,7 @@ import dev.weir.chaos.bench.report.Target;
 import dev.weir.chaos.bench.rival.SingleFlight;
 import dev.weir.messages.Message;
 import dev.weir.messages.Slice;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +42,7 @@ final class StormScenario implements BenchScenario {
   }
 
   @Override
-  public int run(Shell shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
     try (Arena arena = Arena.start(shell, settings)) {
       arena.fill(1, MESSAGES);
       Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));

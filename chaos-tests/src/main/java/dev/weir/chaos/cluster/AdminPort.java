@@ -4,8 +4,8 @@ import dev.weir.client.ClientConfig;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.Documents;
-import dev.weir.node.admin.RefusalView;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.ErrorView;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -121,11 +121,11 @@ public final class AdminPort {
 
   private static <T> T document(NodeAddress node, HttpResponse<byte[]> answer, Class<T> type) {
     return switch (answer.statusCode()) {
-      case OK -> Documents.read(answer.body(), type);
+      case OK -> AdminJson.read(answer.body(), type);
       case UNAUTHORIZED, FORBIDDEN ->
           throw new WeirException(
               answer.statusCode() == FORBIDDEN ? ErrorCode.FORBIDDEN : ErrorCode.UNAUTHENTICATED,
-              node + ": " + Documents.read(answer.body(), RefusalView.class).message());
+              node + ": " + AdminJson.read(answer.body(), ErrorView.class).message());
       default ->
           throw new WeirException(
               ErrorCode.UNAVAILABLE,

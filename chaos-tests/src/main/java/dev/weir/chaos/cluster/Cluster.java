@@ -2,10 +2,10 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.CacheFile;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.StartupCacheFile;
 import dev.weir.node.text.FileErrors;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
@@ -73,7 +73,7 @@ public final class Cluster implements AutoCloseable {
   public static Cluster startDatabases(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     progress.accept("starting " + regions.size() + " databases");
-    List<Member> members = regions.stream().map(RegionPlan::database).toList();
+    List<CassandraMember> members = regions.stream().map(RegionPlan::database).toList();
     EmbeddedCassandra database =
         EmbeddedCassandra.start(
             new DatabaseSpec("weir", members, directory.resolve("databases"), tuning.database()));
@@ -115,12 +115,12 @@ public final class Cluster implements AutoCloseable {
       process.awaitEnd(READY_LIMIT);
       Files.createDirectories(cache.getParent());
       Files.move(unfinished, cache, StandardCopyOption.REPLACE_EXISTING);
-      new CacheFile(cache).deleteOlderGenerations();
+      new StartupCacheFile(cache).deleteOlderGenerations();
     } catch (IOException | WeirException e) {
       progress.accept("no start-up cache");
       // A node that exits at start-up, for example on a taken port, is not a training failure.
       if (started || process.isAlive()) {
-        new CacheFile(cache).trainingFailed(e);
+        new StartupCacheFile(cache).trainingFailed(e);
       }
     } finally {
       process.kill();
@@ -311,7 +311,7 @@ public final class Cluster implements AutoCloseable {
                     "database",
                     database.pid(memberOf(region)),
                     region.databaseAddress(),
-                    Member.CQL_PORT));
+                    CassandraMember.CQL_PORT));
       }
       for (NodeProcess node : nodes.values()) {
         if (region.nodes().contains(node.plan()) && node.isAlive()) {

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,7 +23,7 @@ public final class CqlPing {
   public static boolean answers(RegionPlan region) {
     try (Socket socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(region.databaseAddress(), Member.CQL_PORT), LIMIT_MILLIS);
+          new InetSocketAddress(region.databaseAddress(), CassandraMember.CQL_PORT), LIMIT_MILLIS);
       socket.setSoTimeout(LIMIT_MILLIS);
       socket.getOutputStream().write(OPTIONS);
       byte[] header = new byte[HEADER_BYTES];

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.AdminJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -43,7 +43,7 @@ public final class NodeBreakers {
   public static List<Move> of(NodePlan node, AdminPort port) {
     try {
       return port.poll(node.admin(), "/regions", PATIENCE)
-          .map(body -> moves(node.id().toString(), Documents.read(body, Map.class)))
+          .map(body -> moves(node.id().toString(), AdminJson.read(body, Map.class)))
           .orElse(List.of());
     } catch (JacksonException _) {
       return List.of();

@@ -2,7 +2,7 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.CacheFile;
+import dev.weir.node.embedded.StartupCacheFile;
 import dev.weir.node.embedded.WorkDirectories;
 import java.io.File;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class NodeJava {
 
   /** Whether a cache is possible but missing. */
   boolean isUntrained() {
-    return onlyJars && new CacheFile(cache()).needsTraining(InstantSource.system());
+    return onlyJars && new StartupCacheFile(cache()).needsTraining(InstantSource.system());
   }
 
   private List<String> java(List<String> more, List<String> arguments) {

@@ -2,8 +2,8 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.Bystander;
-import dev.weir.node.text.Multiline;
+import dev.weir.node.embedded.SigintShield;
+import dev.weir.node.text.MultilineError;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ final class NodeProcess {
       NodePlan plan, List<String> command, Map<String, String> environment, Path log) {
     try {
       ProcessBuilder builder =
-          new ProcessBuilder(Bystander.of(inside(plan, command)))
+          new ProcessBuilder(SigintShield.of(inside(plan, command)))
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
       // Settings of the shell may name a production database.
       builder.environment().keySet().removeIf(name -> name.startsWith(SETTINGS));
@@ -166,7 +166,7 @@ final class NodeProcess {
   }
 
   /** A failed start, with the last lines of the node's log. */
-  private static final class NotReady extends WeirException implements Multiline {
+  private static final class NotReady extends WeirException implements MultilineError {
     NotReady(String message, Exception cause) {
       super(ErrorCode.UNAVAILABLE, message, cause);
     }

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.topology.NodeAddress;
 import java.util.List;
 import java.util.function.Function;
@@ -73,7 +73,7 @@ final class NodeYaml {
             node.cluster(),
             mates.size() > 1 ? String.join(", ", mates) : "",
             region.databaseAddress(),
-            Member.CQL_PORT,
+            CassandraMember.CQL_PORT,
             regions.stream().map(each -> each.region() + "=1").collect(Collectors.joining(", ")));
   }
 

@@ -1,6 +1,6 @@
 package dev.weir.chaos.cluster;
 
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.topology.Region;
 import java.util.List;
 import java.util.Map;
@@ -51,8 +51,9 @@ public record RegionPlan(
         .toList();
   }
 
-  Member database() {
-    Member member = new Member("db-" + region, databaseAddress, region.name(), "r1");
+  CassandraMember database() {
+    CassandraMember member =
+        new CassandraMember("db-" + region, databaseAddress, region.name(), "r1");
     return databaseNamespace.map(member::in).orElse(member);
   }
 }

@@ -4,7 +4,7 @@ import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.Bystander;
+import dev.weir.node.embedded.SigintShield;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +57,7 @@ public final class DemoProcess implements AutoCloseable {
     try {
       Files.createDirectories(directory);
       Process process =
-          new ProcessBuilder(Bystander.of(command))
+          new ProcessBuilder(SigintShield.of(command))
               .redirectOutput(directory.resolve("demo.log").toFile())
               .start();
       DemoProcess demo = new DemoProcess(process);

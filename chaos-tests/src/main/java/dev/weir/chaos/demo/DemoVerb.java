@@ -2,15 +2,15 @@ package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.messages.Ticker;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.LiveLine;
 import dev.weir.node.cli.Output;
-import dev.weir.node.cli.Shell;
-import dev.weir.node.cli.Verb;
+import dev.weir.node.cli.ProgressLine;
 import dev.weir.node.embedded.WorkDirectories;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
-import dev.weir.node.logging.Logs;
+import dev.weir.node.logging.LogSetup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Option;
       "                                          appends, and no errors",
       "  weir history announcements --limit 5    in a second terminal",
     })
-public final class DemoVerb implements Verb {
+public final class DemoVerb implements CliCommand {
 
   private static final int DEFAULT_RATE = 150;
 
@@ -102,8 +102,8 @@ public final class DemoVerb implements Verb {
   private @Nullable Path instead;
 
   @Override
-  public int run(Shell shell) throws IOException, InterruptedException {
-    Logs.configure(LogFormat.TEXT, LogLevel.WARN);
+  public int run(CommandContext shell) throws IOException, InterruptedException {
+    LogSetup.configure(LogFormat.TEXT, LogLevel.WARN);
     Path directory = data != null ? data : defaultDirectory(shell);
     Output output = shell.output();
     output.line("weir demo: two regions on this machine, each with its own database and two nodes");
@@ -134,7 +134,7 @@ public final class DemoVerb implements Verb {
   }
 
   /** Where the demo keeps its data without {@code --data}. */
-  public static Path defaultDirectory(Shell shell) {
+  public static Path defaultDirectory(CommandContext shell) {
     return WorkDirectories.writable(shell.home().resolve("chaos-tests/target/demo"));
   }
 
@@ -144,7 +144,7 @@ public final class DemoVerb implements Verb {
   }
 
   private DemoReport run(Output output, Demo demo) throws InterruptedException {
-    LiveLine line = new LiveLine(output);
+    ProgressLine line = new ProgressLine(output);
     try {
       demo.watch(Optional.ofNullable(duration), line::show);
     } catch (InterruptedException _) {
@@ -155,7 +155,7 @@ public final class DemoVerb implements Verb {
     return demo.report();
   }
 
-  private static void prompt(Shell shell, Demo demo) {
+  private static void prompt(CommandContext shell, Demo demo) {
     try (Observer _ = new Observer(demo, shell.clock())) {
       new DemoPrompt(demo, shell.output(), shell.clock(), ZoneId.systemDefault()).run(shell.in());
     } catch (InterruptedException _) {

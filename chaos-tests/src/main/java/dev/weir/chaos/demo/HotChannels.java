@@ -2,7 +2,7 @@ package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.HotChannel;
 import java.io.IOException;
 import java.net.URI;
@@ -50,7 +50,7 @@ final class HotChannels {
     try {
       byte[] body = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray()).body();
       List<HotChannel> channels =
-          new ArrayList<>(List.of(Documents.read(body, HotChannel[].class)));
+          new ArrayList<>(List.of(AdminJson.read(body, HotChannel[].class)));
       channels.sort(Comparator.comparingLong(HotChannel::readsPerSecond).reversed());
       return channels;
     } catch (IOException | JacksonException _) {

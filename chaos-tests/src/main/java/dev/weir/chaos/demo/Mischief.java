@@ -12,7 +12,7 @@ import dev.weir.chaos.nemesis.RegionHosts;
 import dev.weir.chaos.nemesis.SlowMotion;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -247,7 +247,7 @@ final class Mischief implements AutoCloseable {
   private static int port(Victim victim) {
     return switch (victim) {
       case Victim.Whole whole -> whole.region().nodes().getLast().listen().port();
-      case Victim.Database _ -> Member.CQL_PORT;
+      case Victim.Database _ -> CassandraMember.CQL_PORT;
       case Victim.Node node -> node.node().listen().port();
     };
   }

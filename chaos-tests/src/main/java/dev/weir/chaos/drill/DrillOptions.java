@@ -5,8 +5,8 @@ import dev.weir.chaos.demo.DemoVerb;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShippedDrills;
 import dev.weir.messages.WeirException;
-import dev.weir.node.cli.Secured;
-import dev.weir.node.cli.Shell;
+import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.SecurityOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -51,12 +51,12 @@ final class DrillOptions {
       description = "Of a demo that is started (default: 127.0.1).")
   private @Nullable String network;
 
-  @Mixin private Secured secured = new Secured();
+  @Mixin private SecurityOptions secured = new SecurityOptions();
 
   /** The demo is unprotected, so credentials in the environment belong to another cluster. */
-  AdminPort port(Shell shell, DrillSpec spec) {
+  AdminPort port(CommandContext shell, DrillSpec spec) {
     if (!spec.isOfDemo()) {
-      return new AdminPort(secured.chosen(shell));
+      return new AdminPort(secured.resolve(shell));
     }
     if (!secured.asGiven().isEmpty()) {
       throw WeirException.invalid(
@@ -74,7 +74,7 @@ final class DrillOptions {
     return drill;
   }
 
-  Path demo(Shell shell) {
+  Path demo(CommandContext shell) {
     return demo != null ? demo : DemoVerb.defaultDirectory(shell);
   }
 

@@ -8,11 +8,11 @@ import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShippedDrills;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
-import dev.weir.node.cli.Shell;
 import dev.weir.node.cli.TextTable;
-import dev.weir.node.cli.Verb;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,10 +45,10 @@ import picocli.CommandLine.Parameters;
       "  weir drill run region-loss --report loss",
       "  weir drill stop",
     })
-public final class DrillVerb implements Verb {
+public final class DrillVerb implements CliCommand {
 
   @Override
-  public int run(Shell shell) {
+  public int run(CommandContext shell) {
     throw WeirException.invalid("say weir drill ls, plan, run, report or stop");
   }
 
@@ -57,10 +57,10 @@ public final class DrillVerb implements Verb {
       name = "ls",
       header = "Lists the drills that come with Weir.",
       footer = "  weir drill ls")
-  static final class LsVerb implements Verb {
+  static final class LsVerb implements CliCommand {
 
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext shell) {
       List<DrillSpec> drills =
           ShippedDrills.NAMES.stream()
               .map(name -> DrillSpec.read(ShippedDrills.file(name), Map.of()))
@@ -98,12 +98,12 @@ public final class DrillVerb implements Verb {
       header = "Says what a drill would do, and whether the other regions could carry it.",
       description = "Changes nothing; asks the cluster for live numbers, if it is there.",
       footer = {"  weir drill plan region-loss", "  weir drill plan staging.yaml -o json"})
-  static final class PlanVerb implements Verb {
+  static final class PlanVerb implements CliCommand {
 
     @Mixin private DrillOptions options = new DrillOptions();
 
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext shell) {
       DrillSpec spec = options.spec();
       PlanText plan = new PlanText(spec);
       Optional<Capacity> capacity = Optional.empty();
@@ -145,7 +145,7 @@ public final class DrillVerb implements Verb {
       return ExitStatus.OK;
     }
 
-    private Optional<Capacity> capacity(Shell shell, DrillSpec spec) {
+    private Optional<Capacity> capacity(CommandContext shell, DrillSpec spec) {
       Optional<Stage> there = Stage.ifThere(spec, options.port(shell, spec), options.demo(shell));
       if (there.isEmpty()) {
         return Optional.empty();
@@ -163,13 +163,13 @@ public final class DrillVerb implements Verb {
       header = "Shows the report of a drill again.",
       description = "Ends with the status that the drill ended with.",
       footer = {"  weir drill report loss", "  weir drill report loss -o json"})
-  static final class ReportVerb implements Verb {
+  static final class ReportVerb implements CliCommand {
 
     @Parameters(paramLabel = "DIR", description = "What --report named.")
     private Path directory = Path.of(".");
 
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext shell) {
       DrillReport report = ReportFiles.read(directory);
       ReportText.tell(shell.output(), report);
       return report.outcome().status();
@@ -182,12 +182,12 @@ public final class DrillVerb implements Verb {
       header =
           "Breaks off the drill that you run from this checkout, and waits until it has healed.",
       footer = "  weir drill stop")
-  static final class StopVerb implements Verb {
+  static final class StopVerb implements CliCommand {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext shell) {
       Path directory = RunningDrill.directory(shell.home());
       Optional<RunningDrill> running = RunningDrill.in(directory);
       if (running.isEmpty()) {

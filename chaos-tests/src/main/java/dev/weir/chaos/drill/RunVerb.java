@@ -10,12 +10,12 @@ import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.Output;
-import dev.weir.node.cli.Shell;
-import dev.weir.node.cli.Verb;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
-import dev.weir.node.logging.Logs;
+import dev.weir.node.logging.LogSetup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
       "  weir drill run database-loss --set hold=30s --set objectives.rto=1s",
       "  weir drill run staging.yaml --report nightly -o json",
     })
-final class RunVerb implements Verb {
+final class RunVerb implements CliCommand {
 
   private static final String POM = "/META-INF/maven/dev.weir/weir-node/pom.properties";
 
@@ -71,8 +71,8 @@ final class RunVerb implements Verb {
   private boolean force;
 
   @Override
-  public int run(Shell shell) throws IOException, InterruptedException {
-    Logs.configure(LogFormat.TEXT, LogLevel.ERROR);
+  public int run(CommandContext shell) throws IOException, InterruptedException {
+    LogSetup.configure(LogFormat.TEXT, LogLevel.ERROR);
     DrillSpec spec = options.spec();
     Path state = RunningDrill.directory(shell.home());
     Path directory = report != null ? report : state.resolve(spec.name());
@@ -91,7 +91,7 @@ final class RunVerb implements Verb {
     new RunningDrill(ProcessHandle.current().pid(), spec.name(), phase).keep(state);
   }
 
-  private DrillReport report(Shell shell, DrillSpec spec, Path state, Brake brake)
+  private DrillReport report(CommandContext shell, DrillSpec spec, Path state, Brake brake)
       throws IOException, InterruptedException {
     Output output = shell.output();
     Instant started = shell.clock().instant();

@@ -2,7 +2,7 @@ package dev.weir.chaos.drill;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.AdminJson;
 import dev.weir.node.embedded.WorkDirectories;
 import dev.weir.node.text.FileErrors;
 import java.io.Closeable;
@@ -51,7 +51,7 @@ record RunningDrill(long pid, String drill, String phase) {
         return Optional.empty();
       }
       byte[] json = Files.readAllBytes(directory.resolve(STATE));
-      return Optional.of(Documents.read(json, RunningDrill.class));
+      return Optional.of(AdminJson.read(json, RunningDrill.class));
     } catch (IOException | JacksonException e) {
       return Optional.empty();
     }

@@ -1,7 +1,7 @@
 package dev.weir.chaos.nemesis;
 
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -52,7 +52,7 @@ public final class DatabaseProxy implements AutoCloseable {
    * @param seed decides which statements fail
    */
   public static DatabaseProxy before(RegionPlan region, long seed) {
-    return start(new InetSocketAddress(region.databaseAddress(), Member.CQL_PORT), seed);
+    return start(new InetSocketAddress(region.databaseAddress(), CassandraMember.CQL_PORT), seed);
   }
 
   /** Returns the settings that point nodes at this proxy. */

@@ -7,7 +7,7 @@ import dev.weir.chaos.network.Mishap;
 import dev.weir.chaos.network.Network;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.topology.Region;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -108,7 +108,7 @@ public final class RegionHosts implements AutoCloseable {
 
   /** Whether one region's database host fails to connect to the other's. */
   public boolean isCut(RegionPlan from, RegionPlan to) {
-    return isCut(database(from.number()), database(to.number()), Member.CQL_PORT);
+    return isCut(database(from.number()), database(to.number()), CassandraMember.CQL_PORT);
   }
 
   /** Restores all links. */

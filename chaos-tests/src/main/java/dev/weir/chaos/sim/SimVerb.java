@@ -3,14 +3,14 @@ package dev.weir.chaos.sim;
 import com.sun.management.OperatingSystemMXBean;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.LiveLine;
 import dev.weir.node.cli.Output;
-import dev.weir.node.cli.Shell;
-import dev.weir.node.cli.Verb;
+import dev.weir.node.cli.ProgressLine;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
-import dev.weir.node.logging.Logs;
+import dev.weir.node.logging.LogSetup;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
       "  weir sim --seeds 1 --seed 17 --shrink    what is left if all goes that need not be",
       "  weir sim --seeds 20 --twice              whether a seed's second run is the same",
     })
-public final class SimVerb implements Verb {
+public final class SimVerb implements CliCommand {
 
   /** The value of {@code --faults} that disables all faults. */
   static final String NO_FAULTS = "none";
@@ -106,8 +106,8 @@ public final class SimVerb implements Verb {
   private boolean twice;
 
   @Override
-  public int run(Shell shell) {
-    Logs.configure(LogFormat.TEXT, LogLevel.ERROR);
+  public int run(CommandContext shell) {
+    LogSetup.configure(LogFormat.TEXT, LogLevel.ERROR);
     Sweep.Scope scope = scope();
     Replay replay =
         new Replay(
@@ -169,9 +169,9 @@ public final class SimVerb implements Verb {
     return String.join(", ", Fault.simulated().stream().map(Fault::number).toList());
   }
 
-  private void sweep(Shell shell, Sweep.Scope scope, Replay replay, SweepReport report) {
+  private void sweep(CommandContext shell, Sweep.Scope scope, Replay replay, SweepReport report) {
     Output output = shell.output();
-    LiveLine line = new LiveLine(output);
+    ProgressLine line = new ProgressLine(output);
     long began = shell.ticker().nanos();
     long[] shown = {began};
     Sweep sweep =

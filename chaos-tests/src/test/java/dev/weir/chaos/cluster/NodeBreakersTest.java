@@ -3,7 +3,7 @@ package dev.weir.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.cluster.NodeBreakers.Move;
-import dev.weir.node.admin.Documents;
+import dev.weir.node.admin.AdminJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -42,6 +42,6 @@ class NodeBreakersTest {
   }
 
   private static Object read(String json) {
-    return Documents.read(json.getBytes(StandardCharsets.UTF_8), Map.class);
+    return AdminJson.read(json.getBytes(StandardCharsets.UTF_8), Map.class);
   }
 }

@@ -10,12 +10,12 @@ import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.importer.Checkpoints;
+import dev.weir.node.importer.CheckpointFile;
 import dev.weir.node.importer.ImportListener;
 import dev.weir.node.importer.ImportOptions;
 import dev.weir.node.importer.ImportSummary;
 import dev.weir.node.importer.Importer;
-import dev.weir.node.importer.Patience;
+import dev.weir.node.importer.RetryPolicy;
 import dev.weir.node.importer.format.ImportSource;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
@@ -45,8 +45,8 @@ class PowerCutIT {
   private static final int CUT_AFTER = 4_000;
 
   /** Few retries, because the test itself kills the node. */
-  private static final Patience SHORT =
-      new Patience(2, Duration.ofMillis(50), Duration.ofMillis(100));
+  private static final RetryPolicy SHORT =
+      new RetryPolicy(2, Duration.ofMillis(50), Duration.ofMillis(100));
 
   private final int port = 20_000 + (int) (ProcessHandle.current().pid() % 10_000);
   private final NodePlan plan = NodePlan.local("power-cut", port);
@@ -109,7 +109,7 @@ class PowerCutIT {
     ImportListener cut =
         new ImportListener() {
           @Override
-          public void settled(long line) {
+          public void completed(long line) {
             if (settled.getAndSet(line) < CUT_AFTER && line >= CUT_AFTER) {
               node.kill();
             }
@@ -132,8 +132,8 @@ class PowerCutIT {
         new SplittableRandom(1));
   }
 
-  private static Checkpoints none() {
-    return Checkpoints.none();
+  private static CheckpointFile none() {
+    return CheckpointFile.none();
   }
 
   private static ImportSource source(List<String> lines) {

@@ -16,9 +16,9 @@ import dev.weir.messages.Messages;
 import dev.weir.messages.Page;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreConnection;
@@ -73,8 +73,9 @@ class BucketsUnderFaultsIT {
 
   @Test
   void walks_showWhatWasAcknowledged(@TempDir Path directory) {
-    Member member =
-        new Member("eu-db", "127.12.0." + (1 + ProcessHandle.current().pid() % 250), "eu", "r1");
+    CassandraMember member =
+        new CassandraMember(
+            "eu-db", "127.12.0." + (1 + ProcessHandle.current().pid() % 250), "eu", "r1");
     try (EmbeddedCassandra database =
             EmbeddedCassandra.start(new DatabaseSpec("buckets", List.of(member), directory));
         DatabaseProxy faults = DatabaseProxy.start(database.contactPoints().getFirst(), SEED);

@@ -19,9 +19,9 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.StoreConnection;
@@ -68,7 +68,7 @@ class ScyllaStandInIT {
   static void startDatabase() {
     Random random = new Random();
     String address = "127.%d.%d.1".formatted(random.nextInt(1, 255), random.nextInt(1, 255));
-    Member member = new Member("eu-db", address, "eu", "r1");
+    CassandraMember member = new CassandraMember("eu-db", address, "eu", "r1");
     database = EmbeddedCassandra.start(new DatabaseSpec("scylla", List.of(member), directory));
   }
 

@@ -1,7 +1,7 @@
 package dev.weir.chaos.nemesis;
 
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.node.embedded.Member;
+import dev.weir.node.embedded.CassandraMember;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -37,7 +37,8 @@ final class SlowAppends implements AutoCloseable {
     this.random = new SplittableRandom(seed);
     this.proxy =
         CqlProxy.start(
-            new InetSocketAddress(region.databaseAddress(), Member.CQL_PORT), Conversation::new);
+            new InetSocketAddress(region.databaseAddress(), CassandraMember.CQL_PORT),
+            Conversation::new);
   }
 
   /** Starts a proxy in front of a region's database. */

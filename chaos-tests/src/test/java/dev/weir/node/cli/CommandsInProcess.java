@@ -19,7 +19,7 @@ public final class CommandsInProcess {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final Map<String, String> environment;
-  private final Interrupts interrupts = new Interrupts();
+  private final ShutdownSignals signals = new ShutdownSignals();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -29,35 +29,36 @@ public final class CommandsInProcess {
 
   /** All commands, with their options. */
   public static CommandLine tree() {
-    return CommandTree.of(new Root(), Weir.allVerbs(), Clock.systemUTC(), new Style(false));
+    return CommandTree.of(
+        new RootCommand(), Weir.allCommands(), Clock.systemUTC(), new AnsiStyle(false));
   }
 
   /** Runs one command; returns its exit status. */
   public int run(String... arguments) {
-    Streams streams =
-        new Streams(
+    StandardStreams streams =
+        new StandardStreams(
             InputStream.nullInputStream(),
-            new ResultStream(out, () -> true),
+            new StandardOutput(out, () -> true),
             new PrintStream(err, true, StandardCharsets.UTF_8),
             Set.of());
-    Surroundings surroundings =
-        new Surroundings(
+    ProcessEnvironment process =
+        new ProcessEnvironment(
             streams,
             environment,
             Clock.systemUTC(),
             System::nanoTime,
-            ClientConnection::connect,
-            interrupts);
+            SessionCliClient::connect,
+            signals);
     try {
-      return new Weir(surroundings, Weir.allVerbs()).run(arguments);
+      return new Weir(process, Weir.allCommands()).run(arguments);
     } finally {
-      interrupts.ended();
+      signals.ended();
     }
   }
 
   /** Stops the command as Ctrl-C does, and waits for it. */
   public void interrupt() {
-    interrupts.stop(PATIENCE);
+    signals.stop(PATIENCE);
   }
 
   /** Standard output so far. */

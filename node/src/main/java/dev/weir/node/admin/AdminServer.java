@@ -5,7 +5,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpCall;
-import dev.weir.node.admin.http.HttpPort;
+import dev.weir.node.admin.http.HttpListener;
 import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.text.ControlCharacters;
 import dev.weir.topology.NodeAddress;
@@ -51,22 +51,22 @@ public final class AdminServer implements AutoCloseable {
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
 
   private final PrometheusMeterRegistry registry;
-  private final HttpPort http;
+  private final HttpListener http;
 
   /** The current start-up step. */
   private volatile String step = "starting";
 
   /** Empty while the node starts. */
-  private volatile Optional<Desk> desk = Optional.empty();
+  private volatile Optional<StartedNode> startedNode = Optional.empty();
 
   /** What the routes need from a started node. */
-  private record Desk(Operations operations, Gate gate) {}
+  private record StartedNode(AdminOperations operations, AdminAuthFilter gate) {}
 
   private AdminServer(
       NodeAddress listen, Optional<Tls> tls, PrometheusMeterRegistry registry, InstantSource wall)
       throws IOException {
     this.registry = registry;
-    this.http = HttpPort.open(listen, tls, HttpPort.Limits.DEFAULT, wall, this::answer);
+    this.http = HttpListener.open(listen, tls, HttpListener.Limits.DEFAULT, wall, this::answer);
   }
 
   /**
@@ -96,10 +96,10 @@ public final class AdminServer implements AutoCloseable {
    * Enables all routes.
    *
    * @param operations called on this server's threads
-   * @param guard protects all routes except {@code /livez} and {@code /readyz}
+   * @param authenticator protects all routes except {@code /livez} and {@code /readyz}
    */
-  public void serve(Operations operations, ClientAuthenticator guard) {
-    desk = Optional.of(new Desk(operations, new Gate(guard)));
+  public void serve(AdminOperations operations, ClientAuthenticator authenticator) {
+    startedNode = Optional.of(new StartedNode(operations, new AdminAuthFilter(authenticator)));
   }
 
   /** Returns the bound port. */
@@ -126,7 +126,7 @@ public final class AdminServer implements AutoCloseable {
       case OK -> "done";
       case FAILED -> "outcome unknown";
       case CONFLICT -> {
-        String code = Documents.read(answer.body(), RefusalView.class).code();
+        String code = AdminJson.read(answer.body(), ErrorView.class).code();
         yield (code.equals(ErrorCode.EVACUATION_REFUSED.name())
                 ? "not done, "
                 : "outcome unknown, ")
@@ -137,12 +137,12 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static boolean changesNode(String path) {
-    return path.equals("/drain") || RegionRequests.matches(path);
+    return path.equals("/drain") || RegionCommandParser.matches(path);
   }
 
   private HttpAnswer answerOrRefusal(HttpCall call) {
     try {
-      return desk.map(open -> answer(call, open)).orElseGet(() -> answerEarly(call));
+      return startedNode.map(open -> answer(call, open)).orElseGet(() -> answerEarly(call));
     } catch (WeirException e) {
       return refusal(e);
     } catch (RuntimeException e) {
@@ -154,20 +154,20 @@ public final class AdminServer implements AutoCloseable {
   private HttpAnswer answerEarly(HttpCall call) {
     return switch (call.uri().getPath()) {
       case "/livez" -> alive(call);
-      case "/readyz" -> readiness(call, List.of(new Check("start", false, step)));
+      case "/readyz" -> readiness(call, List.of(new ReadinessCheck("start", false, step)));
       default -> HttpAnswer.text(NOT_READY, "the node is starting: see /readyz\n");
     };
   }
 
-  private HttpAnswer answer(HttpCall call, Desk open) {
-    Operations operations = open.operations();
+  private HttpAnswer answer(HttpCall call, StartedNode open) {
+    AdminOperations operations = open.operations();
     String path = call.uri().getPath();
     String method = changesNode(path) ? "POST" : "GET";
     if (!hasMethod(call, method)) {
       return otherMethod(method);
     }
     if (!path.equals("/livez") && !path.equals("/readyz")) {
-      open.gate().pass(call, method.equals("POST"));
+      open.gate().authorize(call, method.equals("POST"));
     }
     return switch (path) {
       case "/livez" -> alive(call);
@@ -179,8 +179,8 @@ public final class AdminServer implements AutoCloseable {
       case "/regions" -> json(operations.regions());
       case "/drain" -> drain(call, operations);
       default ->
-          RegionRequests.matches(path)
-              ? order(call, operations)
+          RegionCommandParser.matches(path)
+              ? override(call, operations)
               : HttpAnswer.text(NOT_FOUND, PATHS);
     };
   }
@@ -199,15 +199,15 @@ public final class AdminServer implements AutoCloseable {
     return hasMethod(call, "GET") ? HttpAnswer.text(OK, "alive\n") : otherMethod("GET");
   }
 
-  private static HttpAnswer readiness(HttpCall call, List<Check> results) {
-    boolean ready = results.stream().allMatch(Check::ok);
+  private static HttpAnswer readiness(HttpCall call, List<ReadinessCheck> results) {
+    boolean ready = results.stream().allMatch(ReadinessCheck::ok);
     String verdict = ready ? "ready\n" : "not ready\n";
     boolean verbose = "verbose".equals(call.uri().getQuery());
     return HttpAnswer.text(
         ready ? OK : NOT_READY, verbose || !ready ? lines(results) + verdict : verdict);
   }
 
-  private static String lines(List<Check> results) {
+  private static String lines(List<ReadinessCheck> results) {
     return results.stream()
         .map(check ->
             "[%s] %s: %s%n"
@@ -216,7 +216,7 @@ public final class AdminServer implements AutoCloseable {
         .collect(Collectors.joining());
   }
 
-  private static HttpAnswer top(HttpCall call, Operations operations) {
+  private static HttpAnswer top(HttpCall call, AdminOperations operations) {
     return limit(call.uri().getQuery())
         .map(limit -> json(operations.top(limit)))
         .orElseGet(() ->
@@ -234,30 +234,29 @@ public final class AdminServer implements AutoCloseable {
     return limit < 1 || limit > MAX_TOP ? Optional.empty() : Optional.of(limit);
   }
 
-  private static HttpAnswer order(HttpCall call, Operations operations) {
+  private static HttpAnswer override(HttpCall call, AdminOperations operations) {
     if (isFromWebPage(call)) {
       return notFromWebPages();
     }
-    RegionRequests.Asked asked = RegionRequests.read(call.uri());
+    RegionCommandParser.ParsedCommand parsed = RegionCommandParser.read(call.uri());
     String by =
         "%s at %s"
             .formatted(
-                asked.by().isEmpty() ? "somebody" : asked.by(),
+                parsed.by().isEmpty() ? "somebody" : parsed.by(),
                 call.caller().getAddress().getHostAddress());
     audit.info(
         "{} of region {} asked by {}, port {}",
-        asked.command(),
-        asked.region(),
+        parsed.command(),
+        parsed.region(),
         by,
         call.caller().getPort());
-    return json(operations.order(asked.region(), asked.command(), by));
+    return json(operations.override(parsed.region(), parsed.command(), by));
   }
 
   /** Maps an error to its HTTP status and JSON body. */
   private static HttpAnswer refusal(WeirException refusal) {
     ErrorCode code = refusal.code();
-    byte[] body =
-        Documents.write(new RefusalView(code.name(), code.number(), refusal.getMessage()));
+    byte[] body = AdminJson.write(new ErrorView(code.name(), code.number(), refusal.getMessage()));
     int status =
         switch (code) {
           case UNAUTHENTICATED -> UNAUTHORIZED;
@@ -278,7 +277,7 @@ public final class AdminServer implements AutoCloseable {
     return HttpAnswer.text(FORBIDDEN, "not from web pages\n");
   }
 
-  private static HttpAnswer drain(HttpCall call, Operations operations) {
+  private static HttpAnswer drain(HttpCall call, AdminOperations operations) {
     if (isFromWebPage(call)) {
       return notFromWebPages();
     }
@@ -292,7 +291,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static HttpAnswer json(Object document) {
-    return new HttpAnswer(OK, JSON, Documents.write(document), Map.of());
+    return new HttpAnswer(OK, JSON, AdminJson.write(document), Map.of());
   }
 
   private static byte[] bytes(String text) {

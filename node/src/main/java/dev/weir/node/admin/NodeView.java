@@ -18,7 +18,7 @@ public record NodeView(
     String node,
     String region,
     boolean ready,
-    List<Check> checks,
+    List<ReadinessCheck> checks,
     boolean degraded,
     Optional<EpochView> epoch,
     int ranges,

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Computes the rate, errors and latency of the last seconds. It subtracts two readings of the
- * {@link RequestTimes} timers, so it adds no cost to requests. Thread-safe.
+ * {@link RequestMetrics} timers, so it adds no cost to requests. Thread-safe.
  */
 public final class RecentRequests {
 
@@ -66,7 +66,7 @@ public final class RecentRequests {
     for (Map.Entry<String, Long> outcome : now.outcomes().entrySet()) {
       long count = outcome.getValue() - then.outcomes().getOrDefault(outcome.getKey(), 0L);
       requests += count;
-      if (count > 0 && !outcome.getKey().equals(RequestTimes.OK)) {
+      if (count > 0 && !outcome.getKey().equals(RequestMetrics.OK)) {
         errors.add(new TrafficView.Errors(outcome.getKey().toUpperCase(Locale.ROOT), count));
       }
     }
@@ -91,10 +91,10 @@ public final class RecentRequests {
     Map<String, Long> outcomes = new TreeMap<>();
     Map<Double, Double> within = new TreeMap<>();
     double maxNanos = 0;
-    for (Timer timer : registry.find(RequestTimes.METRIC).timers()) {
+    for (Timer timer : registry.find(RequestMetrics.METRIC).timers()) {
       HistogramSnapshot snapshot = timer.takeSnapshot();
       outcomes.merge(
-          Objects.requireNonNull(timer.getId().getTag(RequestTimes.OUTCOME)),
+          Objects.requireNonNull(timer.getId().getTag(RequestMetrics.OUTCOME)),
           snapshot.count(),
           Long::sum);
       for (CountAtBucket bucket : snapshot.histogramCounts()) {

@@ -3,8 +3,8 @@
  * overrides.
  *
  * <p>Start at {@link dev.weir.node.admin.AdminServer}. The node implements {@link
- * dev.weir.node.admin.Operations}. Each request runs on its own virtual thread. Only {@link
- * dev.weir.node.admin.RequestTimes} is on the path of client requests.
+ * dev.weir.node.admin.AdminOperations}. Each request runs on its own virtual thread. Only {@link
+ * dev.weir.node.admin.RequestMetrics} is on the path of client requests.
  */
 @NullMarked
 package dev.weir.node.admin;

@@ -4,8 +4,8 @@ import dev.weir.client.ClientConfig;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
-import dev.weir.node.admin.Documents;
-import dev.weir.node.admin.RefusalView;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.ErrorView;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -93,7 +93,7 @@ final class AdminClient implements AutoCloseable {
       throw refused(node, path, answer);
     }
     try {
-      return Documents.read(answer.body(), type);
+      return AdminJson.read(answer.body(), type);
     } catch (JacksonException e) {
       throw new WeirException(
           ErrorCode.MALFORMED_FRAME,
@@ -175,7 +175,7 @@ final class AdminClient implements AutoCloseable {
   /** A refusal of the node itself, in its own words. */
   private static WeirException refused(NodeAddress node, byte[] body) {
     try {
-      RefusalView refusal = Documents.read(body, RefusalView.class);
+      ErrorView refusal = AdminJson.read(body, ErrorView.class);
       ErrorCode code = ErrorCode.of(refusal.number()).orElse(ErrorCode.UNAVAILABLE);
       return new WeirException(code, refusal.message());
     } catch (JacksonException e) {

@@ -27,17 +27,18 @@ final class CommandTree {
 
   private CommandTree() {}
 
-  static CommandLine of(Root root, Collection<Verb> verbs, InstantSource clock, Style style) {
+  static CommandLine of(
+      RootCommand root, Collection<CliCommand> cliCommands, InstantSource clock, AnsiStyle style) {
     CommandLine tree = new CommandLine(root);
-    verbs.forEach(tree::addSubcommand);
+    cliCommands.forEach(tree::addSubcommand);
     tree.setExpandAtFiles(false); // weir append 42 @/etc/passwd must not send that file.
     tree.setCaseInsensitiveEnumValuesAllowed(true);
     tree.setUsageHelpWidth(WIDTH);
     tree.setColorScheme(Help.defaultColorScheme(style.isColoured() ? Help.Ansi.ON : Help.Ansi.OFF));
     register(tree, clock);
-    explain(tree);
+    formatHelp(tree);
     tree.getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> overview(help, verbs));
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> overview(help, cliCommands));
     return tree;
   }
 
@@ -57,7 +58,7 @@ final class CommandTree {
         type,
         text -> {
           try {
-            return reading.apply(Arguments.unmark(text));
+            return reading.apply(NegativeArguments.unmark(text));
           } catch (IllegalArgumentException | DateTimeParseException e) {
             throw new TypeConversionException(String.valueOf(e.getMessage()));
           }
@@ -72,7 +73,7 @@ final class CommandTree {
     }
   }
 
-  private static void explain(CommandLine command) {
+  private static void formatHelp(CommandLine command) {
     UsageMessageSpec usage = command.getCommandSpec().usageMessage();
     usage.sortOptions(false);
     usage.descriptionHeading("%n");
@@ -87,7 +88,7 @@ final class CommandTree {
     if (usage.exitCodeList().isEmpty()) {
       usage.exitCodeList(exitCodes());
     }
-    command.getSubcommands().values().forEach(CommandTree::explain);
+    command.getSubcommands().values().forEach(CommandTree::formatHelp);
   }
 
   private static Map<String, String> exitCodes() {
@@ -100,11 +101,11 @@ final class CommandTree {
   }
 
   /** Lists the top-level commands by section. */
-  private static String overview(Help help, Collection<Verb> verbs) {
-    Map<Verb.Section, List<CommandLine>> sections = new EnumMap<>(Verb.Section.class);
+  private static String overview(Help help, Collection<CliCommand> cliCommands) {
+    Map<CliCommand.Section, List<CommandLine>> sections = new EnumMap<>(CliCommand.Section.class);
     for (CommandLine command : help.commandSpec().subcommands().values()) {
       Object verb = command.getCommand();
-      if (verb instanceof Verb known && verbs.contains(known)) {
+      if (verb instanceof CliCommand known && cliCommands.contains(known)) {
         sections.computeIfAbsent(known.section(), _ -> new ArrayList<>()).add(command);
       }
     }

@@ -10,16 +10,16 @@ final class ExportProgress implements Exporter.Listener, AutoCloseable {
 
   private static final int WIDTH = 30;
 
-  private final LiveLine line;
+  private final ProgressLine line;
   private final Ticker ticker;
   private final Duration interval;
   private long dueNanos;
   private boolean isShown;
 
   ExportProgress(Output output, Ticker ticker) {
-    this.line = new LiveLine(output);
+    this.line = new ProgressLine(output);
     this.ticker = ticker;
-    this.interval = Duration.ofMillis(output.isWatched() ? 200 : 2_000);
+    this.interval = Duration.ofMillis(output.errIsTerminal() ? 200 : 2_000);
     this.dueNanos = ticker.nanos();
   }
 

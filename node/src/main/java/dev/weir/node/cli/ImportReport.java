@@ -3,8 +3,8 @@ package dev.weir.node.cli;
 import dev.weir.node.importer.DryRun;
 import dev.weir.node.importer.ImportListener;
 import dev.weir.node.importer.ImportSummary;
-import dev.weir.node.importer.Location;
-import dev.weir.node.importer.Remarks;
+import dev.weir.node.importer.ImportWarnings;
+import dev.weir.node.importer.SourceLocation;
 import dev.weir.node.importer.format.Format;
 import dev.weir.node.importer.format.ImportSource;
 import java.util.ArrayList;
@@ -24,12 +24,12 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private static final int SHOWN_REJECTIONS = 20;
   private static final int BAR_WIDTH = 90;
   private static final int BAR_MILLIS = 200;
-  private static final int LEAST_FOR_A_BAR = 2_000;
+  private static final int MIN_MESSAGES_FOR_BAR = 2_000;
   private static final long MEGABYTE = 1_000_000;
   private static final String CLEAR_LINE = "\r\u001b[K";
 
   /** An element of {@code assumed} and {@code left_out}. */
-  record Kind(String what, long count) {}
+  record RemarkCount(String what, long count) {}
 
   private final Output output;
   private final ImportSource source;
@@ -45,7 +45,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
 
   @Override
   public void reading() {
-    if (bar == null && output.isWatched() && !isSorted && source.consumed() >= MEGABYTE) {
+    if (bar == null && output.errIsTerminal() && !isSorted && source.consumed() >= MEGABYTE) {
       bar = bar("reading", source.size().orElse(-1)).setUnit(" MB", MEGABYTE).build();
     }
     if (bar != null && !isSorted) {
@@ -57,7 +57,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
   public void sorted(long messages) {
     close();
     isSorted = true;
-    if (output.isWatched() && messages >= LEAST_FOR_A_BAR) {
+    if (output.errIsTerminal() && messages >= MIN_MESSAGES_FOR_BAR) {
       bar = bar("messages", messages).build();
     }
   }
@@ -73,10 +73,10 @@ final class ImportReport implements ImportListener, AutoCloseable {
   }
 
   @Override
-  public void rejected(Location location, String reason) {
+  public void rejected(SourceLocation location, String reason) {
     rejected++;
     if (rejections.size() < SHOWN_REJECTIONS) {
-      String plain = Plain.text(reason);
+      String plain = TerminalEscaping.text(reason);
       Map<String, Object> json = new LinkedHashMap<>();
       if (!location.file().isEmpty()) {
         json.put("file", location.file());
@@ -84,20 +84,20 @@ final class ImportReport implements ImportListener, AutoCloseable {
       json.put("line", location.line());
       json.put("reason", plain);
       rejections.add(json);
-      note(Plain.text(location.toString()) + ": " + plain);
+      note(TerminalEscaping.text(location.toString()) + ": " + plain);
     } else if (rejected == SHOWN_REJECTIONS + 1) {
       note("more lines were rejected; the summary counts them");
     }
   }
 
   @Override
-  public void settled(long messages) {
+  public void completed(long messages) {
     if (bar != null) {
       bar.stepTo(messages);
     }
   }
 
-  void tell(ImportSummary summary) {
+  void printResult(ImportSummary summary) {
     close();
     remarks(summary.remarks(), output::note);
     if (summary.end().stopped()) {
@@ -118,7 +118,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
     }
   }
 
-  void tell(DryRun.Result result) {
+  void printResult(DryRun.Result result) {
     close();
     if (output.isJson()) {
       output.json(json(result));
@@ -128,8 +128,8 @@ final class ImportReport implements ImportListener, AutoCloseable {
     output.line(
         "messages  %,d (%,d edited; the largest has %,d bytes)"
             .formatted(result.messages(), result.edited(), result.largestBytes()));
-    result.first().ifPresent(time -> output.line("first     " + Shown.time(time)));
-    result.last().ifPresent(time -> output.line("last      " + Shown.time(time)));
+    result.first().ifPresent(time -> output.line("first     " + MessageFormatter.time(time)));
+    result.last().ifPresent(time -> output.line("last      " + MessageFormatter.time(time)));
     output.line("channels  %,d".formatted(result.channels()));
     output.line(
         "authors   %,d%s"
@@ -184,8 +184,8 @@ final class ImportReport implements ImportListener, AutoCloseable {
     json.put("channels", result.channels());
     json.put("authors", result.authors());
     json.put("rejected", result.rejected());
-    result.first().ifPresent(time -> json.put("first", Shown.time(time)));
-    result.last().ifPresent(time -> json.put("last", Shown.time(time)));
+    result.first().ifPresent(time -> json.put("first", MessageFormatter.time(time)));
+    result.last().ifPresent(time -> json.put("last", MessageFormatter.time(time)));
     json.put("largest_bytes", result.largestBytes());
     json.put("top_channels", result.topChannels().stream().map(ImportReport::json).toList());
     json.put("top_authors", result.topAuthors().stream().map(ImportReport::json).toList());
@@ -200,17 +200,17 @@ final class ImportReport implements ImportListener, AutoCloseable {
     return json;
   }
 
-  private Map<String, Object> withFindings(Map<String, Object> json, Remarks remarks) {
+  private Map<String, Object> withFindings(Map<String, Object> json, ImportWarnings warnings) {
     json.put("formats", formats());
-    json.put("assumed", kinds(remarks.assumed()));
-    json.put("left_out", kinds(remarks.lost()));
+    json.put("assumed", kinds(warnings.assumed()));
+    json.put("left_out", kinds(warnings.lost()));
     json.put("rejections", rejections);
     return json;
   }
 
-  private static List<Kind> kinds(Map<String, Long> counts) {
+  private static List<RemarkCount> kinds(Map<String, Long> counts) {
     return counts.entrySet().stream()
-        .map(each -> new Kind(each.getKey(), each.getValue()))
+        .map(each -> new RemarkCount(each.getKey(), each.getValue()))
         .toList();
   }
 
@@ -218,22 +218,24 @@ final class ImportReport implements ImportListener, AutoCloseable {
     return source.formats().stream().map(Format::toString).toList();
   }
 
-  private static void remarks(Remarks remarks, Consumer<String> lines) {
-    remarks
+  private static void remarks(ImportWarnings warnings, Consumer<String> lines) {
+    warnings
         .assumed()
-        .forEach(
-            (kind, count) -> lines.accept("assumed   %s (%,d)".formatted(Plain.text(kind), count)));
-    remarks
+        .forEach((kind, count) ->
+            lines.accept("assumed   %s (%,d)".formatted(TerminalEscaping.text(kind), count)));
+    warnings
         .lost()
-        .forEach(
-            (kind, count) -> lines.accept("left out  %s (%,d)".formatted(Plain.text(kind), count)));
+        .forEach((kind, count) ->
+            lines.accept("left out  %s (%,d)".formatted(TerminalEscaping.text(kind), count)));
   }
 
   private void list(String title, List<DryRun.Count> counts) {
     TextTable table = TextTable.of(title, "NAME", "MESSAGES");
     counts.forEach(each ->
         table.row(
-            Long.toString(each.id()), Plain.text(each.name()), "%,d".formatted(each.messages())));
+            Long.toString(each.id()),
+            TerminalEscaping.text(each.name()),
+            "%,d".formatted(each.messages())));
     output.line("");
     table.print(output);
   }

@@ -4,7 +4,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.text.ControlCharacters;
 import dev.weir.node.text.FileErrors;
-import dev.weir.node.text.Multiline;
+import dev.weir.node.text.MultilineError;
 import java.io.PrintStream;
 import java.nio.file.FileSystemException;
 import java.util.LinkedHashMap;
@@ -38,11 +38,11 @@ public final class Output {
 
   private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
-  private final Streams streams;
+  private final StandardStreams streams;
   private final Format format;
-  private final Style style;
+  private final AnsiStyle style;
 
-  Output(Streams streams, Format format, Style style) {
+  Output(StandardStreams streams, Format format, AnsiStyle style) {
     this.streams = streams;
     this.format = format;
     this.style = style;
@@ -52,7 +52,7 @@ public final class Output {
     return format == Format.JSON;
   }
 
-  public Style style() {
+  public AnsiStyle style() {
     return style;
   }
 
@@ -100,13 +100,13 @@ public final class Output {
     return streams.err();
   }
 
-  public boolean isWatched() {
+  public boolean errIsTerminal() {
     return streams.isTerminal(2);
   }
 
   /** Flushes standard output. Throws if it is closed or cannot be written. */
   public void flush() {
-    streams.out().pass();
+    streams.out().flushOrThrow();
   }
 
   /** Reports a failure on standard error and, with {@code -o json}, as the last line of output. */
@@ -115,7 +115,7 @@ public final class Output {
   }
 
   private void failure(String code, int number, List<String> lines, String advice) {
-    String plain = lines.stream().map(Plain::text).collect(Collectors.joining("\n"));
+    String plain = lines.stream().map(TerminalEscaping::text).collect(Collectors.joining("\n"));
     streams.err().println("weir: " + code + ": " + plain);
     note("  what to do: " + advice);
     if (isJson()) {
@@ -137,7 +137,8 @@ public final class Output {
         && !message.contains(FileErrors.reason(cause))) {
       message += ": " + FileErrors.reason(cause);
     }
-    List<String> lines = failure instanceof Multiline ? message.lines().toList() : List.of(message);
+    List<String> lines =
+        failure instanceof MultilineError ? message.lines().toList() : List.of(message);
     String advice =
         code == ErrorCode.INVALID_ARGUMENT ? "See " + command + " --help." : code.advice();
     failure(code.name(), code.number(), lines, advice);

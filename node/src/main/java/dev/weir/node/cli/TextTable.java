@@ -19,7 +19,7 @@ public final class TextTable {
   public TextTable row(Object... cells) {
     List<String> row = new ArrayList<>();
     for (Object cell : cells) {
-      row.add(Plain.text(String.valueOf(cell)));
+      row.add(TerminalEscaping.text(String.valueOf(cell)));
     }
     rows.add(row);
     return this;

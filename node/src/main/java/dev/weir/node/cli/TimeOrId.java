@@ -72,19 +72,21 @@ record TimeOrId(MessageId id, boolean isTime) {
   }
 
   /** Describes how the argument was parsed. */
-  String meaning() {
-    return isTime ? Shown.time(id.time()) : "id %s (%s)".formatted(id, Shown.time(id.time()));
+  String describe() {
+    return isTime
+        ? MessageFormatter.time(id.time())
+        : "id %s (%s)".formatted(id, MessageFormatter.time(id.time()));
   }
 
   /**
    * Returns a warning if the id looks like a time. It stays an id, because ids of January 2015 are
    * that small.
    */
-  Optional<String> doubt() {
+  Optional<String> ambiguityWarning() {
     if (isTime) {
       return Optional.empty();
     }
-    String read = "weir: read as message %s; ".formatted(meaning());
+    String read = "weir: read as message %s; ".formatted(describe());
     Matcher unix = UNIX_TIME.matcher(id.toString());
     if (unix.matches()) {
       return Optional.of(

@@ -2,7 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.logging.Logs;
+import dev.weir.node.logging.LogSetup;
 import dev.weir.node.text.ControlCharacters;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,14 +19,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The main class: parses the command line, runs the command, and reports failures. */
 public final class Weir {
 
-  private static final Duration INTERRUPT_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
-  private final Surroundings surroundings;
-  private final Collection<Verb> verbs;
+  private final ProcessEnvironment process;
+  private final Collection<CliCommand> cliCommands;
 
-  Weir(Surroundings surroundings, Collection<Verb> verbs) {
-    this.surroundings = surroundings;
-    this.verbs = List.copyOf(verbs);
+  Weir(ProcessEnvironment process, Collection<CliCommand> cliCommands) {
+    this.process = process;
+    this.cliCommands = List.copyOf(cliCommands);
   }
 
   /** Runs the command and ends the process with its status. */
@@ -41,59 +41,59 @@ public final class Weir {
         LoggerFactory.getLogger(Weir.class).error("thread {} failed", thread.getName(), e);
       }
     });
-    Surroundings surroundings = Surroundings.ofProcess();
-    Interrupts interrupts = surroundings.interrupts();
+    ProcessEnvironment process = ProcessEnvironment.ofProcess();
+    ShutdownSignals signals = process.interrupts();
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> interrupts.stop(INTERRUPT_PATIENCE), "interrupts"));
-    int status = new Weir(surroundings, allVerbs()).run(arguments);
-    Logs.close();
-    if (interrupts.overridesSignalStatus()) {
+        .addShutdownHook(new Thread(() -> signals.stop(GRACE_PERIOD), "interrupts"));
+    int status = new Weir(process, allCommands()).run(arguments);
+    LogSetup.close();
+    if (signals.overridesSignalStatus()) {
       Runtime.getRuntime().halt(status); // After a signal, exit() ends with the signal's status.
     }
-    interrupts.ended();
+    signals.ended();
     System.exit(status);
   }
 
   /** Returns this module's commands, and those that other modules provide as services. */
-  static List<Verb> allVerbs() {
-    List<Verb> all =
+  static List<CliCommand> allCommands() {
+    List<CliCommand> all =
         new ArrayList<>(
             List.of(
-                new HistoryVerb(),
-                new GetVerb(),
-                new AppendVerb(),
-                new EditVerb(),
-                new DeleteVerb(),
-                new ChannelsVerb(),
-                new ImportVerb(),
-                new ExportVerb(),
-                new NodeVerb(),
-                new StatusVerb(),
-                new TopVerb(),
-                new RangesVerb(),
-                new DrainVerb(),
-                new RegionVerb(),
-                new ConfigVerb(),
-                new TokenVerb(),
-                new ErrorsVerb(),
-                new CompletionVerb(),
-                new VersionVerb(),
-                new HelpVerb()));
-    ServiceLoader.load(Verb.class).forEach(all::add);
+                new HistoryCommand(),
+                new GetCommand(),
+                new AppendCommand(),
+                new EditCommand(),
+                new DeleteCommand(),
+                new ChannelsCommand(),
+                new ImportCommand(),
+                new ExportCommand(),
+                new NodeCommand(),
+                new StatusCommand(),
+                new TopCommand(),
+                new RangesCommand(),
+                new DrainCommand(),
+                new RegionCommands(),
+                new ConfigCommand(),
+                new TokenCommand(),
+                new ErrorsCommand(),
+                new CompletionCommand(),
+                new VersionCommand(),
+                new HelpCommand()));
+    ServiceLoader.load(CliCommand.class).forEach(all::add);
     return all;
   }
 
   /** Runs one command. */
   int run(String... arguments) {
-    Streams streams = surroundings.streams();
-    Style style = style();
-    Root root = new Root();
-    CommandLine tree = CommandTree.of(root, verbs, surroundings.clock(), style);
+    StandardStreams streams = process.streams();
+    AnsiStyle style = style();
+    RootCommand root = new RootCommand();
+    CommandLine tree = CommandTree.of(root, cliCommands, process.clock(), style);
     Output output = new Output(streams, Output.Format.TABLE, style);
     int status = ExitStatus.OK;
     String command = tree.getCommandName();
     try {
-      ParseResult parsed = deepest(tree.parseArgs(Arguments.mark(arguments)));
+      ParseResult parsed = deepest(tree.parseArgs(NegativeArguments.mark(arguments)));
       output = new Output(streams, root.format(), style);
       command = parsed.commandSpec().qualifiedName(" ");
       status = run(parsed, output);
@@ -101,7 +101,7 @@ public final class Weir {
     } catch (Output.Closed _) {
       // The reader closed the pipe, which is not an error.
     } catch (ParameterException e) {
-      status = misused(e, new Output(streams, wantedFormat(arguments), style));
+      status = usageError(e, new Output(streams, wantedFormat(arguments), style));
     } catch (WeirException e) {
       trace(e, root, output);
       output.failure(e, command);
@@ -127,12 +127,12 @@ public final class Weir {
   private int run(ParseResult parsed, Output output) throws Exception {
     CommandLine command = parsed.commandSpec().commandLine();
     Object subject = command.getCommand();
-    if (parsed.isUsageHelpRequested() || subject instanceof Root) {
+    if (parsed.isUsageHelpRequested() || subject instanceof RootCommand) {
       usage(command, output);
       return ExitStatus.OK;
     }
-    if (subject instanceof Verb verb) {
-      return verb.run(new Shell(surroundings, output));
+    if (subject instanceof CliCommand cliCommand) {
+      return cliCommand.run(new CommandContext(process, output));
     }
     throw new ParameterException(command, "Missing command");
   }
@@ -142,11 +142,11 @@ public final class Weir {
     output.text(command.getUsageMessage(command.getColorScheme()));
   }
 
-  private static int misused(ParameterException misuse, Output output) {
+  private static int usageError(ParameterException misuse, Output output) {
     String message =
         misuse instanceof UnmatchedArgumentException unknown
             ? unknown(unknown)
-            : Arguments.unmark(String.valueOf(misuse.getMessage()));
+            : NegativeArguments.unmark(String.valueOf(misuse.getMessage()));
     ErrorCode code = ErrorCode.INVALID_ARGUMENT;
     String names = misuse.getCommandLine().getCommandSpec().qualifiedName(" ");
     output.failure(code.name(), code.number(), message, "See " + names + " --help.");
@@ -160,7 +160,8 @@ public final class Weir {
             : unknown.getCommandLine().getSubcommands().isEmpty()
                 ? "unexpected argument"
                 : "unknown command";
-    String message = "%s '%s'".formatted(kind, Arguments.unmark(unknown.getUnmatched().getFirst()));
+    String message =
+        "%s '%s'".formatted(kind, NegativeArguments.unmark(unknown.getUnmatched().getFirst()));
     List<String> meant = unknown.getSuggestions();
     return meant.isEmpty() ? message : message + "; did you mean " + meant.getFirst() + "?";
   }
@@ -182,14 +183,14 @@ public final class Weir {
     return isJson ? Output.Format.JSON : Output.Format.TABLE;
   }
 
-  private Style style() {
+  private AnsiStyle style() {
     boolean isRefused =
-        !surroundings.environment().getOrDefault("NO_COLOR", "").isEmpty()
-            || surroundings.environment().getOrDefault("TERM", "").equals("dumb");
-    return new Style(surroundings.streams().isTerminal(1) && !isRefused);
+        !process.environment().getOrDefault("NO_COLOR", "").isEmpty()
+            || process.environment().getOrDefault("TERM", "").equals("dumb");
+    return new AnsiStyle(process.streams().isTerminal(1) && !isRefused);
   }
 
-  private static void trace(Throwable e, Root root, Output output) {
+  private static void trace(Throwable e, RootCommand root, Output output) {
     if (root.isDebugging()) {
       output.err().print(ControlCharacters.stackTrace(e));
     }

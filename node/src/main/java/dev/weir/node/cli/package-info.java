@@ -1,9 +1,9 @@
 /**
  * The {@code weir} command line.
  *
- * <p>Start at {@link dev.weir.node.cli.Weir}. Each command is a {@link dev.weir.node.cli.Verb};
- * other modules add theirs as services. Commands run on the main thread, and reach the process only
- * through their {@link dev.weir.node.cli.Shell}.
+ * <p>Start at {@link dev.weir.node.cli.Weir}. Each command is a {@link
+ * dev.weir.node.cli.CliCommand}; other modules add theirs as services. Commands run on the main
+ * thread, and reach the process only through their {@link dev.weir.node.cli.CommandContext}.
  */
 @NullMarked
 package dev.weir.node.cli;

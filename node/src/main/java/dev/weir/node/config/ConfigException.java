@@ -3,16 +3,16 @@ package dev.weir.node.config;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.text.ControlCharacters;
-import dev.weir.node.text.Multiline;
+import dev.weir.node.text.MultilineError;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Reports all problems of a configuration at once. */
-public final class ConfigException extends WeirException implements Multiline {
+public final class ConfigException extends WeirException implements MultilineError {
 
-  private final transient List<Problem> problems;
+  private final transient List<ConfigProblem> problems;
 
-  public ConfigException(List<Problem> problems) {
+  public ConfigException(List<ConfigProblem> problems) {
     super(
         ErrorCode.CONFIG_INVALID,
         problems.stream()
@@ -25,7 +25,7 @@ public final class ConfigException extends WeirException implements Multiline {
     this.problems = List.copyOf(problems);
   }
 
-  public List<Problem> problems() {
+  public List<ConfigProblem> problems() {
     return problems;
   }
 }

@@ -1,6 +1,6 @@
 package dev.weir.node.config;
 
-import dev.weir.node.text.Spelling;
+import dev.weir.node.text.SpellingSuggestions;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
@@ -56,7 +56,8 @@ public final class Settings {
   private static final String FLAGS = "flags";
 
   /**
-   * Silenced, because SnakeYAML prints a duplicate key unescaped. {@link RepeatedKeys} reports it.
+   * Silenced, because SnakeYAML prints a duplicate key unescaped. {@link DuplicateYamlKeys} reports
+   * it.
    */
   private static final Logger YAML_LOG = Logger.getLogger("org.yaml.snakeyaml");
 
@@ -65,11 +66,12 @@ public final class Settings {
   }
 
   private final SmallRyeConfig config;
-  private final List<Key<?>> keys;
+  private final List<ConfigKey<?>> keys;
   private final Map<String, String> environment;
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<ConfigProblem> problems = new ArrayList<>();
 
-  private Settings(SmallRyeConfig config, List<Key<?>> keys, Map<String, String> environment) {
+  private Settings(
+      SmallRyeConfig config, List<ConfigKey<?>> keys, Map<String, String> environment) {
     this.config = config;
     this.keys = keys;
     this.environment = environment;
@@ -83,7 +85,7 @@ public final class Settings {
    * @param flags values by key name
    */
   public static Settings of(
-      List<Key<?>> keys,
+      List<ConfigKey<?>> keys,
       Optional<ConfigFile> file,
       Map<String, String> environment,
       Map<String, String> flags) {
@@ -103,18 +105,18 @@ public final class Settings {
             .withSources(new PropertiesConfigSource(flags, FLAGS, 400));
     file.ifPresent(yaml -> builder.withSources(parse(yaml)));
     Settings settings = new Settings(builder.build(), keys, variables);
-    file.ifPresent(yaml -> settings.problems.addAll(RepeatedKeys.of(yaml)));
+    file.ifPresent(yaml -> settings.problems.addAll(DuplicateYamlKeys.of(yaml)));
     settings.findUnknown(flags);
     return settings;
   }
 
   private static YamlConfigSource parse(ConfigFile file) {
     try {
-      return new YamlConfigSource(file.name(), YamlWords.quoted(file.text()), 100);
+      return new YamlConfigSource(file.name(), YamlBooleanQuoting.quoted(file.text()), 100);
     } catch (RuntimeException e) {
       String reason = String.valueOf(e.getMessage()).lines().collect(Collectors.joining(" "));
       throw new ConfigException(
-          List.of(new Problem(file.name(), "", file.name(), "is not YAML: " + reason)));
+          List.of(new ConfigProblem(file.name(), "", file.name(), "is not YAML: " + reason)));
     }
   }
 
@@ -122,14 +124,15 @@ public final class Settings {
    * Returns a key's value, or its default if it is unset. An invalid value is recorded for {@link
    * #check} and yields the default.
    */
-  public <T> T get(Key<T> key) {
+  public <T> T get(ConfigKey<T> key) {
     Optional<String> text = raw(key.name());
     if (text.isPresent()) {
       try {
         return key.read().apply(text.get().strip());
       } catch (IllegalArgumentException e) {
         problems.add(
-            new Problem(key.name(), text.get(), sourceOf(key.name()), "use " + key.allowed()));
+            new ConfigProblem(
+                key.name(), text.get(), sourceOf(key.name()), "use " + key.allowed()));
       }
     }
     return key.read().apply(key.fallback());
@@ -138,9 +141,9 @@ public final class Settings {
   /**
    * Records a problem that the key's own parser cannot see, such as a conflict with another key.
    */
-  public void reject(Key<?> key, String allowed) {
+  public void reject(ConfigKey<?> key, String allowed) {
     String value = raw(key.name()).orElse(key.fallback());
-    problems.add(new Problem(key.name(), value, sourceOf(key.name()), allowed));
+    problems.add(new ConfigProblem(key.name(), value, sourceOf(key.name()), allowed));
   }
 
   /**
@@ -184,7 +187,7 @@ public final class Settings {
   }
 
   private void findUnknown(Map<String, String> flags) {
-    Set<String> known = keys.stream().map(Key::name).collect(Collectors.toSet());
+    Set<String> known = keys.stream().map(ConfigKey::name).collect(Collectors.toSet());
     for (ConfigSource source : config.getConfigSources()) {
       if (source instanceof YamlConfigSource) {
         for (String name : source.getPropertyNames()) {
@@ -207,17 +210,19 @@ public final class Settings {
         .keySet()
         .forEach(name -> {
           if (!variables.contains(name)) {
-            problems.add(new Problem(name, HIDDEN, ENVIRONMENT, "no such setting"));
+            problems.add(new ConfigProblem(name, HIDDEN, ENVIRONMENT, "no such setting"));
           }
         });
   }
 
-  private static Set<String> variablesOf(List<Key<?>> keys) {
-    return keys.stream().map(Key::variable).collect(Collectors.toSet());
+  private static Set<String> variablesOf(List<ConfigKey<?>> keys) {
+    return keys.stream().map(ConfigKey::variable).collect(Collectors.toSet());
   }
 
-  private Problem unknown(String name, String source) {
-    String nearest = Spelling.nearest(name, keys.stream().map(Key::name).toList()).orElse("");
-    return new Problem(name, HIDDEN, source, "no such setting; did you mean " + nearest + "?");
+  private ConfigProblem unknown(String name, String source) {
+    String nearest =
+        SpellingSuggestions.nearest(name, keys.stream().map(ConfigKey::name).toList()).orElse("");
+    return new ConfigProblem(
+        name, HIDDEN, source, "no such setting; did you mean " + nearest + "?");
   }
 }

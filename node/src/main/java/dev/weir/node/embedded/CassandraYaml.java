@@ -22,7 +22,7 @@ final class CassandraYaml {
 
   private CassandraYaml() {}
 
-  static String render(DatabaseSpec spec, Member member, Path data) {
+  static String render(DatabaseSpec spec, CassandraMember member, Path data) {
     Map<String, String> entries = new LinkedHashMap<>();
     entries.put("cluster_name", quoted(spec.clusterName()));
     entries.put("num_tokens", "1");
@@ -61,12 +61,13 @@ final class CassandraYaml {
    * Divides the ring evenly among a data center's members, so that ownership is reproducible. Each
    * data center is offset by {@link #DATA_CENTER_STEP}.
    */
-  private static long initialToken(DatabaseSpec spec, Member member) {
-    List<String> dataCenters = spec.members().stream().map(Member::dataCenter).distinct().toList();
-    List<Member> mates =
+  private static long initialToken(DatabaseSpec spec, CassandraMember member) {
+    List<String> dataCenters =
+        spec.members().stream().map(CassandraMember::dataCenter).distinct().toList();
+    List<CassandraMember> sameDataCenter =
         spec.members().stream().filter(m -> m.dataCenter().equals(member.dataCenter())).toList();
-    long evenShare = Long.divideUnsigned(-1L, mates.size());
-    return mates.indexOf(member) * evenShare
+    long evenShare = Long.divideUnsigned(-1L, sameDataCenter.size());
+    return sameDataCenter.indexOf(member) * evenShare
         + dataCenters.indexOf(member.dataCenter()) * DATA_CENTER_STEP;
   }
 

@@ -2,10 +2,10 @@ package dev.weir.node.embedded;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.text.Multiline;
+import dev.weir.node.text.MultilineError;
 
 /** A failure of the embedded database. The message gives the cause and the remedy. */
-public final class DatabaseException extends WeirException implements Multiline {
+public final class DatabaseException extends WeirException implements MultilineError {
 
   /** The kind of failure. */
   public enum Reason {

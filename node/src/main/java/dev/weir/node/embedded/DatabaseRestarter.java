@@ -15,11 +15,11 @@ import org.slf4j.LoggerFactory;
 public final class DatabaseRestarter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseRestarter.class);
-  private static final long LOOK_MILLIS = 1_000;
+  private static final long CHECK_MILLIS = 1_000;
   private static final long STOP_SECONDS = 30;
 
   /** The maximum size of the commit log. */
-  private static final long LEAST_FREE_MEGABYTES = 64;
+  private static final long MIN_FREE_MEGABYTES = 64;
 
   private final EmbeddedCassandra database;
   private final String member;
@@ -28,7 +28,7 @@ public final class DatabaseRestarter implements AutoCloseable {
           Thread.ofPlatform().daemon().name("database-restarter").factory());
 
   /** Keeps the same error from being logged each second. */
-  private String said = "";
+  private String lastLogged = "";
 
   private DatabaseRestarter(EmbeddedCassandra database, String member) {
     this.database = database;
@@ -40,35 +40,35 @@ public final class DatabaseRestarter implements AutoCloseable {
     DatabaseRestarter restarter = new DatabaseRestarter(database, member);
     var _ =
         restarter.thread.scheduleWithFixedDelay(
-            restarter::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            restarter::check, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     return restarter;
   }
 
-  private void look() {
+  private void check() {
     if (database.isRunning(member)) {
       return;
     }
     Path directory = database.spec().directory().resolve(member).toAbsolutePath();
     long freeMegabytes = directory.toFile().getUsableSpace() >> 20;
-    if (freeMegabytes < LEAST_FREE_MEGABYTES) {
-      say(
+    if (freeMegabytes < MIN_FREE_MEGABYTES) {
+      logOnce(
           "the disk of %s is full, so the embedded database has stopped; it starts again when %d MB are free"
-              .formatted(directory, LEAST_FREE_MEGABYTES));
+              .formatted(directory, MIN_FREE_MEGABYTES));
       return;
     }
-    say("the embedded database in %s has ended; it is started again".formatted(directory));
+    logOnce("the embedded database in %s has ended; it is started again".formatted(directory));
     try {
       database.restart(member);
       LOG.warn("the embedded database runs again");
-      said = "";
+      lastLogged = "";
     } catch (DatabaseException e) {
-      say("the embedded database does not start: " + e.getMessage());
+      logOnce("the embedded database does not start: " + e.getMessage());
     }
   }
 
-  private void say(String what) {
-    if (!what.equals(said)) {
-      said = what;
+  private void logOnce(String what) {
+    if (!what.equals(lastLogged)) {
+      lastLogged = what;
       LOG.error(what);
     }
   }

@@ -15,7 +15,7 @@ import java.util.Set;
  * @param tuning sizes and limits
  */
 public record DatabaseSpec(
-    String clusterName, List<Member> members, Path directory, DatabaseTuning tuning) {
+    String clusterName, List<CassandraMember> members, Path directory, DatabaseTuning tuning) {
   /** More members take too long to start on one machine. */
   public static final int MAX_MEMBERS = 16;
 
@@ -34,7 +34,7 @@ public record DatabaseSpec(
   }
 
   /** A database with the default tuning. */
-  public DatabaseSpec(String clusterName, List<Member> members, Path directory) {
+  public DatabaseSpec(String clusterName, List<CassandraMember> members, Path directory) {
     this(clusterName, members, directory, DatabaseTuning.DEFAULT);
   }
 
@@ -42,10 +42,10 @@ public record DatabaseSpec(
     return new DatabaseSpec(clusterName, members, directory, other);
   }
 
-  private static void requireDistinct(List<Member> members) {
+  private static void requireDistinct(List<CassandraMember> members) {
     Set<String> names = new HashSet<>();
     Set<String> sockets = new HashSet<>();
-    for (Member member : members) {
+    for (CassandraMember member : members) {
       if (!names.add(member.name())) {
         throw new IllegalArgumentException("two members are called '" + member.name() + "'");
       }

@@ -29,11 +29,11 @@ final class DirectoryLock {
    * Throws {@link Reason#DIRECTORY_TAKEN} if another process uses the directory. Waits first if
    * that process is an orphan, because orphans exit by themselves.
    */
-  static void requireFree(MemberDirectory directory, Duration patience) {
+  static void requireFree(MemberDirectory directory, Duration timeout) {
     try {
       if (isHeld(directory.lock())) {
         Optional<Holder> holder = Holder.read(directory.lock());
-        holder.filter(Holder::isOrphan).ifPresent(orphan -> orphan.awaitEnd(patience));
+        holder.filter(Holder::isOrphan).ifPresent(orphan -> orphan.awaitEnd(timeout));
         if (isHeld(directory.lock())) {
           throw taken(directory, holder);
         }
@@ -78,15 +78,15 @@ final class DirectoryLock {
       return !adopter.equals(Optional.of(parent));
     }
 
-    void awaitEnd(Duration patience) {
+    void awaitEnd(Duration timeout) {
       try {
         var _ =
             ProcessHandle.of(pid)
                 .map(ProcessHandle::onExit)
                 .orElseThrow()
-                .get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
-        throw Waiting.interrupted("process " + pid + " is gone", e);
+        throw TimedFutures.interrupted("process " + pid + " is gone", e);
       } catch (ExecutionException | TimeoutException | NoSuchElementException e) {
         // The caller checks the lock again.
       }

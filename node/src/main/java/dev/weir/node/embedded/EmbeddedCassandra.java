@@ -25,10 +25,10 @@ public final class EmbeddedCassandra implements AutoCloseable {
   private static final Duration ORPHAN_LIMIT = Duration.ofSeconds(12);
 
   private final DatabaseSpec spec;
-  private final Launcher launcher;
+  private final CassandraLauncher launcher;
   private final Map<String, MemberProcess> processes = new ConcurrentHashMap<>();
 
-  private EmbeddedCassandra(DatabaseSpec spec, Launcher launcher) {
+  private EmbeddedCassandra(DatabaseSpec spec, CassandraLauncher launcher) {
     this.spec = spec;
     this.launcher = launcher;
   }
@@ -37,13 +37,13 @@ public final class EmbeddedCassandra implements AutoCloseable {
    * Builds the launcher jar and the start-up cache, which takes half a minute once per JDK and
    * Cassandra version. Idempotent, and safe across processes. {@link #start} does this too.
    */
-  public static void prepare(Installation installation) {
+  public static void prepare(CassandraInstallation installation) {
     var _ = StartupCache.provide(installation);
   }
 
   /** Starts a database with the jars under Weir's home. */
   public static EmbeddedCassandra start(DatabaseSpec spec) {
-    return start(spec, Installation.located());
+    return start(spec, CassandraInstallation.located());
   }
 
   /**
@@ -52,7 +52,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
    * @throws DatabaseException if a port or the directory is taken, the jars are missing, a member
    *     dies or the start limit passes; then nothing is left running
    */
-  public static EmbeddedCassandra start(DatabaseSpec spec, Installation installation) {
+  public static EmbeddedCassandra start(DatabaseSpec spec, CassandraInstallation installation) {
     var database = new EmbeddedCassandra(spec, StartupCache.provide(installation));
     spec.members().forEach(database::requireFree);
     try {
@@ -71,14 +71,14 @@ public final class EmbeddedCassandra implements AutoCloseable {
 
   /** Returns the CQL addresses of all members, running or not, in the spec's order. */
   public List<InetSocketAddress> contactPoints() {
-    return spec.members().stream().map(Member::contactPoint).toList();
+    return spec.members().stream().map(CassandraMember::contactPoint).toList();
   }
 
   /** Returns the CQL addresses of one data center. */
   public List<InetSocketAddress> contactPoints(String dataCenter) {
     return spec.members().stream()
         .filter(member -> member.dataCenter().equals(dataCenter))
-        .map(Member::contactPoint)
+        .map(CassandraMember::contactPoint)
         .toList();
   }
 
@@ -96,7 +96,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
   public void stop(String name) {
     if (isRunning(name)) {
       MemberProcess process = running(name);
-      process.askToStop();
+      process.requestStop();
       process.awaitExit(spec.tuning().stopLimit());
     }
   }
@@ -112,7 +112,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
    */
   public void restart(String name) {
     stop(name);
-    Member member = member(name);
+    CassandraMember member = member(name);
     requireFree(member);
     launch(member);
     awaitCluster();
@@ -123,16 +123,16 @@ public final class EmbeddedCassandra implements AutoCloseable {
   public void close() {
     List<MemberProcess> stopping =
         processes.values().stream().filter(MemberProcess::isAlive).toList();
-    stopping.forEach(MemberProcess::askToStop);
+    stopping.forEach(MemberProcess::requestStop);
     stopping.forEach(process -> process.awaitExit(spec.tuning().stopLimit()));
   }
 
-  private void requireFree(Member member) {
+  private void requireFree(CassandraMember member) {
     DirectoryLock.requireFree(directory(member), ORPHAN_LIMIT);
-    Ports.requireFree(member);
+    PortCheck.requireFree(member);
   }
 
-  private void launch(Member member) {
+  private void launch(CassandraMember member) {
     MemberDirectory directory = directory(member);
     directory.configure(spec, member);
     List<String> command = launcher.command(directory, spec.tuning(), List.of());
@@ -153,24 +153,24 @@ public final class EmbeddedCassandra implements AutoCloseable {
     List<MemberProcess> alive = processes.values().stream().filter(MemberProcess::isAlive).toList();
     List<CompletableFuture<String>> started = alive.stream().map(MemberProcess::started).toList();
     CompletableFuture<Void> ready =
-        Waiting.forAll(started)
+        TimedFutures.forAll(started)
             .thenCompose(_ -> {
               String identities =
                   String.join(" ", started.stream().map(CompletableFuture::join).toList());
-              return Waiting.forAll(alive.stream().map(p -> p.sees(identities)).toList());
+              return TimedFutures.forAll(alive.stream().map(p -> p.sees(identities)).toList());
             });
-    Waiting.untilDone(
+    TimedFutures.untilDone(
         ready,
         spec.tuning().startLimit(),
         "all members of %s are ready; their logs are below %s"
             .formatted(spec.clusterName(), spec.directory()));
   }
 
-  private MemberDirectory directory(Member member) {
+  private MemberDirectory directory(CassandraMember member) {
     return new MemberDirectory(spec.directory().resolve(member.name()));
   }
 
-  private Member member(String name) {
+  private CassandraMember member(String name) {
     return spec.members().stream()
         .filter(member -> member.name().equals(name))
         .findFirst()

@@ -57,7 +57,7 @@ record LauncherJar(Path path, String key) {
    * Finds the jar for this installation in its cache, or builds it there. Call under the cache's
    * lock.
    */
-  static LauncherJar provide(Installation installation) {
+  static LauncherJar provide(CassandraInstallation installation) {
     List<Path> jars = installation.sortedJars();
     try {
       Manifest manifest = manifest(installation.cache(), jars);

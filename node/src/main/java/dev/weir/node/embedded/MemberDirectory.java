@@ -41,7 +41,7 @@ record MemberDirectory(Path root) {
   }
 
   /** Writes the member's configuration files, replacing earlier ones. */
-  void configure(DatabaseSpec spec, Member member) {
+  void configure(DatabaseSpec spec, CassandraMember member) {
     try {
       Files.createDirectories(root.resolve("conf"));
       Files.createDirectories(logs());
@@ -58,7 +58,7 @@ record MemberDirectory(Path root) {
   }
 
   /** Returns the last lines of the log and of standard error. */
-  String lastWords(int lines) {
+  String logTail(int lines) {
     return "%s%n%s".formatted(tail(log(), lines), tail(errors(), lines)).strip();
   }
 

@@ -25,27 +25,28 @@ import org.slf4j.LoggerFactory;
 final class MemberProcess {
   private static final Logger LOG = LoggerFactory.getLogger(MemberProcess.class);
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
-  private static final int LAST_WORDS = 20;
+  private static final int LOG_TAIL_LINES = 20;
 
-  private final Member member;
+  private final CassandraMember member;
   private final MemberDirectory directory;
   private final Process process;
-  private final Writer orders;
+  private final Writer childInput;
   private final CompletableFuture<String> started = new CompletableFuture<>();
-  private final ConcurrentMap<String, CompletableFuture<String>> sightings =
+  private final ConcurrentMap<String, CompletableFuture<String>> pendingViews =
       new ConcurrentHashMap<>();
 
-  private MemberProcess(Member member, MemberDirectory directory, Process process) {
+  private MemberProcess(CassandraMember member, MemberDirectory directory, Process process) {
     this.member = member;
     this.directory = directory;
     this.process = process;
-    this.orders = process.outputWriter(UTF_8);
+    this.childInput = process.outputWriter(UTF_8);
   }
 
   /** Starts the process without waiting. The directory must be configured. */
-  static MemberProcess launch(Member member, MemberDirectory directory, List<String> command) {
+  static MemberProcess launch(
+      CassandraMember member, MemberDirectory directory, List<String> command) {
     var builder =
-        new ProcessBuilder(Bystander.of(member.inside(command)))
+        new ProcessBuilder(SigintShield.of(member.inside(command)))
             .directory(directory.root().toFile());
     builder.redirectError(Redirect.to(directory.errors().toFile()));
     try {
@@ -70,17 +71,17 @@ final class MemberProcess {
 
   /** Completes when this member sees all given members alive and can list them to drivers. */
   CompletableFuture<String> sees(String identities) {
-    var sighting = sightings.computeIfAbsent(identities, _ -> new CompletableFuture<>());
+    var pendingView = pendingViews.computeIfAbsent(identities, _ -> new CompletableFuture<>());
     try {
-      orders.write("await " + identities + "\n");
-      orders.flush();
+      childInput.write("await " + identities + "\n");
+      childInput.flush();
     } catch (IOException e) {
       LOG.debug("member {} does not listen any more: {}", member.name(), e.toString());
     }
     if (!process.isAlive()) {
       failWaiters();
     }
-    return sighting;
+    return pendingView;
   }
 
   long pid() {
@@ -97,7 +98,7 @@ final class MemberProcess {
   }
 
   /** Sends SIGTERM, on which Cassandra flushes and exits. Does not wait. */
-  void askToStop() {
+  void requestStop() {
     // Process.destroy would also close the pipes, which the child treats as its parent's death.
     process.toHandle().destroy();
   }
@@ -124,36 +125,36 @@ final class MemberProcess {
     try {
       return process.waitFor(limit);
     } catch (InterruptedException e) {
-      throw Waiting.interrupted("member '" + member.name() + "' is gone", e);
+      throw TimedFutures.interrupted("member '" + member.name() + "' is gone", e);
     }
   }
 
   private void readReports() {
     try (BufferedReader reports = process.inputReader(UTF_8)) {
       for (String report = reports.readLine(); report != null; report = reports.readLine()) {
-        take(report);
+        onReport(report);
       }
     } catch (IOException e) {
       LOG.debug("member {} reports no more: {}", member.name(), e.toString());
     }
   }
 
-  private void take(String report) {
+  private void onReport(String report) {
     if (report.startsWith("started ")) {
       started.complete(report.substring("started ".length()));
       return;
     }
-    var sighting =
-        report.startsWith("seen ") ? sightings.remove(report.substring("seen ".length())) : null;
-    if (sighting == null) {
+    var pendingView =
+        report.startsWith("seen ") ? pendingViews.remove(report.substring("seen ".length())) : null;
+    if (pendingView == null) {
       LOG.debug("member {} says: {}", member.name(), report);
     } else {
-      sighting.complete(report);
+      pendingView.complete(report);
     }
   }
 
   private void failWaiters() {
-    if (started.isDone() && sightings.isEmpty()) {
+    if (started.isDone() && pendingViews.isEmpty()) {
       return;
     }
     var dead =
@@ -164,9 +165,9 @@ final class MemberProcess {
                     member.name(),
                     process.exitValue(),
                     directory.log(),
-                    directory.lastWords(LAST_WORDS)));
+                    directory.logTail(LOG_TAIL_LINES)));
     started.completeExceptionally(dead);
-    sightings.values().forEach(sighting -> sighting.completeExceptionally(dead));
-    sightings.clear();
+    pendingViews.values().forEach(pendingView -> pendingView.completeExceptionally(dead));
+    pendingViews.clear();
   }
 }

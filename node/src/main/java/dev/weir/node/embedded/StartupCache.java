@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class StartupCache {
   private static final Logger LOG = LoggerFactory.getLogger(StartupCache.class);
   private static final String SUFFIX = ".aot";
-  private static final String WORKSHOP = "training";
+  private static final String SCRATCH_PREFIX = "training";
   private static final Duration TRAINING_LIMIT = Duration.ofSeconds(90);
 
   /**
@@ -44,7 +44,7 @@ final class StartupCache {
    * Finds launcher jar and start-up cache, or makes them; blocks while another thread or process
    * makes them.
    */
-  static Launcher provide(Installation installation) {
+  static CassandraLauncher provide(CassandraInstallation installation) {
     ONE_AT_A_TIME.lock();
     try {
       Files.createDirectories(installation.cache());
@@ -53,7 +53,7 @@ final class StartupCache {
               FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
           var _ = channel.lock()) {
         LauncherJar jar = LauncherJar.provide(installation);
-        return new Launcher(jar.path(), trained(installation.cache(), jar));
+        return new CassandraLauncher(jar.path(), trained(installation.cache(), jar));
       }
     } catch (IOException e) {
       throw new DatabaseException(
@@ -65,22 +65,22 @@ final class StartupCache {
 
   private static Optional<Path> trained(Path directory, LauncherJar jar) {
     Path cache = directory.resolve("cassandra-" + jar.key() + SUFFIX);
-    CacheFile file = new CacheFile(cache);
+    StartupCacheFile file = new StartupCacheFile(cache);
     if (!file.needsTraining(InstantSource.system())) {
       return Optional.of(cache).filter(Files::exists);
     }
     LOG.info("training the database's start-up cache once, {}", cache);
     try {
-      deleteWorkshops(directory); // left by killed trainings
-      Path workshop = Files.createTempDirectory(directory, WORKSHOP);
+      deleteScratchDirectories(directory); // left by killed trainings
+      Path scratch = Files.createTempDirectory(directory, SCRATCH_PREFIX);
       try {
-        Path unfinished = workshop.resolve("cache.aot");
-        train(jar, workshop, unfinished);
+        Path unfinished = scratch.resolve("cache.aot");
+        train(jar, scratch, unfinished);
         Files.move(unfinished, cache, StandardCopyOption.ATOMIC_MOVE);
         file.deleteOlderGenerations();
         return Optional.of(cache);
       } finally {
-        delete(workshop);
+        delete(scratch);
       }
     } catch (IOException | UncheckedIOException | DatabaseException e) {
       file.trainingFailed(e);
@@ -88,30 +88,30 @@ final class StartupCache {
     }
   }
 
-  private static void train(LauncherJar jar, Path workshop, Path output) {
+  private static void train(LauncherJar jar, Path scratch, Path output) {
     String address = LoopbackAddress.random(RandomGenerator.getDefault());
-    var pupil = new Member("pupil", address, "school", "bench");
-    var spec = new DatabaseSpec("training", List.of(pupil), workshop);
-    var directory = new MemberDirectory(workshop.resolve(pupil.name()));
-    Ports.requireFree(pupil);
-    directory.configure(spec, pupil);
+    var member = new CassandraMember("pupil", address, "school", "bench");
+    var spec = new DatabaseSpec("training", List.of(member), scratch);
+    var directory = new MemberDirectory(scratch.resolve(member.name()));
+    PortCheck.requireFree(member);
+    directory.configure(spec, member);
     List<String> command =
-        new Launcher(jar.path(), Optional.empty())
+        new CassandraLauncher(jar.path(), Optional.empty())
             .command(directory, spec.tuning(), List.of("-XX:AOTCacheOutput=" + output));
-    MemberProcess process = MemberProcess.launch(pupil, directory, command);
+    MemberProcess process = MemberProcess.launch(member, directory, command);
     try {
-      Waiting.untilDone(process.started(), TRAINING_LIMIT, "the training member starts");
-      process.askToStop();
+      TimedFutures.untilDone(process.started(), TRAINING_LIMIT, "the training member starts");
+      process.requestStop();
       process.awaitExit(TRAINING_LIMIT);
     } finally {
       process.kill();
     }
   }
 
-  private static void deleteWorkshops(Path directory) throws IOException {
+  private static void deleteScratchDirectories(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        if (file.getFileName().toString().startsWith(WORKSHOP)) {
+        if (file.getFileName().toString().startsWith(SCRATCH_PREFIX)) {
           delete(file);
         }
       }

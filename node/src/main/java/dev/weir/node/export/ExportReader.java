@@ -61,23 +61,23 @@ public final class ExportReader {
 
   /** The earliest messages above an id. A fresh slice keeps the client from adding late ones. */
   Page after(ChannelId channel, MessageId id) {
-    return ask(new History(channel, new Slice.After(id), History.MAX_LIMIT));
+    return send(new History(channel, new Slice.After(id), History.MAX_LIMIT));
   }
 
   Optional<MessageId> newest(ChannelId channel) {
-    return ask(new History(channel, Slice.newest(), 1)).messages().stream()
+    return send(new History(channel, Slice.newest(), 1)).messages().stream()
         .map(Message::id)
         .findFirst();
   }
 
   ChannelPage channels(Optional<ChannelId> after) {
-    return ask(new Channels(after, Channels.MAX_LIMIT));
+    return send(new Channels(after, Channels.MAX_LIMIT));
   }
 
   /** Returns an empty map if the node does not support names. */
   Map<ChannelId, String> names(List<ChannelId> channels) {
     try {
-      return channels.isEmpty() ? Map.of() : ask(new GetChannelNames(channels)).names();
+      return channels.isEmpty() ? Map.of() : send(new GetChannelNames(channels)).names();
     } catch (WeirException e) {
       if (e.code() == ErrorCode.UNKNOWN_OPERATION) {
         missedNames = true;
@@ -87,14 +87,14 @@ public final class ExportReader {
     }
   }
 
-  private <A extends Answer> A ask(Request<A> request) {
+  private <A extends Answer> A send(Request<A> request) {
     Duration pause = Duration.ZERO;
     for (int tries = 1; !isStoppedWithin(pause); tries++) {
       try {
-        return whole(nodes.pass(request, calls.get()).toCompletableFuture().join());
+        return requireComplete(nodes.pass(request, calls.get()).toCompletableFuture().join());
       } catch (CompletionException e) {
         WeirException failure = WeirException.of(e);
-        if (tries == MAX_TRIES || !mayPass(failure.code())) {
+        if (tries == MAX_TRIES || !isTransient(failure.code())) {
           throw failure;
         }
         pause = FIRST_PAUSE.multipliedBy(1L << (tries - 1)).plus(failure.retryAfter());
@@ -104,7 +104,7 @@ public final class ExportReader {
   }
 
   /** A degraded answer would leave a gap that the file does not show. */
-  private static <A extends Answer> A whole(Served<A> served) {
+  private static <A extends Answer> A requireComplete(Served<A> served) {
     served
         .receipt()
         .degraded()
@@ -114,7 +114,7 @@ public final class ExportReader {
     return served.answer();
   }
 
-  private static boolean mayPass(ErrorCode code) {
+  private static boolean isTransient(ErrorCode code) {
     return code.isRetryable()
         || code == ErrorCode.OVERLOADED
         || code == ErrorCode.DEADLINE_EXCEEDED;

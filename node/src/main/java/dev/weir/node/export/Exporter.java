@@ -64,7 +64,7 @@ public final class Exporter {
   }
 
   /** Exports distinct channels in the given order, and returns where it ended. */
-  public ExportPosition some(List<ChannelId> channels) throws IOException {
+  public ExportPosition exportChannels(List<ChannelId> channels) throws IOException {
     int first = start.messages() == 0 ? 0 : channels.indexOf(start.channel());
     channelsDone = first;
     channelsInAll = channels.size();
@@ -76,7 +76,7 @@ public final class Exporter {
   }
 
   /** Exports all channels in the database's order, and returns where it ended. */
-  public ExportPosition all() throws IOException {
+  public ExportPosition exportAll() throws IOException {
     Optional<ChannelId> after = Optional.of(start.channel()).filter(start::isIn);
     channelsDone = Math.max(0, start.channels() - 1);
     channelsInAll = start.channels() + count(after);

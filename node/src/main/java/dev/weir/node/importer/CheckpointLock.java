@@ -25,7 +25,7 @@ final class CheckpointLock implements AutoCloseable {
   }
 
   /** Returns empty if this or another process holds the lock. */
-  static Optional<CheckpointLock> take(Path file) throws IOException {
+  static Optional<CheckpointLock> tryAcquire(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     // The previous holder may have deleted the file since it was opened.

@@ -44,7 +44,7 @@ public final class DryRun {
       int largestBytes,
       List<Count> topChannels,
       List<Count> topAuthors,
-      Remarks remarks) {}
+      ImportWarnings remarks) {}
 
   private final Map<Long, Count> authors = new HashMap<>();
   private final List<Count> topChannels = new ArrayList<>();
@@ -61,7 +61,7 @@ public final class DryRun {
    * @param now later messages are rejected, because a node refuses them
    */
   public static Result of(
-      Source source, ImportOptions options, ImportListener listener, Instant now) {
+      MessageSource source, ImportOptions options, ImportListener listener, Instant now) {
     try (SortedSource sorted = new SortedSource(options, listener, () -> false)) {
       Optional<WeirException> failure = sorted.load(source);
       if (failure.isPresent()) {
@@ -71,19 +71,19 @@ public final class DryRun {
       WindowReader reader = new WindowReader(sorted);
       long done = 0;
       while (reader.hasNext()) {
-        Window window = reader.next(options.windowLines());
+        ImportWindow window = reader.next(options.windowLines());
         window.batches().forEach(batch -> run.count(batch, window, now));
         window.rejections().forEach(each -> sorted.reject(each.location(), each.reason()));
         done += window.lines();
-        listener.settled(done);
+        listener.completed(done);
       }
       return run.result(sorted, reader.channels());
     }
   }
 
-  private void count(Batch batch, Window window, Instant now) {
+  private void count(ChannelBatch batch, ImportWindow window, Instant now) {
     long before = times.getCount();
-    for (Pending pending : batch.messages()) {
+    for (PendingMessage pending : batch.messages()) {
       Instant time = pending.message().id().time();
       if (time.isAfter(now)) {
         window.reject(pending.location(), "time %s lies in the future".formatted(time));
@@ -127,7 +127,7 @@ public final class DryRun {
         largestBytes,
         topChannels,
         authors.values().stream().sorted(LARGEST_FIRST).limit(LISTED).toList(),
-        sorted.remarks());
+        sorted.warnings());
   }
 
   private Optional<Instant> time(long millis) {

@@ -18,8 +18,8 @@ public interface ImportListener {
   default void noted(String text) {}
 
   /** A message was not imported. */
-  default void rejected(Location location, String reason) {}
+  default void rejected(SourceLocation location, String reason) {}
 
   /** Reports the total of acknowledged and rejected messages. */
-  default void settled(long messages) {}
+  default void completed(long messages) {}
 }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
  * @param tempDirectory holds the messages that exceed {@code sortBytes}
  */
 public record ImportOptions(
-    int concurrency, int windowLines, int sortBytes, Path tempDirectory, Patience patience) {
+    int concurrency, int windowLines, int sortBytes, Path tempDirectory, RetryPolicy patience) {
 
   /** The default of {@link #concurrency}. */
   public static final int CONCURRENCY = 8;
@@ -28,7 +28,7 @@ public record ImportOptions(
           WINDOW_LINES,
           SORT_BYTES,
           Path.of(System.getProperty("java.io.tmpdir")),
-          Patience.DEFAULT);
+          RetryPolicy.DEFAULT);
 
   public ImportOptions {
     if (concurrency < 1 || concurrency > MAX_CONCURRENCY) {
@@ -54,7 +54,7 @@ public record ImportOptions(
     return new ImportOptions(concurrency, windowLines, max, tempDirectory, patience);
   }
 
-  public ImportOptions withPatience(Patience other) {
+  public ImportOptions withPatience(RetryPolicy other) {
     return new ImportOptions(concurrency, windowLines, sortBytes, tempDirectory, other);
   }
 

@@ -16,38 +16,38 @@ import java.util.function.BooleanSupplier;
 /** One run of an import. Windows overlap, but start and complete in sorted order. */
 final class ImportRun {
 
-  private static final int MIN_UNDERWAY = 3;
-  private static final int MAX_UNDERWAY = 16;
+  private static final int MIN_IN_FLIGHT = 3;
+  private static final int MAX_IN_FLIGHT = 16;
   private static final int REQUESTS_PER_WINDOW = 4;
 
   private final ImportOptions options;
   private final ImportListener listener;
-  private final Requests requests;
-  private final Underway.Means means;
+  private final RetryingRequests requests;
+  private final WindowImport.Context context;
   private final ExecutorService windows;
 
-  private final Deque<Future<Underway.Outcome>> underway = new ArrayDeque<>();
-  private Checkpoints checkpoints = Checkpoints.none();
-  private CompletableFuture<Boolean> looked = CompletableFuture.completedFuture(true);
+  private final Deque<Future<WindowImport.Outcome>> inFlight = new ArrayDeque<>();
+  private CheckpointFile checkpoints = CheckpointFile.none();
+  private CompletableFuture<Boolean> compared = CompletableFuture.completedFuture(true);
   private Checkpoint done = Checkpoint.start("");
 
   ImportRun(
       ImportOptions options,
       ImportListener listener,
-      Requests requests,
-      Underway.Means means,
+      RetryingRequests requests,
+      WindowImport.Context context,
       ExecutorService windows) {
     this.options = options;
     this.listener = listener;
     this.requests = requests;
-    this.means = means;
+    this.context = context;
     this.windows = windows;
   }
 
   ImportSummary run(
-      Source source,
+      MessageSource source,
       SortedSource sorted,
-      Checkpoints places,
+      CheckpointFile checkpointFile,
       Ticker ticker,
       BooleanSupplier stopping)
       throws InterruptedException {
@@ -55,13 +55,13 @@ final class ImportRun {
     Optional<WeirException> brokenOff = sorted.load(source);
     WindowReader reader = new WindowReader(sorted);
     Checkpoint start = done;
-    checkpoints = places;
+    checkpoints = checkpointFile;
     try {
       if (!stopping.getAsBoolean()) {
-        start = means.own().begin(checkpoints.load(sorted));
+        start = context.lease().begin(checkpoints.load(sorted));
         done = start;
         checkpoints.store(done);
-        skipSettled(reader);
+        skipCompleted(reader);
         write(reader, stopping);
       }
     } catch (WeirException failure) {
@@ -85,11 +85,11 @@ final class ImportRun {
         done.messages() - start.messages(),
         Duration.ofNanos(ticker.nanos() - started),
         new ImportSummary.End(line, stopped),
-        sorted.remarks());
+        sorted.warnings());
   }
 
   /** Assigns ids to the completed entries again, because later ids depend on them. */
-  private void skipSettled(WindowReader reader) {
+  private void skipCompleted(WindowReader reader) {
     long left = done.lines();
     while (left > 0 && reader.hasNext()) {
       left -= reader.next(Math.min(left, options.windowLines())).lines();
@@ -103,39 +103,39 @@ final class ImportRun {
     while (!stopping.getAsBoolean() && reader.hasNext()) {
       begin(reader.next(options.windowLines()));
     }
-    settleAll();
+    completeAll();
     if (!stopping.getAsBoolean()) {
       checkpoints.clear();
-      means.own().finished();
+      context.lease().finished();
     }
   }
 
-  private void begin(Window window) throws InterruptedException {
+  private void begin(ImportWindow window) throws InterruptedException {
     int max =
-        Math.clamp(options.concurrency() / REQUESTS_PER_WINDOW + 1, MIN_UNDERWAY, MAX_UNDERWAY);
-    while (underway.size() >= max) {
-      settle(underway.removeFirst());
+        Math.clamp(options.concurrency() / REQUESTS_PER_WINDOW + 1, MIN_IN_FLIGHT, MAX_IN_FLIGHT);
+    while (inFlight.size() >= max) {
+      complete(inFlight.removeFirst());
     }
-    Underway work = new Underway(window, means);
-    CompletableFuture<Boolean> previous = looked;
-    underway.add(windows.submit(() -> work.work(previous)));
-    looked = work.looked();
+    WindowImport work = new WindowImport(window, context);
+    CompletableFuture<Boolean> previous = compared;
+    inFlight.add(windows.submit(() -> work.run(previous)));
+    compared = work.compared();
   }
 
-  private void settleAll() throws InterruptedException {
-    while (!underway.isEmpty()) {
-      settle(underway.removeFirst());
+  private void completeAll() throws InterruptedException {
+    while (!inFlight.isEmpty()) {
+      complete(inFlight.removeFirst());
     }
   }
 
-  private void settle(Future<Underway.Outcome> first) throws InterruptedException {
-    Underway.Outcome outcome;
+  private void complete(Future<WindowImport.Outcome> first) throws InterruptedException {
+    WindowImport.Outcome outcome;
     try {
       outcome = first.get();
     } catch (ExecutionException e) {
       throw failure(e);
     }
-    Window window = outcome.window();
+    ImportWindow window = outcome.window();
     int parsed = window.rejections().size();
     int rejected = outcome.rejections().size();
     done =
@@ -150,10 +150,10 @@ final class ImportRun {
     outcome.rejections().forEach(each -> listener.rejected(each.location(), each.reason()));
     if (checkpoints.isKept()) {
       // The database comes first, because a checkpoint that is ahead of it is ignored.
-      means.own().settled(done.lines());
+      context.lease().recordProgress(done.lines());
       checkpoints.store(done);
     }
-    listener.settled(done.lines());
+    listener.completed(done.lines());
   }
 
   private static WeirException failure(Throwable e) {

@@ -24,7 +24,7 @@ public record ImportSummary(
     long messagesNow,
     Duration elapsed,
     End end,
-    Remarks remarks) {
+    ImportWarnings remarks) {
 
   /**
    * Where the import ended.

@@ -16,27 +16,27 @@ import java.util.random.RandomGenerator;
  *
  * <ol>
  *   <li>Sort the source by channel and time, so that a channel's messages share requests.
- *   <li>Assign ids. The same source always gives the same ids; see {@link Numbering}.
+ *   <li>Assign ids. The same source always gives the same ids; see {@link MessageIdAssigner}.
  *   <li>Compare with each channel's history to find the messages that are already stored.
  *   <li>Append the others in concurrent batches, then apply edits.
  * </ol>
  *
  * <p>Deleted messages stay deleted and are counted. Every rejected line is reported. Only one
- * import at a time writes to a channel; see {@link RunningImport}.
+ * import at a time writes to a channel; see {@link ImportLease}.
  */
 public final class Importer {
 
   private final ImportOptions options;
   private final ImportListener listener;
   private final Ticker ticker;
-  private final Requests requests;
+  private final RetryingRequests requests;
   private volatile boolean stopping;
 
   /**
    * Creates an importer for one run.
    *
    * @param calls supplies the deadline of each request
-   * @param chance adds jitter to retries
+   * @param random adds jitter to retries
    */
   public Importer(
       Messages messages,
@@ -44,11 +44,11 @@ public final class Importer {
       ImportOptions options,
       ImportListener listener,
       Ticker ticker,
-      RandomGenerator chance) {
+      RandomGenerator random) {
     this.options = options;
     this.listener = listener;
     this.ticker = ticker;
-    this.requests = new Requests(messages, calls, options.patience(), chance);
+    this.requests = new RetryingRequests(messages, calls, options.patience(), random);
   }
 
   /**
@@ -57,21 +57,21 @@ public final class Importer {
    * @throws WeirException if retries are exhausted, the source or checkpoint is inaccessible, or
    *     another import conflicts; the checkpoint keeps the progress
    */
-  public ImportSummary run(Source source, Checkpoints checkpoints) {
+  public ImportSummary run(MessageSource source, CheckpointFile checkpoints) {
     ThreadFactory virtual = Thread.ofVirtual().factory();
     try (CheckpointLock _ = checkpoints.lock();
         SortedSource sorted = new SortedSource(options, listener, () -> stopping);
-        RunningImport own = new RunningImport(requests, ticker, listener);
+        ImportLease lease = new ImportLease(requests, ticker, listener);
         ExecutorService windows = Executors.newThreadPerTaskExecutor(virtual);
-        ExecutorService askers = Executors.newFixedThreadPool(options.concurrency(), virtual)) {
-      Underway.Means means =
-          new Underway.Means(
-              own,
-              new StoredMessages(requests),
-              new Appender(requests, own::requireHeard),
-              askers,
+        ExecutorService senders = Executors.newFixedThreadPool(options.concurrency(), virtual)) {
+      WindowImport.Context context =
+          new WindowImport.Context(
+              lease,
+              new DuplicateFinder(requests),
+              new BatchAppender(requests, lease::requireValid),
+              senders,
               options.concurrency());
-      return new ImportRun(options, listener, requests, means, windows)
+      return new ImportRun(options, listener, requests, context, windows)
           .run(source, sorted, checkpoints, ticker, () -> stopping);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -84,7 +84,7 @@ public final class Importer {
    */
   public void stop() {
     stopping = true;
-    requests.stopRepeating();
+    requests.stopRetrying();
   }
 
   /** Ends the run after the requests in flight. Does not block. Thread-safe. */

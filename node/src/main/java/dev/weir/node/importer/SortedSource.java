@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** All entries of a source, sorted by channel and time. For one thread. */
-final class SortedSource implements Source.Sink, AutoCloseable {
+final class SortedSource implements MessageSource.Sink, AutoCloseable {
 
   private static final int PROGRESS_ENTRIES = 1_024;
 
@@ -20,7 +20,7 @@ final class SortedSource implements Source.Sink, AutoCloseable {
   private final ImportListener listener;
   private final BooleanSupplier stopping;
   private final ExternalSort sort;
-  private final Remarks remarks = new Remarks();
+  private final ImportWarnings warnings = new ImportWarnings();
   private final CRC32C checksum = new CRC32C();
   private @Nullable ReplyIndex replies;
   private long entries;
@@ -41,7 +41,7 @@ final class SortedSource implements Source.Sink, AutoCloseable {
    *
    * @return the failure, if the source could only be read in part
    */
-  Optional<WeirException> load(Source source) {
+  Optional<WeirException> load(MessageSource source) {
     Optional<WeirException> failure = Optional.empty();
     try {
       source.read(this);
@@ -51,7 +51,9 @@ final class SortedSource implements Source.Sink, AutoCloseable {
       String where = lastLine == 0 ? "" : " behind line %,d".formatted(lastLine);
       String text = "cannot read %s%s: %s".formatted(source.name(), where, e.getMessage());
       ErrorCode code =
-          e instanceof Source.Malformed ? ErrorCode.FILE_FORMAT_UNKNOWN : ErrorCode.FILE_UNREADABLE;
+          e instanceof MessageSource.Malformed
+              ? ErrorCode.FILE_FORMAT_UNKNOWN
+              : ErrorCode.FILE_UNREADABLE;
       failure = Optional.of(new WeirException(code, text, e));
     }
     if (hasReplies && sourceIds > 0) {
@@ -65,10 +67,10 @@ final class SortedSource implements Source.Sink, AutoCloseable {
   private void indexSourceIds() {
     ReplyIndex index = new ReplyIndex(options.tempDirectory(), sourceIds);
     replies = index;
-    Numbering numbering = new Numbering();
+    MessageIdAssigner assigner = new MessageIdAssigner();
     for (Iterator<byte[]> all = sort.iterator(); all.hasNext() && !stopping.getAsBoolean(); ) {
-      Entry entry = EntryCodec.decode(all.next());
-      if (numbering.next(entry) instanceof Numbering.Numbered numbered
+      SourceMessage entry = SourceMessageCodec.decode(all.next());
+      if (assigner.next(entry) instanceof MessageIdAssigner.Numbered numbered
           && !entry.sourceId().isEmpty()) {
         index.putIfAbsent(entry.channel(), entry.sourceId(), numbered.id());
       }
@@ -76,8 +78,8 @@ final class SortedSource implements Source.Sink, AutoCloseable {
   }
 
   @Override
-  public void accept(Entry entry) {
-    byte[] encoded = EntryCodec.encode(entry, entries++);
+  public void accept(SourceMessage entry) {
+    byte[] encoded = SourceMessageCodec.encode(entry, entries++);
     checksum.update(encoded);
     sort.add(encoded);
     sourceIds += entry.sourceId().isEmpty() ? 0 : 1;
@@ -86,13 +88,13 @@ final class SortedSource implements Source.Sink, AutoCloseable {
   }
 
   @Override
-  public void reject(Location location, String reason) {
+  public void reject(SourceLocation location, String reason) {
     rejected++;
     listener.rejected(location, reason);
     advance(location);
   }
 
-  private void advance(Location location) {
+  private void advance(SourceLocation location) {
     lastLine = location.file().isEmpty() ? location.line() : 0;
     if (stopping.getAsBoolean()) {
       throw new CancellationException();
@@ -103,17 +105,17 @@ final class SortedSource implements Source.Sink, AutoCloseable {
   }
 
   @Override
-  public Remarks remarks() {
-    return remarks;
+  public ImportWarnings warnings() {
+    return warnings;
   }
 
-  /** The entries, as {@link EntryCodec} writes them. */
+  /** The entries, as {@link SourceMessageCodec} writes them. */
   Iterator<byte[]> entries() {
     return sort.iterator();
   }
 
   /** The id of a reply's parent, if the source contains it. */
-  Optional<MessageId> parent(Entry reply) {
+  Optional<MessageId> parent(SourceMessage reply) {
     return replies == null ? Optional.empty() : replies.get(reply.channel(), reply.sourceReplyTo());
   }
 

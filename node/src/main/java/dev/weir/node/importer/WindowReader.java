@@ -24,8 +24,8 @@ final class WindowReader {
 
   private final SortedSource source;
   private final Iterator<byte[]> entries;
-  private final Numbering numbering = new Numbering();
-  private @Nullable TrackedChannel channel;
+  private final MessageIdAssigner assigner = new MessageIdAssigner();
+  private @Nullable ChannelImportState channel;
   private long channels;
   private long read;
   private long unmoved;
@@ -40,19 +40,19 @@ final class WindowReader {
   }
 
   /** The next entries, up to a number and a size. */
-  Window next(long maxEntries) {
-    Window window = new Window();
+  ImportWindow next(long maxEntries) {
+    ImportWindow window = new ImportWindow();
     while (!isFull(window, maxEntries) && entries.hasNext()) {
       byte[] encoded = entries.next();
-      if (unmoved == read && EntryCodec.ordinal(encoded) == read) {
+      if (unmoved == read && SourceMessageCodec.ordinal(encoded) == read) {
         unmoved++;
       }
       read++;
       window.count(encoded.length);
-      add(window, EntryCodec.decode(encoded));
+      add(window, SourceMessageCodec.decode(encoded));
     }
     // A kept id may differ a little from the time that its entry is sorted by.
-    window.batches().forEach(batch -> batch.messages().sort(Pending.BY_ID));
+    window.batches().forEach(batch -> batch.messages().sort(PendingMessage.BY_ID));
     return window;
   }
 
@@ -66,40 +66,41 @@ final class WindowReader {
     return unmoved;
   }
 
-  private void add(Window window, Entry entry) {
-    switch (numbering.next(entry)) {
-      case Numbering.Numbered(MessageId id, Optional<MessageId> alias) -> {
+  private void add(ImportWindow window, SourceMessage entry) {
+    switch (assigner.next(entry)) {
+      case MessageIdAssigner.Numbered(MessageId id, Optional<MessageId> alias) -> {
         Message message = new Message(id, entry.author(), body(entry), editedAt(entry, id));
         window.add(
-            channel(entry), new Pending(entry.location(), message, entry.id().isPresent(), alias));
+            channel(entry),
+            new PendingMessage(entry.location(), message, entry.id().isPresent(), alias));
       }
-      case Numbering.Repeated(MessageId id) -> {
-        source.remarks().lose("repetitions of an id");
+      case MessageIdAssigner.Repeated(MessageId id) -> {
+        source.warnings().lose("repetitions of an id");
         Optional<Instant> edited = editedAt(entry, id);
         if (edited.isPresent()) {
           window.update(entry.channel(), new Message(id, entry.author(), body(entry), edited));
         }
       }
-      case Numbering.Reserved() -> {}
-      case Numbering.Refused(String reason) -> window.reject(entry.location(), reason);
+      case MessageIdAssigner.Reserved() -> {}
+      case MessageIdAssigner.Refused(String reason) -> window.reject(entry.location(), reason);
     }
   }
 
-  private TrackedChannel channel(Entry entry) {
+  private ChannelImportState channel(SourceMessage entry) {
     if (channel == null || !channel.id().equals(entry.channel())) {
-      channel = new TrackedChannel(entry.channel(), entry.channelName());
+      channel = new ChannelImportState(entry.channel(), entry.channelName());
       channels++;
     }
     return channel;
   }
 
-  private Body body(Entry entry) {
+  private Body body(SourceMessage entry) {
     if (entry.sourceReplyTo().isEmpty()) {
       return entry.body();
     }
     Optional<MessageId> parent = source.parent(entry);
     if (parent.isEmpty()) {
-      source.remarks().lose("links of replies to messages outside the source");
+      source.warnings().lose("links of replies to messages outside the source");
       return entry.body();
     }
     String json = new String(entry.body().payload().toBytes(), StandardCharsets.UTF_8);
@@ -108,19 +109,19 @@ final class WindowReader {
     return new Body(entry.body().content(), Payload.of(linked.getBytes(StandardCharsets.UTF_8)));
   }
 
-  private Optional<Instant> editedAt(Entry entry, MessageId id) {
+  private Optional<Instant> editedAt(SourceMessage entry, MessageId id) {
     if (entry.editedMicros().isEmpty()) {
       return Optional.empty();
     }
     long micros = entry.editedMicros().getAsLong();
     if (micros <= id.unixMicros()) {
-      source.remarks().assume("an edit that is not later than its message follows it by 1 µs");
+      source.warnings().assume("an edit that is not later than its message follows it by 1 µs");
       micros = id.unixMicros() + 1;
     }
     return Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
   }
 
-  private static boolean isFull(Window window, long maxEntries) {
+  private static boolean isFull(ImportWindow window, long maxEntries) {
     long channels = window.batches().size();
     boolean isEnough =
         window.lines() * EARLIEST_END >= maxEntries

@@ -1,5 +1,5 @@
 /**
- * Imports messages from a {@link dev.weir.node.importer.Source}.
+ * Imports messages from a {@link dev.weir.node.importer.MessageSource}.
  *
  * <p>Start at {@link dev.weir.node.importer.Importer}. A message keeps its id, or gets one from its
  * time and position in the source, so imports are idempotent. One thread reads and sorts the

@@ -1,7 +1,7 @@
 /**
  * Sets up logging, as text or JSON.
  *
- * <p>Start at {@link dev.weir.node.logging.Logs}, which is called once at start-up. Only this
+ * <p>Start at {@link dev.weir.node.logging.LogSetup}, which is called once at start-up. Only this
  * package uses Logback.
  */
 @NullMarked

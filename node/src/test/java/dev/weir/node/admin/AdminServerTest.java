@@ -12,7 +12,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.ServerSecurity;
-import dev.weir.node.text.Hostile;
+import dev.weir.node.text.HostileText;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -67,7 +67,7 @@ class AdminServerTest {
 
   @Test
   void alive_whateverTheChecksSay() throws Exception {
-    operations.checks = List.of(new Check("database", false, "gone"));
+    operations.checks = List.of(new ReadinessCheck("database", false, "gone"));
     assertThat(get("/livez").statusCode()).isEqualTo(200);
   }
 
@@ -76,7 +76,9 @@ class AdminServerTest {
     assertThat(get("/readyz").body()).isEqualTo("ready\n");
     assertThat(get("/readyz?verbose").body()).isEqualTo("[+] database: 1 of 1 nodes up\nready\n");
     operations.checks =
-        List.of(new Check("database", true, "fine"), new Check("server", false, "draining"));
+        List.of(
+            new ReadinessCheck("database", true, "fine"),
+            new ReadinessCheck("server", false, "draining"));
     HttpResponse<String> answer = get("/readyz");
     assertThat(answer.statusCode()).isEqualTo(503);
     assertThat(answer.body()).isEqualTo("[+] database: fine\n[-] server: draining\nnot ready\n");
@@ -101,7 +103,7 @@ class AdminServerTest {
 
   @Test
   void metrics_countRequestsByOperationAndOutcome() throws Exception {
-    RequestTimes times = new RequestTimes(registry);
+    RequestMetrics times = new RequestMetrics(registry);
     times.add(Get.class, 5, null);
     times.add(Get.class, 5, new WeirException(ErrorCode.OVERLOADED, "busy"));
     times.add(Get.class, 5, new WeirException(ErrorCode.OVERLOADED, "busy"));
@@ -132,7 +134,7 @@ class AdminServerTest {
     operations.epoch = Optional.of(new EpochView(1_767_000_000_123L, "eu-1"));
     operations.members =
         List.of(new MemberView("eu-1", "a:7400", "a:7480", 2, "serving", true, true, 4096, 0));
-    operations.checks = List.of(new Check("server", false, "draining"));
+    operations.checks = List.of(new ReadinessCheck("server", false, "draining"));
 
     HttpResponse<String> answer = get("/status");
 
@@ -148,7 +150,7 @@ class AdminServerTest {
                   "weight":2,"phase":"serving","present":true,"coordinator":true,
                   "owned":4096,"standby":0}],"database":null,"traffic":null}\
                 """));
-    assertThat(Documents.read(answer.body().getBytes(StandardCharsets.UTF_8), NodeView.class))
+    assertThat(AdminJson.read(answer.body().getBytes(StandardCharsets.UTF_8), NodeView.class))
         .isEqualTo(operations.status());
   }
 
@@ -157,7 +159,7 @@ class AdminServerTest {
     operations.epoch = Optional.empty();
     HttpResponse<String> answer = get("/status");
     assertThat(answer.body()).contains("\"epoch\":null");
-    assertThat(Documents.read(answer.body().getBytes(StandardCharsets.UTF_8), NodeView.class))
+    assertThat(AdminJson.read(answer.body().getBytes(StandardCharsets.UTF_8), NodeView.class))
         .isEqualTo(operations.status());
   }
 
@@ -312,7 +314,7 @@ class AdminServerTest {
       assertThat(send(request(path).HEAD()).statusCode()).as(path).isEqualTo(200);
     }
     assertThat(send(request("/drain").HEAD()).statusCode()).isEqualTo(405);
-    operations.checks = List.of(new Check("database", false, "gone"));
+    operations.checks = List.of(new ReadinessCheck("database", false, "gone"));
     try (Socket socket = new Socket("127.0.0.1", server.port())) {
       socket
           .getOutputStream()
@@ -331,8 +333,8 @@ class AdminServerTest {
 
   @Test
   void answers_holdNoControlCharacters() throws Exception {
-    operations.checks = List.of(new Check("database", false, Hostile.TEXT));
-    Hostile.assertDefused(get("/readyz").body());
-    Hostile.assertDefused(get("/status").body());
+    operations.checks = List.of(new ReadinessCheck("database", false, HostileText.TEXT));
+    HostileText.assertDefused(get("/readyz").body());
+    HostileText.assertDefused(get("/status").body());
   }
 }

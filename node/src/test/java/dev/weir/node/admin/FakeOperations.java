@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Admin operations whose results the test sets. */
-public final class FakeOperations implements Operations {
+public final class FakeOperations implements AdminOperations {
 
-  public static final Check FINE = new Check("database", true, "1 of 1 nodes up");
+  public static final ReadinessCheck FINE = new ReadinessCheck("database", true, "1 of 1 nodes up");
 
   private final String node;
-  public volatile List<Check> checks = List.of(FINE);
+  public volatile List<ReadinessCheck> checks = List.of(FINE);
   public volatile boolean degraded;
   public volatile Optional<EpochView> epoch = Optional.of(new EpochView(7, "eu-1"));
   public volatile List<MemberView> members = List.of();
@@ -59,16 +59,19 @@ public final class FakeOperations implements Operations {
   }
 
   /** Serves these operations on a free loopback port. */
-  public AdminServer served(ServerSecurity protection, PrometheusMeterRegistry registry) {
+  public AdminServer served(ServerSecurity serverSecurity, PrometheusMeterRegistry registry) {
     AdminServer server =
         AdminServer.start(
-            new NodeAddress("127.0.0.1", 0), protection.tls(), registry, InstantSource.system());
-    server.serve(this, protection.authenticator());
+            new NodeAddress("127.0.0.1", 0),
+            serverSecurity.tls(),
+            registry,
+            InstantSource.system());
+    server.serve(this, serverSecurity.authenticator());
     return server;
   }
 
   @Override
-  public List<Check> checks() {
+  public List<ReadinessCheck> checks() {
     return checks;
   }
 
@@ -77,7 +80,7 @@ public final class FakeOperations implements Operations {
     return new NodeView(
         node,
         "eu",
-        checks.stream().allMatch(Check::ok),
+        checks.stream().allMatch(ReadinessCheck::ok),
         checks,
         degraded,
         epoch,
@@ -104,12 +107,12 @@ public final class FakeOperations implements Operations {
   }
 
   @Override
-  public synchronized OrderedView order(String region, RegionCommand command, String by) {
+  public synchronized OrderResultView override(String region, RegionCommand command, String by) {
     asked.add("%s %s by %s".formatted(region, command, by));
     refusal.ifPresent(refused -> {
       throw refused;
     });
-    return new OrderedView(region, order, kept, "eu has 10 requests/s");
+    return new OrderResultView(region, order, kept, "eu has 10 requests/s");
   }
 
   @Override

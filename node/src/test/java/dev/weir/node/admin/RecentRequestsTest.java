@@ -16,7 +16,7 @@ class RecentRequestsTest {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final RequestTimes times = new RequestTimes(registry);
+  private final RequestMetrics times = new RequestMetrics(registry);
   private long nanos;
   private final RecentRequests recent = new RecentRequests(registry, () -> nanos);
 
@@ -49,7 +49,7 @@ class RecentRequestsTest {
         """
         {"node":"a","region":"eu","ready":true,"checks":[],"degraded":false,"ranges":0,"members":[]}
         """;
-    NodeView view = Documents.read(json.getBytes(UTF_8), NodeView.class);
+    NodeView view = AdminJson.read(json.getBytes(UTF_8), NodeView.class);
     assertThat(view.traffic()).isEmpty();
     assertThat(view.database()).isEmpty();
   }

@@ -37,44 +37,44 @@ final class CommandFixture {
 
   final FakeNode node = new FakeNode();
   final Map<String, String> environment = new HashMap<>();
-  final Interrupts interrupts = new Interrupts();
+  final ShutdownSignals signals = new ShutdownSignals();
   Set<Integer> terminals = Set.of();
   byte[] input = {};
   List<NodeAddress> contacts = List.of();
   Duration timeout = Duration.ZERO;
   ClientConfig.Security security = ClientConfig.Security.NONE;
   boolean isReachable = true;
-  Connector connector = this::connect;
+  CliClientFactory clientFactory = this::connect;
   private ByteArrayOutputStream out = new ByteArrayOutputStream();
   private ByteArrayOutputStream err = new ByteArrayOutputStream();
   private long names;
 
   int run(String... arguments) {
-    return run(Weir.allVerbs(), arguments);
+    return run(Weir.allCommands(), arguments);
   }
 
-  int run(List<Verb> verbs, String... arguments) {
+  int run(List<CliCommand> cliCommands, String... arguments) {
     out = new ByteArrayOutputStream();
-    return run(verbs, new ResultStream(out, () -> true), arguments);
+    return run(cliCommands, new StandardOutput(out, () -> true), arguments);
   }
 
-  int run(List<Verb> verbs, ResultStream stdout, String... arguments) {
+  int run(List<CliCommand> cliCommands, StandardOutput stdout, String... arguments) {
     err = new ByteArrayOutputStream();
-    Streams streams =
-        new Streams(
+    StandardStreams streams =
+        new StandardStreams(
             new ByteArrayInputStream(input),
             stdout,
             new PrintStream(err, true, StandardCharsets.UTF_8),
             terminals);
-    Surroundings surroundings =
-        new Surroundings(
+    ProcessEnvironment process =
+        new ProcessEnvironment(
             streams,
             environment,
             InstantSource.fixed(NOW),
             System::nanoTime,
-            connector,
-            interrupts);
-    return new Weir(surroundings, verbs).run(arguments);
+            clientFactory,
+            signals);
+    return new Weir(process, cliCommands).run(arguments);
   }
 
   String out() {
@@ -110,14 +110,14 @@ final class CommandFixture {
     return id;
   }
 
-  private Connection connect(List<NodeAddress> to, Duration patience, ClientConfig.Security how) {
+  private CliClient connect(List<NodeAddress> to, Duration patience, ClientConfig.Security how) {
     security = how;
     contacts = to;
     timeout = patience;
     if (!isReachable) {
       throw new WeirException(ErrorCode.NOT_CONNECTED, "nobody answers at " + to);
     }
-    return new Connection() {
+    return new CliClient() {
       @Override
       public Room messages() {
         return node;
@@ -129,7 +129,7 @@ final class CommandFixture {
       }
 
       @Override
-      public CompletionStage<MessageId> nameMessage() {
+      public CompletionStage<MessageId> generateId() {
         return CompletableFuture.completedStage(
             MessageId.of(NOW.toEpochMilli(), 1, 2, (int) names++));
       }

@@ -41,7 +41,7 @@ final class FakeRegion implements AutoCloseable {
               100,
               50));
     }
-    tell(members);
+    printResult(members);
   }
 
   FakeOperations node(String name) {
@@ -59,7 +59,7 @@ final class FakeRegion implements AutoCloseable {
 
   /** Changes one member in every node's view. */
   void change(String name, UnaryOperator<MemberView> change) {
-    tell(
+    printResult(
         members().stream()
             .map(member -> member.node().equals(name) ? change.apply(member) : member)
             .toList());
@@ -69,7 +69,7 @@ final class FakeRegion implements AutoCloseable {
     return nodes.values().iterator().next().members;
   }
 
-  private void tell(List<MemberView> members) {
+  private void printResult(List<MemberView> members) {
     nodes.values().forEach(node -> node.members = members);
   }
 

@@ -79,7 +79,8 @@ class HelpTest {
 
   static Stream<CommandLine> commands() {
     CommandLine tree =
-        CommandTree.of(new Root(), Weir.allVerbs(), () -> CommandFixture.NOW, new Style(false));
+        CommandTree.of(
+            new RootCommand(), Weir.allCommands(), () -> CommandFixture.NOW, new AnsiStyle(false));
     return flat(tree);
   }
 

@@ -3,7 +3,7 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.MessageId;
-import dev.weir.node.text.Hostile;
+import dev.weir.node.text.HostileText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,31 +41,31 @@ final class HostileTextTest {
   void mistakes(String command) {
     assertDefused(
         Arrays.stream(command.split(" "))
-            .map(word -> word.replace("?", Hostile.TEXT))
+            .map(word -> word.replace("?", HostileText.TEXT))
             .toArray(String[]::new));
   }
 
   @Test
   void messages() {
-    MessageId id = fixture.store(42, "2020-01-01T00:00:00Z", Hostile.TEXT);
+    MessageId id = fixture.store(42, "2020-01-01T00:00:00Z", HostileText.TEXT);
     assertDefused("history", "42");
     assertDefused("history", "42", "--all");
     assertDefused("export", "42", "-");
     assertDefused("get", "42", id.toString());
-    assertThat(fixture.json().findValue("content").asString()).isEqualTo(Hostile.TEXT);
+    assertThat(fixture.json().findValue("content").asString()).isEqualTo(HostileText.TEXT);
   }
 
   @Test
   void importedNames_andRejectedLines() throws IOException {
     String line = "{\"channel\":%1$s,\"at\":%2$s,\"author\":%1$s,\"content\":\"hi\"}\n";
-    String text = JSON.writeValueAsString(Hostile.TEXT);
+    String text = JSON.writeValueAsString(HostileText.TEXT);
     Path file =
         Files.writeString(
             directory.resolve("a\nFORGED\u001b.ndjson"),
             line.formatted(text, "\"2020-01-01T00:00:00Z\"") + line.formatted(text, text));
     assertDefused("import", file.toString());
     assertDefused("import", file + ".missing");
-    assertDefused("history", Hostile.TEXT);
+    assertDefused("history", HostileText.TEXT);
     assertDefused("channels", "--names");
     assertDefused("export", "--all", "-");
     assertDefused("import", "--check", file.toString());
@@ -85,8 +85,8 @@ final class HostileTextTest {
     fixture.terminals = Set.of(1, 2);
     fixture.run(List.of(new Careless()), "careless", "--debug");
     assertThat(fixture.out()).startsWith("\u001b[1m").endsWith("\u001b[0m\n");
-    Hostile.assertDefused(fixture.out().replaceAll("\u001b\\[[01]m", ""));
-    Hostile.assertDefused(fixture.err().replace("\r\u001b[K", ""));
+    HostileText.assertDefused(fixture.out().replaceAll("\u001b\\[[01]m", ""));
+    HostileText.assertDefused(fixture.err().replace("\r\u001b[K", ""));
   }
 
   private void assertDefused(String... command) {
@@ -94,18 +94,18 @@ final class HostileTextTest {
       fixture.run(
           Stream.concat(Stream.of("--debug", "-o", format), Arrays.stream(command))
               .toArray(String[]::new));
-      Hostile.assertDefused(fixture.out() + fixture.err());
+      HostileText.assertDefused(fixture.out() + fixture.err());
     }
   }
 
   @Command(name = "careless", header = "Prints text as it comes.")
-  static final class Careless implements Verb {
+  static final class Careless implements CliCommand {
     @Override
-    public int run(Shell shell) {
-      shell.output().line(shell.output().style().bold(Hostile.TEXT));
-      shell.output().note(Hostile.TEXT);
-      new LiveLine(shell.output()).show(Hostile.TEXT);
-      throw new IllegalStateException(Hostile.TEXT);
+    public int run(CommandContext context) {
+      context.output().line(context.output().style().bold(HostileText.TEXT));
+      context.output().note(HostileText.TEXT);
+      new ProgressLine(context.output()).show(HostileText.TEXT);
+      throw new IllegalStateException(HostileText.TEXT);
     }
   }
 }

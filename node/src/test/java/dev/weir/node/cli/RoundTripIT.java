@@ -16,7 +16,7 @@ class RoundTripIT {
   void exportImportExport_givesTheSameBytes(@TempDir Path folder) throws IOException {
     try (Node node = SharedDatabaseNode.start("round_trip_it")) {
       CommandFixture weir = new CommandFixture();
-      weir.connector = ClientConnection::connect;
+      weir.clientFactory = SessionCliClient::connect;
       weir.environment.put("WEIR_CONTACT", node.address().toString());
 
       new RoundTrip().check(weir, folder);

@@ -109,24 +109,25 @@ class WeirTest {
       fixture.store(42, "2014-01-0%dT00:00:00Z".formatted(i), "hello");
     }
     fixture.node.limitPages(2);
-    ResultStream stdout = new ResultStream(refusing("Broken pipe"), () -> true);
+    StandardOutput stdout = new StandardOutput(refusing("Broken pipe"), () -> true);
 
-    assertThat(fixture.run(Weir.allVerbs(), stdout, "history", "42", "--all")).isZero();
+    assertThat(fixture.run(Weir.allCommands(), stdout, "history", "42", "--all")).isZero();
     assertThat(fixture.err()).isEmpty();
     assertThat(fixture.node.asked(History.class)).as("reads for nobody").hasSize(1);
   }
 
   @Test
   void closedOutput_keepsTheStatusOfAFailure() {
-    ResultStream stdout = new ResultStream(refusing("Broken pipe"), () -> true);
-    assertThat(fixture.run(Weir.allVerbs(), stdout, "get", "42", "1", "-o", "json")).isEqualTo(1);
+    StandardOutput stdout = new StandardOutput(refusing("Broken pipe"), () -> true);
+    assertThat(fixture.run(Weir.allCommands(), stdout, "get", "42", "1", "-o", "json"))
+        .isEqualTo(1);
   }
 
   @Test
   void fullDisk_isAFailure() {
     fixture.store(42, "2014-01-01T00:00:00Z", "hello");
-    ResultStream stdout = new ResultStream(refusing("No space left on device"), () -> false);
-    assertThat(fixture.run(Weir.allVerbs(), stdout, "history", "42", "--all")).isEqualTo(1);
+    StandardOutput stdout = new StandardOutput(refusing("No space left on device"), () -> false);
+    assertThat(fixture.run(Weir.allCommands(), stdout, "history", "42", "--all")).isEqualTo(1);
     assertThat(fixture.err())
         .startsWith("weir: FILE_UNREADABLE: the result could not be written to standard output: No")
         .contains("No space left on device");
@@ -158,15 +159,15 @@ class WeirTest {
 
   @Test
   void defects_areToldWithoutATrace_unlessDebugging() {
-    List<Verb> verbs = List.of(new Broken());
+    List<CliCommand> cliCommands = List.of(new Broken());
 
-    assertThat(fixture.run(verbs, "broken", "-o", "json")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.run(cliCommands, "broken", "-o", "json")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err())
         .startsWith("weir: INTERNAL: java.lang.IllegalStateException: as it happens\n")
         .doesNotContain("\tat ");
     assertThat(fixture.json().at("/error/number").asInt()).isEqualTo(399);
 
-    assertThat(fixture.run(verbs, "broken", "--debug")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.run(cliCommands, "broken", "--debug")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err()).contains("\tat " + Broken.class.getName());
   }
 
@@ -187,9 +188,9 @@ class WeirTest {
   }
 
   @Command(name = "broken", header = "Fails.")
-  static final class Broken implements Verb {
+  static final class Broken implements CliCommand {
     @Override
-    public int run(Shell shell) {
+    public int run(CommandContext context) {
       throw new IllegalStateException("as it happens");
     }
   }

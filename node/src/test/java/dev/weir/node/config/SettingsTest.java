@@ -12,13 +12,15 @@ import org.junit.jupiter.api.Test;
 
 class SettingsTest {
 
-  private static final Key<Integer> SIZE = Keys.number("limits.size", 5, 1, 10, "A size.");
-  private static final Key<Duration> WAIT = Keys.duration("wait", "2s", "1ms", "1h", "A wait.");
-  private static final Key<List<String>> NAMES =
-      Keys.list("names", "", "words", "Names.", text -> text, names -> true);
-  private static final Key<String> REGION = Keys.text("region", "local", "A region.");
-  private static final Key<Boolean> SAFE = Keys.flag("safe", false, "A flag.");
-  private static final List<Key<?>> KEYS = List.of(SIZE, WAIT, NAMES, REGION, SAFE);
+  private static final ConfigKey<Integer> SIZE =
+      ConfigKeys.number("limits.size", 5, 1, 10, "A size.");
+  private static final ConfigKey<Duration> WAIT =
+      ConfigKeys.duration("wait", "2s", "1ms", "1h", "A wait.");
+  private static final ConfigKey<List<String>> NAMES =
+      ConfigKeys.list("names", "", "words", "Names.", text -> text, names -> true);
+  private static final ConfigKey<String> REGION = ConfigKeys.text("region", "local", "A region.");
+  private static final ConfigKey<Boolean> SAFE = ConfigKeys.flag("safe", false, "A flag.");
+  private static final List<ConfigKey<?>> KEYS = List.of(SIZE, WAIT, NAMES, REGION, SAFE);
 
   private static Settings settings(
       String yaml, Map<String, String> environment, Map<String, String> flags) {
@@ -84,7 +86,7 @@ class SettingsTest {
             e -> {
               assertThat(e.code()).isEqualTo(ErrorCode.CONFIG_INVALID);
               assertThat(e.problems())
-                  .extracting(Problem::toString)
+                  .extracting(ConfigProblem::toString)
                   .containsExactlyInAnyOrder(
                       "wiat = '***' (node.yaml): no such setting; did you mean wait?",
                       "WEIR_NAMEZ = '***' (environment): no such setting",

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.Test;
 
 /** The rendered cassandra.yaml as golden text: a changed setting shows up here as a diff. */
 final class CassandraYamlTest {
-  private static final Member EU = new Member("eu-1", "127.0.0.1", "eu", "r1");
-  private static final Member US = new Member("us-1", "127.0.0.2", 9142, 7100, "us", "r1");
+  private static final CassandraMember EU = new CassandraMember("eu-1", "127.0.0.1", "eu", "r1");
+  private static final CassandraMember US =
+      new CassandraMember("us-1", "127.0.0.2", 9142, 7100, "us", "r1");
   private static final DatabaseSpec SPEC =
       new DatabaseSpec("two regions", List.of(EU, US), Path.of("/db"));
 
@@ -89,9 +90,10 @@ final class CassandraYamlTest {
 
   @Test
   void tokens_cutTheRingEvenlyAndAreDistinctAcrossDataCenters() {
-    List<Member> members =
+    List<CassandraMember> members =
         IntStream.range(0, 6)
-            .mapToObj(i -> new Member("m" + i, "127.0.0." + (i + 1), i % 2 == 0 ? "eu" : "us", "r"))
+            .mapToObj(i ->
+                new CassandraMember("m" + i, "127.0.0." + (i + 1), i % 2 == 0 ? "eu" : "us", "r"))
             .toList();
     var spec = new DatabaseSpec("six", members, Path.of("/db"));
 

@@ -11,7 +11,9 @@ final class DatabaseParent {
   static DatabaseSpec spec(Path directory, String eu, String us) {
     return new DatabaseSpec(
         "orphans",
-        List.of(new Member("eu-1", eu, "eu", "r1"), new Member("us-1", us, "us", "r1")),
+        List.of(
+            new CassandraMember("eu-1", eu, "eu", "r1"),
+            new CassandraMember("us-1", us, "us", "r1")),
         directory);
   }
 

@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 /** What a spec refuses, and that the message holds the offending value. */
 final class DatabaseSpecTest {
   private static final Path DIRECTORY = Path.of("/db");
-  private static final Member EU = new Member("eu-1", "127.0.0.1", "eu", "r1");
+  private static final CassandraMember EU = new CassandraMember("eu-1", "127.0.0.1", "eu", "r1");
 
   @Test
   void twoMembersOfOneName_refused() {
-    var twin = new Member("eu-1", "127.0.0.2", "eu", "r1");
+    var twin = new CassandraMember("eu-1", "127.0.0.2", "eu", "r1");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new DatabaseSpec("c", List.of(EU, twin), DIRECTORY))
         .withMessageContaining("'eu-1'");
@@ -25,7 +25,7 @@ final class DatabaseSpecTest {
 
   @Test
   void twoMembersOnOneSocket_refused() {
-    var neighbour = new Member("eu-2", "127.0.0.1", 9042, 7001, "eu", "r1");
+    var neighbour = new CassandraMember("eu-2", "127.0.0.1", 9042, 7001, "eu", "r1");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new DatabaseSpec("c", List.of(EU, neighbour), DIRECTORY))
         .withMessageContaining("127.0.0.1:9042");
@@ -33,9 +33,9 @@ final class DatabaseSpecTest {
 
   @Test
   void memberCount_oneToSixteen() {
-    List<Member> crowd =
+    List<CassandraMember> crowd =
         IntStream.rangeClosed(1, DatabaseSpec.MAX_MEMBERS + 1)
-            .mapToObj(i -> new Member("m" + i, "127.0.0." + i, "eu", "r1"))
+            .mapToObj(i -> new CassandraMember("m" + i, "127.0.0." + i, "eu", "r1"))
             .toList();
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new DatabaseSpec("c", List.of(), DIRECTORY))
@@ -50,7 +50,7 @@ final class DatabaseSpecTest {
   void namesThatWouldBreakFiles_refused() {
     for (String name : List.of("", "../eu", "Eu", "e u", "-eu")) {
       assertThatIllegalArgumentException()
-          .isThrownBy(() -> new Member(name, "127.0.0.1", "eu", "r1"))
+          .isThrownBy(() -> new CassandraMember(name, "127.0.0.1", "eu", "r1"))
           .withMessageContaining("'" + name + "'");
     }
     assertThatIllegalArgumentException()
@@ -60,7 +60,7 @@ final class DatabaseSpecTest {
   @Test
   void hostName_refusedSinceAddressesAreLiteral() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new Member("eu-1", "localhost", "eu", "r1"));
+        .isThrownBy(() -> new CassandraMember("eu-1", "localhost", "eu", "r1"));
   }
 
   @Test

@@ -46,7 +46,7 @@ final class EmbeddedCassandraIT {
       database.restart("eu-1");
       second = database.pid("eu-1");
 
-      Member taken = spec.members().getFirst();
+      CassandraMember taken = spec.members().getFirst();
       assertThatExceptionOfType(DatabaseException.class)
           .isThrownBy(() -> EmbeddedCassandra.start(spec))
           .matches(e -> e.reason() == Reason.DIRECTORY_TAKEN)
@@ -66,8 +66,8 @@ final class EmbeddedCassandraIT {
 
   @Test
   void twoDataCenters_areOneClusterWhenStartReturns_andWhenRestartReturns() throws IOException {
-    Member euMember = member("eu-1", "eu");
-    Member usMember = member("us-1", "us");
+    CassandraMember euMember = member("eu-1", "eu");
+    CassandraMember usMember = member("us-1", "us");
     try (var database = EmbeddedCassandra.start(spec(euMember, usMember))) {
       // A member serves CQL up to a second before it sees the other, so check the logs at once.
       assertThat(timesSeenUp(euMember, usMember)).isEqualTo(1);
@@ -109,7 +109,7 @@ final class EmbeddedCassandraIT {
 
   @Test
   void startLimitPasses_nothingIsLeftRunning() {
-    Member member = member("eu-1", "eu");
+    CassandraMember member = member("eu-1", "eu");
     DatabaseSpec spec =
         spec(member).with(DatabaseTuning.DEFAULT.withStartLimit(Duration.ofMillis(200)));
 
@@ -119,7 +119,7 @@ final class EmbeddedCassandraIT {
         .withMessageContaining(directory.toString());
 
     assertThat(ProcessHandle.current().children()).noneMatch(this::worksHere);
-    assertThat(Ports.isFree(member.address(), member.cqlPort())).isTrue();
+    assertThat(PortCheck.isFree(member.address(), member.cqlPort())).isTrue();
   }
 
   /** Another test of this JVM may have started the shared database, which is a child too. */
@@ -127,11 +127,11 @@ final class EmbeddedCassandraIT {
     return process.info().commandLine().orElse("").contains(directory + "/");
   }
 
-  private DatabaseSpec spec(Member... members) {
+  private DatabaseSpec spec(CassandraMember... members) {
     return new DatabaseSpec("test", List.of(members), directory);
   }
 
-  private DatabaseSpec elsewhere(Member member) {
+  private DatabaseSpec elsewhere(CassandraMember member) {
     return new DatabaseSpec("test", List.of(member), directory.resolve("elsewhere"));
   }
 
@@ -139,11 +139,11 @@ final class EmbeddedCassandraIT {
     return ProcessHandle.current().pid();
   }
 
-  private Member member(String name, String dataCenter) {
-    return new Member(name, LoopbackAddress.random(random), dataCenter, "r1");
+  private CassandraMember member(String name, String dataCenter) {
+    return new CassandraMember(name, LoopbackAddress.random(random), dataCenter, "r1");
   }
 
-  private long timesSeenUp(Member by, Member seen) throws IOException {
+  private long timesSeenUp(CassandraMember by, CassandraMember seen) throws IOException {
     String line = "InetAddress /" + seen.address() + ":7000 is now UP";
     Path log = directory.resolve(by.name()).resolve("logs/system.log");
     try (Stream<String> lines = Files.lines(log)) {

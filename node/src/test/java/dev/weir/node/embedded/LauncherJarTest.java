@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** The launcher jar's manifest and contents, and when its key changes. */
 final class LauncherJarTest {
   @TempDir private Path home;
-  private Installation installation;
+  private CassandraInstallation installation;
 
   @BeforeEach
   void fakeJars() throws IOException {
-    installation = new Installation(home.resolve("cassandra"), home.resolve("cache"));
+    installation = new CassandraInstallation(home.resolve("cassandra"), home.resolve("cache"));
     Files.createDirectories(installation.cache());
     Files.createDirectories(installation.jars());
     for (String jar : new String[] {"zstd.jar", "cassandra-all-9.jar", "a b.jar", "README"}) {

@@ -16,9 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The parent's side of the protocol, with shell scripts in the child's place. */
 final class MemberProcessTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int STILL_WAITING_FOR_THE_END = 124;
-  private static final Member MEMBER = new Member("eu-1", "127.0.0.1", "eu", "r1");
+  private static final CassandraMember MEMBER =
+      new CassandraMember("eu-1", "127.0.0.1", "eu", "r1");
 
   @TempDir private Path root;
   private MemberDirectory directory;
@@ -39,8 +40,8 @@ final class MemberProcessTest {
   void reports_completeTheirWaiters() {
     run("echo some noise; echo started A@7; read order; echo \"seen ${order#await }\"; read end");
 
-    Waiting.untilDone(process.started(), PATIENCE, "it starts");
-    Waiting.untilDone(process.sees("A@7 B@4"), PATIENCE, "it sees");
+    TimedFutures.untilDone(process.started(), TIMEOUT, "it starts");
+    TimedFutures.untilDone(process.sees("A@7 B@4"), TIMEOUT, "it sees");
 
     assertThat(process.started()).isCompletedWithValue("A@7");
   }
@@ -50,7 +51,7 @@ final class MemberProcessTest {
     run("echo \"line 1\" > logs/system.log; echo 'no such flag' >&2; exit 3");
 
     assertThatExceptionOfType(DatabaseException.class)
-        .isThrownBy(() -> Waiting.untilDone(process.started(), PATIENCE, "it starts"))
+        .isThrownBy(() -> TimedFutures.untilDone(process.started(), TIMEOUT, "it starts"))
         .matches(e -> e.reason() == Reason.DIED_AT_START)
         .withMessageContaining("status 3")
         .withMessageContaining(directory.log().toString())
@@ -61,10 +62,10 @@ final class MemberProcessTest {
   @Test
   void childDeadAlready_newWaiterFailsAtOnce() {
     run("exit 0");
-    process.awaitExit(PATIENCE);
+    process.awaitExit(TIMEOUT);
 
     assertThatExceptionOfType(DatabaseException.class)
-        .isThrownBy(() -> Waiting.untilDone(process.sees("A@7"), PATIENCE, "it sees"))
+        .isThrownBy(() -> TimedFutures.untilDone(process.sees("A@7"), TIMEOUT, "it sees"))
         .matches(e -> e.reason() == Reason.DIED_AT_START);
   }
 
@@ -73,7 +74,8 @@ final class MemberProcessTest {
     run("read end");
 
     assertThatExceptionOfType(DatabaseException.class)
-        .isThrownBy(() -> Waiting.untilDone(process.started(), Duration.ofMillis(50), "it starts"))
+        .isThrownBy(
+            () -> TimedFutures.untilDone(process.started(), Duration.ofMillis(50), "it starts"))
         .matches(e -> e.reason() == Reason.START_TOO_SLOW)
         .withMessageContaining("until it starts");
   }
@@ -84,10 +86,10 @@ final class MemberProcessTest {
     run(
         "exec 3<&0; trap 'timeout 0.3 cat <&3; exit $?' TERM; echo started A@7;"
             + " while :; do sleep 0.05; done");
-    Waiting.untilDone(process.started(), PATIENCE, "it starts");
+    TimedFutures.untilDone(process.started(), TIMEOUT, "it starts");
 
-    process.askToStop();
-    process.awaitExit(PATIENCE);
+    process.requestStop();
+    process.awaitExit(TIMEOUT);
 
     assertThat(process.exitStatus()).isEqualTo(STILL_WAITING_FOR_THE_END);
   }
@@ -95,9 +97,9 @@ final class MemberProcessTest {
   @Test
   void childIgnoresTheStop_killed() {
     run("trap '' TERM; echo started A@7; while true; do read order; done");
-    Waiting.untilDone(process.started(), PATIENCE, "it starts");
+    TimedFutures.untilDone(process.started(), TIMEOUT, "it starts");
 
-    process.askToStop();
+    process.requestStop();
     process.awaitExit(Duration.ofMillis(100));
 
     assertThat(process.isAlive()).isFalse();

@@ -57,7 +57,8 @@ public final class SharedCassandra {
 
   private static SharedCassandra start() {
     Path directory = temporaryDirectory();
-    var member = new Member(MEMBER, LoopbackAddress.random(new Random()), DATA_CENTER, "r1");
+    var member =
+        new CassandraMember(MEMBER, LoopbackAddress.random(new Random()), DATA_CENTER, "r1");
     var database = EmbeddedCassandra.start(new DatabaseSpec("shared", List.of(member), directory));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(database, directory)));
     return new SharedCassandra(database);

@@ -22,7 +22,7 @@ final class StartupCacheIT {
 
   @Test
   void twoAtOnce_oneTraining_bothUseIt_andTheOldestGenerationGoes() throws Exception {
-    var installation = new Installation(Installation.located().jars(), cache);
+    var installation = new CassandraInstallation(CassandraInstallation.located().jars(), cache);
     for (int old = 1; old <= 3; old++) {
       Path generation = Files.writeString(cache.resolve("cassandra-" + old + ".aot"), "");
       Files.setLastModifiedTime(generation, FileTime.fromMillis(old));
@@ -30,7 +30,7 @@ final class StartupCacheIT {
     }
     var other = CompletableFuture.supplyAsync(() -> StartupCache.provide(installation));
 
-    Launcher launcher = StartupCache.provide(installation);
+    CassandraLauncher launcher = StartupCache.provide(installation);
 
     assertThat(other.get()).isEqualTo(launcher);
     Optional<Path> trained = launcher.startupCache();

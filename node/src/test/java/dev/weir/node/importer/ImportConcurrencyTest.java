@@ -71,7 +71,7 @@ class ImportConcurrencyTest {
     List<Integer> windows = new ArrayList<>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<ImportSummary> run =
-          threads.submit(() -> importer.run(ImportFixture.source(lines()), Checkpoints.none()));
+          threads.submit(() -> importer.run(ImportFixture.source(lines()), CheckpointFile.none()));
       for (int answered = 0; answered < LINES; answered++) {
         int expected = Math.min(3, LINES - answered);
         await()

@@ -21,7 +21,7 @@ import java.util.zip.GZIPOutputStream;
 /** Imports into a fake node, without pauses. */
 final class ImportFixture {
 
-  static final Patience NO_PAUSES = new Patience(3, Duration.ZERO, Duration.ZERO);
+  static final RetryPolicy NO_PAUSES = new RetryPolicy(3, Duration.ZERO, Duration.ZERO);
 
   final FakeNode node;
   final List<String> notes = new ArrayList<>();
@@ -41,10 +41,10 @@ final class ImportFixture {
   }
 
   ImportSummary run(String... lines) {
-    return run(source(lines), Checkpoints.none());
+    return run(source(lines), CheckpointFile.none());
   }
 
-  ImportSummary run(ImportSource source, Checkpoints checkpoints) {
+  ImportSummary run(ImportSource source, CheckpointFile checkpoints) {
     return importer().run(source, checkpoints);
   }
 
@@ -55,12 +55,12 @@ final class ImportFixture {
         options,
         new ImportListener() {
           @Override
-          public void rejected(Location location, String reason) {
+          public void rejected(SourceLocation location, String reason) {
             rejections.add(location + ": " + reason);
           }
 
           @Override
-          public void settled(long line) {
+          public void completed(long line) {
             settled.add(line);
             whenSettled.run();
           }

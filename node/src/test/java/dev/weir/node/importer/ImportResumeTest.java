@@ -42,7 +42,7 @@ class ImportResumeTest {
     state = folder.resolve("chat.state");
     Files.write(file, randomLines(7));
     ImportFixture fixture = fixture();
-    fixture.run(ImportSource.of(file), Checkpoints.none());
+    fixture.run(ImportSource.of(file), CheckpointFile.none());
     whole = stored(fixture.node);
   }
 
@@ -118,7 +118,7 @@ class ImportResumeTest {
             assertUnderWay(() -> again.run(ImportSource.of(file), checkpoints("eu")));
             assertUnderWay(
                 () -> again.run(ImportSource.of(file), checkpoints("eu").startingOver()));
-            assertUnderWay(() -> other.run(ImportSource.of(file), Checkpoints.none()));
+            assertUnderWay(() -> other.run(ImportSource.of(file), CheckpointFile.none()));
           }
         };
 
@@ -221,7 +221,7 @@ class ImportResumeTest {
   @Test
   void stateThatCannotBeWritten_failsBeforeAnythingIsImported() {
     ImportFixture fixture = fixture();
-    Checkpoints nowhere = Checkpoints.in(folder.resolve("no/such/folder"), "eu");
+    CheckpointFile nowhere = CheckpointFile.in(folder.resolve("no/such/folder"), "eu");
 
     assertThatThrownBy(() -> fixture.run(ImportSource.of(file), nowhere))
         .isInstanceOfSatisfying(
@@ -248,7 +248,7 @@ class ImportResumeTest {
         };
 
     assertThatThrownBy(
-            () -> fixture.run(ImportSource.of("broken.ndjson", broken), Checkpoints.none()))
+            () -> fixture.run(ImportSource.of("broken.ndjson", broken), CheckpointFile.none()))
         .hasMessageMatching("cannot read broken.ndjson behind line 1\\d\\d: the disk broke; .*");
     assertThat(fixture.settled.getLast()).isGreaterThan(LINES / 3);
   }
@@ -265,8 +265,8 @@ class ImportResumeTest {
     assertThat(state).exists();
   }
 
-  private Checkpoints checkpoints(String destination) {
-    return Checkpoints.in(state, destination);
+  private CheckpointFile checkpoints(String destination) {
+    return CheckpointFile.in(state, destination);
   }
 
   private static ImportFixture fixture() {

@@ -30,7 +30,7 @@ class ImportSourceTest {
     Files.write(file, compressed);
     ImportSource source = ImportSource.of(file);
 
-    assertThat(fixture.run(source, Checkpoints.none()).added()).isEqualTo(1_000);
+    assertThat(fixture.run(source, CheckpointFile.none()).added()).isEqualTo(1_000);
     assertThat(source.consumed())
         .isEqualTo(source.size().orElseThrow())
         .isEqualTo(compressed.length);
@@ -45,7 +45,7 @@ class ImportSourceTest {
     }
     InputStream pipe = new SequenceInputStream(Collections.enumeration(members));
 
-    assertThat(fixture.run(ImportSource.of("pipe", pipe), Checkpoints.none()).added())
+    assertThat(fixture.run(ImportSource.of("pipe", pipe), CheckpointFile.none()).added())
         .isEqualTo(500);
   }
 
@@ -56,7 +56,7 @@ class ImportSourceTest {
 
     assertThatThrownBy(() ->
             fixture.run(
-                ImportSource.of("cut.gz", new ByteArrayInputStream(cut)), Checkpoints.none()))
+                ImportSource.of("cut.gz", new ByteArrayInputStream(cut)), CheckpointFile.none()))
         .isInstanceOfSatisfying(
             WeirException.class,
             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.FILE_UNREADABLE))

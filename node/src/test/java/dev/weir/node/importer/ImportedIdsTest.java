@@ -61,9 +61,8 @@ class ImportedIdsTest {
 
   @Test
   void liveMessage_keepsItsLaterEdit() {
-    AnswerWait.await(node.append(new Append(CHANNEL, ID, 7, Body.of("hi")), CALL));
-    AnswerWait.await(
-        node.edit(new Edit(CHANNEL, ID, Body.of("live"), 1_700_000_500_000_000L), CALL));
+    Await.await(node.append(new Append(CHANNEL, ID, 7, Body.of("hi")), CALL));
+    Await.await(node.edit(new Edit(CHANNEL, ID, Body.of("live"), 1_700_000_500_000_000L), CALL));
 
     assertThat(fixture.run(EDITED).added()).isZero();
     assertThat(fixture.rejections).isEmpty();
@@ -89,7 +88,7 @@ class ImportedIdsTest {
     fixture.run(storedUnderItsId ? KEPT : line("'content':'hi'"));
     assertThat(fixture.run(KEPT).added()).isZero();
 
-    AnswerWait.await(
+    Await.await(
         node.delete(
             new Delete(CHANNEL, node.messages(CHANNEL).getFirst().id(), ID.unixMicros() + 1),
             CALL));

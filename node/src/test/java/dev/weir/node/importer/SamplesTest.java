@@ -256,7 +256,7 @@ class SamplesTest {
     Path zip =
         zip(Map.of("channels.json", "[]", "a/2023-11-14.json", "[\n{", "b/2023-11-14.json", day));
 
-    assertThat(fixture.run(ImportSource.of(zip), Checkpoints.none()).added()).isEqualTo(2);
+    assertThat(fixture.run(ImportSource.of(zip), CheckpointFile.none()).added()).isEqualTo(2);
     assertThat(fixture.rejections)
         .containsExactly(
             "a/2023-11-14.json, line 2: the rest of the file is unreadable: Unexpected"
@@ -270,7 +270,7 @@ class SamplesTest {
   private List<Message> assertImported(String sample) {
     for (int added : List.of(expected.size(), 0)) {
       ImportSummary summary =
-          fixture.run(ImportSource.of(SAMPLES.resolve(sample)), Checkpoints.none());
+          fixture.run(ImportSource.of(SAMPLES.resolve(sample)), CheckpointFile.none());
       assertThat(fixture.rejections).isEmpty();
       assertThat(summary.added()).isEqualTo(added);
     }

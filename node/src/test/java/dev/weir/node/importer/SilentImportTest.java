@@ -79,8 +79,8 @@ class SilentImportTest {
     fixture.nanos.addAndGet(LONG.toNanos());
   }
 
-  private Checkpoints remembered() {
-    return Checkpoints.in(folder.resolve("state"), "here");
+  private CheckpointFile remembered() {
+    return CheckpointFile.in(folder.resolve("state"), "here");
   }
 
   private static void assertEndsAsLost(ThrowingCallable run) {

@@ -220,7 +220,7 @@ class SpellingsTest {
           .append(List.of("\n", "\r\n", "\r").get(random.nextInt(3)));
     }
     byte[] bytes = text.append("[]").toString().getBytes(Charset.forName(encoding));
-    fixture.run(ImportSource.of("test", new ByteArrayInputStream(bytes)), Checkpoints.none());
+    fixture.run(ImportSource.of("test", new ByteArrayInputStream(bytes)), CheckpointFile.none());
 
     assertThat(fixture.node.messages(CHANNEL)).map(Message::content).isEqualTo(contents);
     assertThat(fixture.rejections).containsExactly("line 1001: not a JSON object");

@@ -8,10 +8,10 @@ import dev.weir.client.tls.Tls;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.TestCertificateAuthority;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,7 +61,8 @@ class EncryptedDatabaseIT {
                 + " '%s', keystore_password: %s, truststore: '%s', truststore_password: %s}")
             .formatted(store(keys, "keys"), PASSWORD, store(trusted, "trusted"), PASSWORD);
     // The certificates name 127.0.0.1, where Cassandra's default ports may be in use.
-    Member member = new Member("db", "127.0.0.1", freePort(), freePort(), "eu", "r1");
+    CassandraMember member =
+        new CassandraMember("db", "127.0.0.1", freePort(), freePort(), "eu", "r1");
     database =
         EmbeddedCassandra.start(
             new DatabaseSpec("encrypted", List.of(member), directory.resolve("data"))

@@ -13,10 +13,10 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +47,7 @@ final class TombstoneOverwhelmIT {
 
   @BeforeAll
   static void open() {
-    var member = new Member("tombs", address(), "eu", "r1");
+    var member = new CassandraMember("tombs", address(), "eu", "r1");
     var tuning =
         DatabaseTuning.DEFAULT
             .withYaml("tombstone_warn_threshold", "100")
@@ -216,7 +216,7 @@ final class TombstoneOverwhelmIT {
   @Test
   @Order(8)
   void databaseThatIsAwayAtTheStart_isNamed() {
-    Member member = database.spec().members().getFirst();
+    CassandraMember member = database.spec().members().getFirst();
     try {
       CqlStores.open(database(), WALL, StoreEvents.NONE).close();
       throw new AssertionError("opened a store without a database");
@@ -228,7 +228,7 @@ final class TombstoneOverwhelmIT {
   }
 
   private static StoreSettings database() {
-    Member member = database.spec().members().getFirst();
+    CassandraMember member = database.spec().members().getFirst();
     return CqlStores.settings(member.address(), member.cqlPort(), CqlStores.KEYSPACE);
   }
 

@@ -20,10 +20,10 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Room;
 import dev.weir.messages.Slice;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
-import dev.weir.node.embedded.Member;
 import dev.weir.node.failover.CatchUpRepair;
 import dev.weir.node.failover.Clocks;
 import dev.weir.topology.NodeAddress;
@@ -69,8 +69,8 @@ final class TwoRegionsIT {
             new DatabaseSpec(
                 "regions",
                 List.of(
-                    new Member("eu-1", network + "1", "eu", "r1"),
-                    new Member("us-1", network + "2", "us", "r1")),
+                    new CassandraMember("eu-1", network + "1", "eu", "r1"),
+                    new CassandraMember("us-1", network + "2", "us", "r1")),
                 directory,
                 DatabaseTuning.DEFAULT.withYaml("hinted_handoff_enabled", "false")));
   }
@@ -298,7 +298,7 @@ final class TwoRegionsIT {
   }
 
   private static StoreSettings settings(int member) {
-    Member at = database.spec().members().get(member);
+    CassandraMember at = database.spec().members().get(member);
     return StoreSettings.of(
         StoreConnection.of(
                 List.of(new NodeAddress(at.address(), at.cqlPort())), at.dataCenter(), "regions")

@@ -18,7 +18,7 @@ final class ControlCharactersTest {
       String text = built.toString();
       String line = ControlCharacters.escape(text);
       String json = ControlCharacters.escapeJson(JSON.writeValueAsString(text));
-      assertThat(line + json).doesNotContainPattern(Hostile.CONTROL).doesNotContain("\n");
+      assertThat(line + json).doesNotContainPattern(HostileText.CONTROL).doesNotContain("\n");
       assertThat(ControlCharacters.escape(line)).isEqualTo(line);
       assertThat(JSON.readValue(json, String.class)).isEqualTo(text);
     }

@@ -2,7 +2,7 @@ package dev.weir.chaos.bench.fanout;
 
 import dev.weir.chaos.bench.load.Cpu;
 import dev.weir.chaos.cluster.JavaCommand;
-import dev.weir.node.embedded.Bystander;
+import dev.weir.node.embedded.SigintShield;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -74,7 +74,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private static Process start(List<String> command) throws IOException {
-    return new ProcessBuilder(Bystander.of(command))
+    return new ProcessBuilder(SigintShield.of(command))
         .redirectError(ProcessBuilder.Redirect.DISCARD)
         .start();
   }

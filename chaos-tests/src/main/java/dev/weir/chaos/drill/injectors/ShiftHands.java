@@ -3,8 +3,8 @@ package dev.weir.chaos.drill.injectors;
 import dev.weir.chaos.cluster.AdminPort;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.evidence.Evidence;
+import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.OrderView;
-import dev.weir.node.admin.OrderedView;
 import dev.weir.node.admin.RegionsView;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class ShiftHands implements Hands {
     String steps =
         spec.timing().steps().stream().map(String::valueOf).collect(Collectors.joining(","));
     ordered = true;
-    OrderedView view =
+    OrderResultView view =
         order(
             "evacuate?expires_s=%d&steps=%s&step_ms=%d&by=drill%s"
                 .formatted(
@@ -50,9 +50,9 @@ public final class ShiftHands implements Hands {
     return new Evidence("evacuate", view.order().inForce(), view.explained());
   }
 
-  private OrderedView order(String what) {
+  private OrderResultView order(String what) {
     return port.post(
-        operators, "/regions/%s/%s".formatted(spec.scope().region(), what), OrderedView.class);
+        operators, "/regions/%s/%s".formatted(spec.scope().region(), what), OrderResultView.class);
   }
 
   @Override
@@ -71,7 +71,7 @@ public final class ShiftHands implements Hands {
 
   @Override
   public Evidence heal() {
-    OrderedView view = order("restore?by=drill");
+    OrderResultView view = order("restore?by=drill");
     ordered = false;
     return new Evidence("restore", !view.order().inForce(), view.order().kind());
   }

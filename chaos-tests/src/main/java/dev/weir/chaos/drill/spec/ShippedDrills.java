@@ -2,7 +2,7 @@ package dev.weir.chaos.drill.spec;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.text.Spelling;
+import dev.weir.node.text.SpellingSuggestions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -48,7 +48,7 @@ public final class ShippedDrills {
     Path path = Path.of(nameOrFile);
     if (!Files.isRegularFile(path)) {
       String hint =
-          Spelling.suggestion(nameOrFile, NAMES)
+          SpellingSuggestions.suggestion(nameOrFile, NAMES)
               .map(name -> "did you mean " + name + "? ")
               .orElse("");
       throw WeirException.invalid(

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill.spec;
 
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.Key;
+import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -53,7 +53,7 @@ final class SpecReader {
     return spec;
   }
 
-  private <T> T get(Key<T> key) {
+  private <T> T get(ConfigKey<T> key) {
     return settings.get(key);
   }
 
@@ -84,7 +84,7 @@ final class SpecReader {
 
   private Hooks hooks() {
     Map<String, String> commands = new HashMap<>();
-    for (Key<String> key : DrillKeys.HOOKS) {
+    for (ConfigKey<String> key : DrillKeys.HOOKS) {
       String command = get(key);
       if (!command.isEmpty()) {
         commands.put(key.name().substring("hooks.".length()), command);
@@ -161,7 +161,7 @@ final class SpecReader {
     if (spec.isOfDemo()) {
       return;
     }
-    for (Key<String> key : DrillKeys.HOOKS) {
+    for (ConfigKey<String> key : DrillKeys.HOOKS) {
       String name = key.name().substring("hooks.".length());
       boolean isNeeded =
           (spec.mode().isHarm()

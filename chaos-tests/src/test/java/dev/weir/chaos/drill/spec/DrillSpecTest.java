@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;
-import dev.weir.node.config.Problem;
+import dev.weir.node.config.ConfigProblem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,7 +78,7 @@ class DrillSpecTest {
             failure -> {
               assertThat(failure.code()).isEqualTo(ErrorCode.CONFIG_INVALID);
               assertThat(failure.problems())
-                  .extracting(Problem::key)
+                  .extracting(ConfigProblem::key)
                   .containsExactlyInAnyOrder(
                       "mode", "scope.regoin", "steps", "objectives.rto", "objectives.error-rate");
             });
@@ -147,7 +147,7 @@ class DrillSpecTest {
       read(yaml);
       return List.of();
     } catch (ConfigException e) {
-      return e.problems().stream().map(Problem::key).toList();
+      return e.problems().stream().map(ConfigProblem::key).toList();
     }
   }
 }

@@ -37,7 +37,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   /** The most pipelined requests per connection. */
   private static final int MAX_WAITING = 16;
 
-  private final Callers callers;
+  private final HttpConnectionLimiter limiter;
   private final Executor threads;
   private final InstantSource wall;
   private final Function<HttpCall, HttpAnswer> handler;
@@ -48,11 +48,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private boolean isAnswering;
 
   HttpConnection(
-      Callers callers,
+      HttpConnectionLimiter limiter,
       Executor threads,
       InstantSource wall,
       Function<HttpCall, HttpAnswer> handler) {
-    this.callers = callers;
+    this.limiter = limiter;
     this.threads = threads;
     this.wall = wall;
     this.handler = handler;
@@ -60,8 +60,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    callers.came(context.channel());
-    callers.await(context.channel());
+    limiter.opened(context.channel());
+    limiter.startTimeout(context.channel());
   }
 
   @Override
@@ -95,7 +95,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       return;
     }
     isAnswering = true;
-    callers.heard(context.channel());
+    limiter.cancelTimeout(context.channel());
     HttpCall call = waiting.remove();
     try {
       threads.execute(() -> {
@@ -132,7 +132,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       HttpUtil.setKeepAlive(response, false);
     }
     // Limits the time that the client takes to read the response.
-    callers.await(context.channel());
+    limiter.startTimeout(context.channel());
     var _ =
         context
             .writeAndFlush(response)
@@ -140,7 +140,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               if (last || !written.isSuccess()) {
                 var _ = context.close();
               } else {
-                callers.await(context.channel());
+                limiter.startTimeout(context.channel());
                 isAnswering = false;
                 answerNext(context);
               }
@@ -161,7 +161,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    callers.left(context.channel());
+    limiter.closed(context.channel());
   }
 
   @Override

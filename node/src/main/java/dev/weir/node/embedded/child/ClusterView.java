@@ -15,8 +15,8 @@ import java.util.List;
  * reach only part of the cluster.
  */
 final class ClusterView {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
-  private static final List<String> TOLD_TO_DRIVERS =
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final List<String> DRIVER_COLUMNS =
       List.of("data_center", "host_id", "native_address", "rack", "schema_version", "tokens");
 
   private final Object gossiper;
@@ -49,7 +49,7 @@ final class ClusterView {
   /** Blocks until every one of these members is alive and fully known here. */
   void await(String[] members) throws ReflectiveOperationException, InterruptedException {
     while (!sees(List.of(members))) {
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 
@@ -61,7 +61,7 @@ final class ClusterView {
     }
     List<String> complete = new ArrayList<>();
     for (Object row : select("SELECT * FROM system.peers_v2")) {
-      if (tellsDriversAll(row) && text(row, "schema_version").equals(schema)) {
+      if (hasDriverColumns(row) && text(row, "schema_version").equals(schema)) {
         complete.add(address(row));
       }
     }
@@ -83,9 +83,9 @@ final class ClusterView {
     return (Iterable<?>) query.invoke(null, statement, new Object[0]);
   }
 
-  private static boolean tellsDriversAll(Object row) throws ReflectiveOperationException {
+  private static boolean hasDriverColumns(Object row) throws ReflectiveOperationException {
     Method has = row.getClass().getMethod("has", String.class);
-    for (String column : TOLD_TO_DRIVERS) {
+    for (String column : DRIVER_COLUMNS) {
       if (!(boolean) has.invoke(row, column)) {
         return false;
       }

@@ -55,7 +55,7 @@ public final class DatabaseMain {
     main.lockDirectory(args[1]);
     // Standard output is reserved for the protocol.
     System.setOut(System.err);
-    daemon("parent-link", main::obeyParent);
+    daemon("parent-link", main::readParentRequests);
     Class.forName("org.apache.cassandra.service.CassandraDaemon")
         .getMethod("main", String[].class)
         .invoke(null, (Object) new String[0]);
@@ -77,18 +77,18 @@ public final class DatabaseMain {
     started.complete(view);
   }
 
-  private void obeyParent() {
-    try (var orders = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-      for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-        if (order.startsWith("await ")) {
-          String members = order.substring("await ".length());
+  private void readParentRequests() {
+    try (var requests = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
+      for (String request = requests.readLine(); request != null; request = requests.readLine()) {
+        if (request.startsWith("await ")) {
+          String members = request.substring("await ".length());
           daemon("await-cluster", () -> reportWhenSeen(members));
         }
       }
     } catch (IOException e) {
       System.err.println("the link to the parent broke: " + e);
     }
-    leave();
+    exit();
   }
 
   private void reportWhenSeen(String members) {
@@ -102,7 +102,7 @@ public final class DatabaseMain {
     }
   }
 
-  private static void leave() {
+  private static void exit() {
     daemon("orphan-limit", DatabaseMain::haltAfterLimit);
     System.exit(0);
   }

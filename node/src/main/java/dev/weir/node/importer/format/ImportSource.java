@@ -2,8 +2,8 @@ package dev.weir.node.importer.format;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
-import dev.weir.node.importer.Remarks;
-import dev.weir.node.importer.Source;
+import dev.weir.node.importer.ImportWarnings;
+import dev.weir.node.importer.MessageSource;
 import dev.weir.node.text.FileErrors;
 import java.io.EOFException;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.JacksonIOException;
 
 /** A file, a folder, a zip archive or a stream, in any {@link Format}. */
-public final class ImportSource implements Source {
+public final class ImportSource implements MessageSource {
 
   static final String ZIP_MAGIC = "504b0304";
 
@@ -104,7 +104,7 @@ public final class ImportSource implements Source {
       } else {
         readPath(Path.of(name), sink);
       }
-    } catch (UnknownFormat e) {
+    } catch (UnknownFormatException e) {
       throw new WeirException(ErrorCode.FILE_FORMAT_UNKNOWN, name + " " + e.getMessage(), e);
     } catch (JacksonIOException e) {
       throw new IOException(reason(Objects.requireNonNull(e.getCause())), e);
@@ -140,8 +140,8 @@ public final class ImportSource implements Source {
   /** The file's name, or its folder's if the file is named after a date. */
   private static String title(Path file) {
     Path folder = file.toAbsolutePath().normalize().getParent();
-    return Folder.name(
-        folder != null && Folder.name(file).matches("[\\d_-]+\\..*") ? folder : file);
+    return SourceFolder.name(
+        folder != null && SourceFolder.name(file).matches("[\\d_-]+\\..*") ? folder : file);
   }
 
   private static boolean isZip(Path file) throws IOException {
@@ -153,37 +153,39 @@ public final class ImportSource implements Source {
   private void readStream(InputStream bytes, String fileName, Sink sink) throws IOException {
     try (bytes;
         TextFile file = new TextFile("", new MeteredInput(bytes), options.charset())) {
-      readFile(file, fileName, new Converter(options, sink));
+      readFile(file, fileName, new DraftConverter(options, sink));
     }
   }
 
-  private void readFile(TextFile file, String fileName, Converter converter) throws IOException {
+  private void readFile(TextFile file, String fileName, DraftConverter converter)
+      throws IOException {
     Format format =
-        options.format().isPresent() ? options.format().get() : Detection.of(file, options);
-    meet(format);
+        options.format().isPresent() ? options.format().get() : FormatDetector.of(file, options);
+    recordFormat(format);
     if (options.format().isEmpty()
         && (format == Format.CQLSH_CSV || format == Format.ESCAPED_CSV)) {
       converter
-          .remarks()
+          .warnings()
           .assume("a backslash is an escape of %s; --format csv keeps it".formatted(format));
     }
     switch (format) {
-      case NDJSON -> new JsonRecords(converter).readLines(file);
-      case JSON -> new JsonRecords(converter).readElements(file);
-      case CSV, CQLSH_CSV, ESCAPED_CSV -> new CsvTable(converter, format).read(file);
+      case NDJSON -> new JsonRecordReader(converter).readLines(file);
+      case JSON -> new JsonRecordReader(converter).readElements(file);
+      case CSV, CQLSH_CSV, ESCAPED_CSV -> new CsvReader(converter, format).read(file);
       case DISCORD_CHAT_EXPORTER ->
-          new ChatDocument(converter, new DiscordChatExporter()).read(file);
-      case MATRIX -> new ChatDocument(converter, new Matrix()).read(file);
-      case TELEGRAM -> new ChatDocument(converter, new Telegram()).read(file);
-      case MATTERMOST -> new Mattermost(converter).read(file);
-      case IRSSI -> new IrcLog(converter, file, fileName).readIrssi();
-      case WEECHAT -> new IrcLog(converter, file, fileName).readWeeChat();
+          new ChatJsonReader(converter, new DiscordChatExporterDialect()).read(file);
+      case MATRIX -> new ChatJsonReader(converter, new MatrixDialect()).read(file);
+      case TELEGRAM -> new ChatJsonReader(converter, new TelegramDialect()).read(file);
+      case MATTERMOST -> new MattermostReader(converter).read(file);
+      case IRSSI -> new IrcLogReader(converter, file, fileName).readIrssi();
+      case WEECHAT -> new IrcLogReader(converter, file, fileName).readWeeChat();
       case SLACK, DISCORD_PACKAGE ->
-          throw new UnknownFormat("a single file", "format " + format + " is a folder or a zip");
+          throw new UnknownFormatException(
+              "a single file", "format " + format + " is a folder or a zip");
     }
   }
 
-  private void meet(Format format) {
+  private void recordFormat(Format format) {
     if (!options.columns().isEmpty() && !FLAT.contains(format)) {
       throw WeirException.invalid(
           "--map is for NDJSON, JSON and CSV, but %s is read as %s".formatted(name, format));
@@ -193,22 +195,23 @@ public final class ImportSource implements Source {
 
   private void readFolder(Path top, Sink sink) throws IOException {
     if (Files.exists(top.resolve("[Content_Types].xml"))) {
-      throw new UnknownFormat("an Office document", "save the table as CSV");
+      throw new UnknownFormatException("an Office document", "save the table as CSV");
     }
-    Converter converter = new Converter(options, sink);
-    Folder folder = new Folder(top, options.charset(), sink, bytes -> consumed += bytes);
+    DraftConverter converter = new DraftConverter(options, sink);
+    SourceFolder folder =
+        new SourceFolder(top, options.charset(), sink, bytes -> consumed += bytes);
     Path root = unwrapped(top);
-    if (options.format().map(Format.SLACK::equals).orElse(SlackExport.isAt(root))) {
-      meet(Format.SLACK);
-      new SlackExport(converter).read(folder, SlackExport.isAt(root) ? root : top);
+    if (options.format().map(Format.SLACK::equals).orElse(SlackExportReader.isAt(root))) {
+      recordFormat(Format.SLACK);
+      new SlackExportReader(converter).read(folder, SlackExportReader.isAt(root) ? root : top);
     } else if (options
         .format()
         .map(Format.DISCORD_PACKAGE::equals)
-        .orElse(DiscordPackage.isAt(root))) {
-      meet(Format.DISCORD_PACKAGE);
-      new DiscordPackage(converter).read(folder, root);
+        .orElse(DiscordPackageReader.isAt(root))) {
+      recordFormat(Format.DISCORD_PACKAGE);
+      new DiscordPackageReader(converter).read(folder, root);
     } else {
-      for (Path path : readableFiles(root, sink.remarks())) {
+      for (Path path : readableFiles(root, sink.warnings())) {
         folder.read(path, file -> readFile(file, title(path), converter));
       }
     }
@@ -218,7 +221,7 @@ public final class ImportSource implements Source {
   private static Path unwrapped(Path top) throws IOException {
     Path root = top;
     for (int depth = 0; depth < MAX_DEPTH; depth++) {
-      List<Path> entries = Folder.list(root);
+      List<Path> entries = SourceFolder.list(root);
       if (entries.size() != 1 || !Files.isDirectory(entries.getFirst())) {
         break;
       }
@@ -228,29 +231,29 @@ public final class ImportSource implements Source {
   }
 
   /** The files of the highest level that has any. Exports keep attachments in deeper levels. */
-  private static List<Path> readableFiles(Path root, Remarks remarks) throws IOException {
+  private static List<Path> readableFiles(Path root, ImportWarnings warnings) throws IOException {
     List<Path> level = List.of(root);
     for (int depth = 0; depth < MAX_DEPTH; depth++) {
       List<Path> files = new ArrayList<>();
       List<Path> deeper = new ArrayList<>();
       for (Path directory : level) {
-        for (Path entry : Folder.list(directory)) {
+        for (Path entry : SourceFolder.list(directory)) {
           if (Files.isDirectory(entry)) {
             deeper.add(entry);
-          } else if (READABLE.matcher(Folder.name(entry)).matches()) {
+          } else if (READABLE.matcher(SourceFolder.name(entry)).matches()) {
             files.add(entry);
           } else {
-            remarks.lose("files that are not JSON, CSV or a log by their name");
+            warnings.lose("files that are not JSON, CSV or a log by their name");
           }
         }
       }
       if (!files.isEmpty()) {
-        deeper.forEach(directory -> remarks.lose("folder " + root.relativize(directory)));
+        deeper.forEach(directory -> warnings.lose("folder " + root.relativize(directory)));
         return files;
       }
       level = deeper;
     }
-    throw new UnknownFormat("a folder without JSON, CSV or log files");
+    throw new UnknownFormatException("a folder without JSON, CSV or log files");
   }
 
   /** Counts bytes. Never calls {@code available()} on the source, which fails for a named pipe. */

@@ -1,6 +1,6 @@
 package dev.weir.node.importer.format;
 
-import dev.weir.node.importer.Location;
+import dev.weir.node.importer.SourceLocation;
 import java.io.IOException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -44,11 +44,11 @@ final class Json {
     return MAPPER.createObjectNode();
   }
 
-  static ObjectNode object(JsonNode value) throws BadRecord {
+  static ObjectNode object(JsonNode value) throws InvalidRecordException {
     if (value instanceof ObjectNode object) {
       return object;
     }
-    throw new BadRecord("not a JSON object");
+    throw new InvalidRecordException("not a JSON object");
   }
 
   /** The value at the parser's current token. */
@@ -63,30 +63,30 @@ final class Json {
   }
 
   /** A line that holds exactly one object. */
-  static ObjectNode line(String text) throws BadRecord {
+  static ObjectNode line(String text) throws InvalidRecordException {
     try (JsonParser parser = MAPPER.createParser(text)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw new BadRecord("not a JSON object");
+        throw new InvalidRecordException("not a JSON object");
       }
       ObjectNode object = object();
       for (String key = parser.nextName(); key != null; key = parser.nextName()) {
         parser.nextToken();
         if (object.replace(key, value(parser)) != null) {
-          throw new BadRecord("field", key, "stands twice");
+          throw new InvalidRecordException("field", key, "stands twice");
         }
       }
       if (parser.nextToken() != null) {
-        throw new BadRecord("more than one JSON object");
+        throw new InvalidRecordException("more than one JSON object");
       }
       return object;
     } catch (JacksonException e) {
-      throw new BadRecord("not JSON: " + problem(e));
+      throw new InvalidRecordException("not JSON: " + problem(e));
     }
   }
 
   /** Receives the elements of an array. */
   interface Elements {
-    void accept(Location location, JsonNode element) throws IOException;
+    void accept(SourceLocation location, JsonNode element) throws IOException;
   }
 
   /** Streams the array at the parser's current token. */

@@ -1,6 +1,6 @@
 package dev.weir.node.importer.format;
 
-import dev.weir.node.importer.Location;
+import dev.weir.node.importer.SourceLocation;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -95,13 +95,13 @@ final class TextFile extends Reader {
   }
 
   /** The line that {@link #readLine} returned last. */
-  Location location() {
+  SourceLocation location() {
     return location(0);
   }
 
   /** The location of a line, counted from where {@link #readLine} stopped. */
-  Location location(long laterLine) {
-    return new Location(path, line + laterLine);
+  SourceLocation location(long laterLine) {
+    return new SourceLocation(path, line + laterLine);
   }
 
   /**

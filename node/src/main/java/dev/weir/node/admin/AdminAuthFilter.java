@@ -1,0 +1,70 @@
+package dev.weir.node.admin;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Payload;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.http.HttpCall;
+import dev.weir.node.auth.AuthenticatedClient;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Role;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authorizes admin requests by bearer token (RFC 6750) or client certificate. Logs changes and
+ * rejections to {@code dev.weir.audit}.
+ */
+final class AdminAuthFilter {
+
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
+  private static final String BEARER = "Bearer ";
+
+  private final ClientAuthenticator authenticator;
+
+  AdminAuthFilter(ClientAuthenticator authenticator) {
+    this.authenticator = authenticator;
+  }
+
+  /**
+   * Returns normally if the request is allowed.
+   *
+   * @param changes whether the request changes the node
+   * @throws WeirException {@code UNAUTHENTICATED}, {@code FORBIDDEN}
+   */
+  void authorize(HttpCall call, boolean changes) {
+    if (authenticator.isOpen()) {
+      return;
+    }
+    try {
+      AuthenticatedClient authorize = authenticator.authenticate(token(call), call.certificate());
+      boolean asAdmin = changes || authorize.permissions().roles().contains(Role.ADMIN);
+      Optional<String> missing =
+          authorize.permissions().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
+      if (missing.isPresent()) {
+        throw new WeirException(
+            ErrorCode.FORBIDDEN, "'%s' lacks %s".formatted(authorize.subject(), missing.get()));
+      }
+      if (changes) {
+        audit.info("{} by '{}', {}", what(call), authorize.subject(), call.caller());
+      }
+    } catch (WeirException e) {
+      audit.info("{} refused to {}: {}", what(call), call.caller(), e.getMessage());
+      throw e;
+    }
+  }
+
+  private static String what(HttpCall call) {
+    // The raw path, because a decoded %0a would start a new log line.
+    return call.method() + " " + call.uri().getRawPath();
+  }
+
+  private static Payload token(HttpCall call) {
+    return call.header("Authorization")
+        .filter(header -> header.startsWith(BEARER))
+        .map(header -> header.substring(BEARER.length()).strip())
+        .map(token -> Payload.of(token.getBytes(StandardCharsets.ISO_8859_1)))
+        .orElse(Payload.EMPTY);
+  }
+}

@@ -1,0 +1,39 @@
+package dev.weir.node.admin;
+
+import java.util.List;
+
+/** What the admin API needs from a node. Implementations are thread-safe. */
+public interface AdminOperations {
+
+  /** Runs the readiness checks. */
+  List<ReadinessCheck> checks();
+
+  /** Returns the node's state and its view of the region. */
+  NodeView status();
+
+  /** Returns the range table. */
+  RangesView ranges();
+
+  /** Returns up to {@code limit} of this node's most-read channels. */
+  List<HotChannel> top(int limit);
+
+  /** Returns this node's view of all regions. */
+  RegionsView regions();
+
+  /**
+   * Applies an override to a region. Blocks for a few seconds at most while the database stores it.
+   *
+   * @param by the operator, at most 120 characters
+   * @throws dev.weir.messages.WeirException {@code INVALID_ARGUMENT} for an unknown region or an
+   *     inapplicable command; {@code EVACUATION_REFUSED} if the other regions lack capacity
+   */
+  OrderResultView override(String region, RegionCommand command, String by);
+
+  /**
+   * Starts or undoes a drain. Blocks briefly until the node's phase has changed; the ranges move
+   * later.
+   *
+   * @return the status after the change
+   */
+  NodeView drain(boolean away);
+}

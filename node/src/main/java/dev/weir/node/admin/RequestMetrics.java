@@ -1,0 +1,85 @@
+package dev.weir.node.admin;
+
+import dev.weir.messages.WeirException;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Metrics of answered requests: count, latency and outcome. Thread-safe. */
+public final class RequestMetrics {
+
+  static final String METRIC = "weir.requests";
+  static final String OUTCOME = "outcome";
+  static final String OK = "ok";
+
+  private final MeterRegistry registry;
+  private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();
+  private final LongAdder answered = new LongAdder();
+
+  /** A field, because the capturing lambda would otherwise be allocated for every request. */
+  private final Function<Class<?>, Operation> beginning = Operation::new;
+
+  public RequestMetrics(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  /**
+   * Records one request.
+   *
+   * @param request the request's class
+   * @param failure null on success
+   */
+  public void add(Class<?> request, long nanos, @Nullable Throwable failure) {
+    operations.computeIfAbsent(request, beginning).add(nanos, failure);
+    answered.increment();
+  }
+
+  /** Returns the number of requests answered so far, including errors. */
+  public long answered() {
+    return answered.sum();
+  }
+
+  /** The timers of one request type, one per outcome. */
+  private final class Operation {
+
+    private final String name;
+    private final Map<String, Timer> timers = new ConcurrentHashMap<>();
+    private final Function<String, Timer> registering = this::register;
+
+    Operation(Class<?> request) {
+      this.name = operation(request);
+    }
+
+    void add(long nanos, @Nullable Throwable failure) {
+      timers.computeIfAbsent(outcome(failure), registering).record(Duration.ofNanos(nanos));
+    }
+
+    private Timer register(String outcome) {
+      return Timer.builder(METRIC)
+          .description("Requests by operation and outcome")
+          .tag("operation", name)
+          .tag(OUTCOME, outcome)
+          .publishPercentileHistogram()
+          .minimumExpectedValue(Duration.ofNanos(100_000))
+          .maximumExpectedValue(Duration.ofSeconds(10))
+          .register(registry);
+    }
+  }
+
+  private static String operation(Class<?> request) {
+    return request.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+  }
+
+  private static String outcome(@Nullable Throwable failure) {
+    if (failure == null) {
+      return OK;
+    }
+    return WeirException.of(failure).code().name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,143 @@
+package dev.weir.node.admin.http;
+
+import dev.weir.client.tls.Tls;
+import dev.weir.node.eventloops.EventLoops;
+import dev.weir.topology.NodeAddress;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+
+/**
+ * An HTTP/1.1 server with optional TLS. {@link Limits#timeout} applies to handshakes, requests and
+ * responses, so no client holds a file descriptor forever.
+ *
+ * <p>{@link #open} and {@link #close} block.
+ */
+public final class HttpListener implements AutoCloseable {
+
+  /** Small, because no route reads a body. */
+  private static final int MAX_BODY_BYTES = 64 << 10;
+
+  private final EventLoops loops = EventLoops.start("weir-operators", 1);
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final HttpConnectionLimiter limiter;
+  private final Optional<Tls> tls;
+  private final InstantSource wall;
+  private final Function<HttpCall, HttpAnswer> handler;
+  private final Channel listener;
+
+  /** All connections. Once closed, the group closes every connection added later. */
+  private final ChannelGroup connections =
+      new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+
+  /**
+   * Limits on clients.
+   *
+   * @param connections the most open connections; a new one evicts the longest-idle one
+   * @param timeout the time for the handshake and first request, for each further request, and for
+   *     reading a response
+   */
+  public record Limits(int connections, Duration timeout) {
+
+    /** Operators need few connections; the other file descriptors are left to clients. */
+    public static final Limits DEFAULT = new Limits(128, Duration.ofSeconds(30));
+  }
+
+  private HttpListener(
+      NodeAddress listen,
+      Optional<Tls> tls,
+      Limits limits,
+      InstantSource wall,
+      Function<HttpCall, HttpAnswer> handler)
+      throws IOException {
+    this.tls = tls;
+    this.wall = wall;
+    this.handler = handler;
+    this.limiter = new HttpConnectionLimiter(limits);
+    this.listener = listen(listen);
+  }
+
+  /**
+   * Starts listening.
+   *
+   * @param wall supplies the {@code Date} header
+   * @param handler answers a request; may block, must not throw
+   * @throws IOException if the address cannot be bound
+   */
+  public static HttpListener open(
+      NodeAddress listen,
+      Optional<Tls> tls,
+      Limits limits,
+      InstantSource wall,
+      Function<HttpCall, HttpAnswer> handler)
+      throws IOException {
+    return new HttpListener(listen, tls, limits, wall, handler);
+  }
+
+  private Channel listen(NodeAddress listen) throws IOException {
+    var bound =
+        new ServerBootstrap()
+            .group(loops.group())
+            .channel(loops.transport().listener())
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childHandler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    connections.add(channel);
+                    addHandlers(channel.pipeline());
+                  }
+                })
+            .bind(listen.host(), listen.port())
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      threads.close();
+      loops.close();
+      throw new IOException(bound.cause().getMessage(), bound.cause());
+    }
+    return bound.channel();
+  }
+
+  private void addHandlers(ChannelPipeline pipeline) {
+    // Handshake signatures take milliseconds, so they run off the event loop.
+    tls.ifPresent(some -> pipeline.addLast(new SslHandler(some.welcoming(), false, threads)));
+    pipeline
+        .addLast(new HttpServerCodec())
+        .addLast(new HttpServerKeepAliveHandler())
+        .addLast(new HttpObjectAggregator(MAX_BODY_BYTES, true))
+        .addLast(new HttpConnection(limiter, threads, wall, handler));
+  }
+
+  /** Returns the bound port. */
+  public int port() {
+    return ((InetSocketAddress) listener.localAddress()).getPort();
+  }
+
+  /** Closes every connection. */
+  @Override
+  public void close() {
+    listener.close().awaitUninterruptibly();
+    // Stopping the event loop alone leaves some connections open.
+    connections.close().awaitUninterruptibly();
+    threads.shutdownNow();
+    loops.close();
+  }
+}

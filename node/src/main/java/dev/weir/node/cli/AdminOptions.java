@@ -1,0 +1,53 @@
+package dev.weir.node.cli;
+
+import dev.weir.node.admin.MemberView;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Mixin with the options for connecting to the nodes' admin ports. */
+public final class AdminOptions {
+
+  private static final String ENVIRONMENT = "WEIR_ADMIN";
+  private static final String DEFAULT = "127.0.0.1:7480";
+
+  @Option(
+      names = "--admin",
+      paramLabel = "HOST:PORT",
+      description =
+          "Operators' ports of nodes, with commas between; the first to answer tells of all"
+              + " (default: $WEIR_ADMIN, or 127.0.0.1:7480).")
+  private @Nullable String admin;
+
+  @Mixin private TimeoutOption timeout = new TimeoutOption();
+
+  @Mixin private SecurityOptions securityOptions = new SecurityOptions();
+
+  /** Creates a client without connecting. */
+  RegionAdminClient open(CommandContext context) {
+    return new RegionAdminClient(
+        new AdminClient(timeout.checked(), securityOptions.resolve(context)), contacts(context));
+  }
+
+  private List<NodeAddress> contacts(CommandContext context) {
+    String given = admin != null ? admin : context.environment().getOrDefault(ENVIRONMENT, DEFAULT);
+    return Addresses.parse("admin", given);
+  }
+
+  /** Returns the given options for use in a suggested command, each with a leading space. */
+  String asGiven() {
+    return (admin == null ? "" : " --admin " + admin) + securityOptions.asGiven();
+  }
+
+  /** Connects to the members' client ports with the operator's credentials. Blocking. */
+  CliClient connect(CommandContext context, List<MemberView> members, Duration within) {
+    List<NodeAddress> addresses =
+        members.stream()
+            .flatMap(member -> Addresses.parse("member", member.address()).stream())
+            .toList();
+    return context.clientFactory().connect(addresses, within, securityOptions.resolve(context));
+  }
+}

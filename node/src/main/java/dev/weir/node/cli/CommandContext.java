@@ -1,0 +1,87 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.Ticker;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Map;
+
+/** A command's access to its process: streams, environment, clocks and signals. */
+public final class CommandContext {
+
+  private static final String HOME = "weir.home";
+
+  private final ProcessEnvironment process;
+  private final Output output;
+
+  CommandContext(ProcessEnvironment process, Output output) {
+    this.process = process;
+    this.output = output;
+  }
+
+  public Output output() {
+    return output;
+  }
+
+  /** Standard input. */
+  public InputStream in() {
+    return process.streams().in();
+  }
+
+  public Map<String, String> environment() {
+    return process.environment();
+  }
+
+  public InstantSource clock() {
+    return process.clock();
+  }
+
+  public Ticker ticker() {
+    return process.ticker();
+  }
+
+  CliClientFactory clientFactory() {
+    return process.connector();
+  }
+
+  /** Returns the root of Weir's checkout or installation. */
+  public Path home() {
+    return Path.of(System.getProperty(HOME, ".")).toAbsolutePath().normalize();
+  }
+
+  /** Runs {@code stop} on Ctrl-C or SIGTERM. The process then waits for the command to return. */
+  public ShutdownSignals.Registration onInterrupt(Runnable stop) {
+    return process.interrupts().register(stop);
+  }
+
+  /** Like {@link #onInterrupt(Runnable)}, with a longer grace period. */
+  public ShutdownSignals.Registration onInterrupt(Runnable stop, Duration gracePeriod) {
+    return process.interrupts().register(stop, gracePeriod);
+  }
+
+  /** Whether standard input and standard error are terminals, so that the user can be prompted. */
+  public boolean isInteractive() {
+    return process.streams().isTerminal(0) && process.streams().isTerminal(2);
+  }
+
+  /** Asks a question; anything but yes means no. */
+  public boolean confirm(String question) throws IOException {
+    output.err().print(TerminalEscaping.text(question) + " [y/N] ");
+    output.err().flush();
+    String answer =
+        new BufferedReader(new InputStreamReader(in(), StandardCharsets.UTF_8)).readLine();
+    String word = answer == null ? "" : answer.strip().toLowerCase(Locale.ROOT);
+    return word.equals("y") || word.equals("yes");
+  }
+
+  /** Whether standard output is a terminal. */
+  boolean printsToTerminal() {
+    return process.streams().isTerminal(1);
+  }
+}

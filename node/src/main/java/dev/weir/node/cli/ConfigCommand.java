@@ -1,0 +1,96 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.ConfigWarnings;
+import dev.weir.node.NodeConfig;
+import dev.weir.node.NodeConfigKeys;
+import dev.weir.node.config.ConfigExample;
+import dev.weir.node.config.ConfigException;
+import dev.weir.node.config.ConfigFile;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code weir config}: prints the configuration keys, and checks files. */
+@Command(
+    name = "config",
+    header = "Shows and checks configurations of nodes.",
+    description = "A node reads a file, then the environment, then flags; the later wins.",
+    subcommands = {ConfigCommand.ExampleCommand.class, ConfigCommand.CheckCommand.class},
+    synopsisSubcommandLabel = "(example | check FILE)",
+    footer = {
+      "  weir config example > node.yaml",
+      "  weir config check node.yaml",
+    })
+final class ConfigCommand implements CliCommand {
+
+  @Override
+  public int run(CommandContext context) {
+    throw WeirException.invalid("say weir config example, or weir config check FILE");
+  }
+
+  /** Prints every key with its description. */
+  @Command(
+      name = "example",
+      header = "Prints a configuration with every key, its default and what it may be.",
+      footer = "  weir config example > node.yaml")
+  static final class ExampleCommand implements CliCommand {
+
+    @Override
+    public int run(CommandContext context) {
+      if (context.output().isJson()) {
+        context.output().json(Map.of("keys", ConfigExample.values(NodeConfigKeys.all())));
+      }
+      ConfigExample.lines(NodeConfigKeys.all()).forEach(context.output()::line);
+      return ExitStatus.OK;
+    }
+  }
+
+  /** Reports all errors of a file at once. */
+  @Command(
+      name = "check",
+      header = "Checks a configuration, with the environment, and lists all mistakes.",
+      description = {
+        "Warns of certificates that are out of date, and of secrets that every user can read.",
+        "Relative paths in the file start at the working directory."
+      },
+      footer = "  weir config check node.yaml")
+  static final class CheckCommand implements CliCommand {
+
+    @Parameters(paramLabel = "FILE", description = "The configuration, in YAML.")
+    private Path file = Path.of("node.yaml");
+
+    @Override
+    public int run(CommandContext context) throws ConfigException {
+      ConfigFile yaml = ConfigFile.read(file);
+      NodeConfig config = NodeConfig.read(Optional.of(yaml), context.environment(), Map.of());
+      List<String> warnings =
+          ConfigWarnings.of(yaml, context.environment(), context.clock().instant());
+      warnings.forEach(warning -> context.output().note("warning: " + warning));
+      if (context.output().isJson()) {
+        Map<String, Object> verdict = new LinkedHashMap<>();
+        verdict.put("file", file.toString());
+        verdict.put("ok", true);
+        if (!warnings.isEmpty()) {
+          verdict.put("warnings", warnings);
+        }
+        context.output().json(verdict);
+      }
+      context
+          .output()
+          .line(
+              "%s: %s: node %s of region %s would listen at %s"
+                  .formatted(
+                      file,
+                      warnings.isEmpty() ? "good" : "valid, with warnings",
+                      config.identity().node(),
+                      config.identity().region(),
+                      config.server().listen()));
+      return ExitStatus.OK;
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.Ticker;
+import java.time.Clock;
+import java.time.InstantSource;
+import java.util.Map;
+
+/**
+ * The parts of the process that tests replace.
+ *
+ * @param clock resolves relative times such as {@code 2h ago}
+ */
+record ProcessEnvironment(
+    StandardStreams streams,
+    Map<String, String> environment,
+    InstantSource clock,
+    Ticker ticker,
+    CliClientFactory connector,
+    ShutdownSignals interrupts) {
+
+  static ProcessEnvironment ofProcess() {
+    return new ProcessEnvironment(
+        StandardStreams.ofProcess(),
+        System.getenv(),
+        Clock.systemUTC(),
+        System::nanoTime,
+        SessionCliClient::connect,
+        new ShutdownSignals());
+  }
+}

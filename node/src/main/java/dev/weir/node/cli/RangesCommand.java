@@ -1,0 +1,196 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.EpochView;
+import dev.weir.node.admin.RangesView;
+import dev.weir.node.importer.NumberOrName;
+import dev.weir.topology.ChannelId;
+import dev.weir.topology.ChannelRange;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code weir ranges}: shows the range table. */
+@Command(
+    name = "ranges",
+    header = "Shows which node owns which ranges of channels.",
+    description =
+        "Channels are hashed into ranges; requests of a channel meet at the node that owns its"
+            + " range, or at its standby once the owner is gone.",
+    subcommands = {RangesCommand.OwnerCommand.class, RangesCommand.ListCommand.class},
+    synopsisSubcommandLabel = "(owner CHANNEL | ls)",
+    footer = {"  weir ranges owner '#ubuntu'", "  weir ranges ls --node eu-1"})
+final class RangesCommand implements CliCommand {
+
+  @Override
+  public int run(CommandContext context) {
+    throw WeirException.invalid("say weir ranges owner CHANNEL, or weir ranges ls");
+  }
+
+  private static String epoch(RangesView ranges) {
+    return ranges.epoch().map(EpochView::toString).orElse("");
+  }
+
+  /** Shows the owner of a channel. */
+  @Command(
+      name = "owner",
+      header = "Shows which node owns a channel.",
+      footer = {"  weir ranges owner '#ubuntu'", "  weir ranges owner 42 -o json"})
+  static final class OwnerCommand implements CliCommand {
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Parameters(paramLabel = "CHANNEL", description = "The channel's number, or its name.")
+    private NumberOrName channel = NumberOrName.of(0);
+
+    @Override
+    public int run(CommandContext context) {
+      ChannelId id = new ChannelId(channel.id());
+      try (RegionAdminClient region = adminOptions.open(context)) {
+        RangesView ranges = region.ranges();
+        int range = ChannelRange.indexOf(id, ranges.owners().size());
+        if (context.output().isJson()) {
+          Map<String, Object> json = new LinkedHashMap<>();
+          json.put("channel", id.toString());
+          json.put("range", range);
+          json.put("ranges", ranges.owners().size());
+          json.put("owner", ranges.owner(range));
+          ranges.standby(range).ifPresent(standby -> json.put("standby", standby));
+          ranges.epoch().ifPresent(epoch -> json.put("epoch", epoch));
+          context.output().json(json);
+        } else {
+          TextTable.of("CHANNEL", "RANGE", "OWNER", "STANDBY", "EPOCH")
+              .row(id, range, ranges.owner(range), ranges.standby(range).orElse("-"), epoch(ranges))
+              .print(context.output());
+        }
+      }
+      return ExitStatus.OK;
+    }
+  }
+
+  /**
+   * Adjacent ranges with the same owner and standby.
+   *
+   * @param to inclusive
+   */
+  private record RangeSpan(int from, int to, String owner, Optional<String> standby) {
+
+    boolean continuesWith(String nextOwner, Optional<String> nextStandby) {
+      return owner.equals(nextOwner) && standby.equals(nextStandby);
+    }
+
+    boolean names(String node) {
+      return owner.equals(node) || standby.filter(node::equals).isPresent();
+    }
+
+    Map<String, Object> json() {
+      Map<String, Object> json = new LinkedHashMap<>();
+      json.put("from", from);
+      json.put("to", to);
+      json.put("owner", owner);
+      standby.ifPresent(some -> json.put("standby", some));
+      return json;
+    }
+  }
+
+  /** Lists ranges. */
+  @Command(
+      name = "ls",
+      header = "Lists ranges with their owners and standbys.",
+      description = "Neighbouring ranges of the same owner and standby share a line.",
+      footer = {
+        "  weir ranges ls",
+        "  weir ranges ls --node eu-1 --limit 4096",
+        "  weir ranges ls --all -o json",
+      })
+  static final class ListCommand implements CliCommand {
+
+    private static final int DEFAULT_LIMIT = 50;
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Option(
+        names = "--node",
+        paramLabel = "NODE",
+        description = "Only ranges that this node owns or stands by for.")
+    private @Nullable String node;
+
+    @Option(
+        names = {"-n", "--limit"},
+        paramLabel = "N",
+        description = "How many lines (default: 50, with --all: all).")
+    private @Nullable Integer limit;
+
+    @Option(names = "--all", description = "A line for each range.")
+    private boolean all;
+
+    @Override
+    public int run(CommandContext context) {
+      int maxLines = limit != null ? limit : all ? ChannelRange.MAX_COUNT : DEFAULT_LIMIT;
+      if (maxLines < 1 || maxLines > ChannelRange.MAX_COUNT) {
+        throw WeirException.invalid(
+            "limit %d: ask for 1 to %d lines".formatted(maxLines, ChannelRange.MAX_COUNT));
+      }
+      try (RegionAdminClient region = adminOptions.open(context)) {
+        RangesView ranges = region.ranges();
+        List<RangeSpan> wanted = spans(ranges);
+        if (node != null) {
+          String name = node;
+          Members.require(name, ranges.members());
+          wanted.removeIf(span -> !span.names(name));
+        }
+        print(context.output(), ranges, wanted, maxLines);
+      }
+      return ExitStatus.OK;
+    }
+
+    private List<RangeSpan> spans(RangesView ranges) {
+      List<RangeSpan> spans = new ArrayList<>();
+      for (int range = 0; range < ranges.owners().size(); range++) {
+        String owner = ranges.owner(range);
+        Optional<String> standby = ranges.standby(range);
+        if (!all && range > 0 && spans.getLast().continuesWith(owner, standby)) {
+          RangeSpan last = spans.removeLast();
+          spans.add(new RangeSpan(last.from(), range, owner, standby));
+        } else {
+          spans.add(new RangeSpan(range, range, owner, standby));
+        }
+      }
+      return spans;
+    }
+
+    private void print(Output output, RangesView ranges, List<RangeSpan> wanted, int maxLines) {
+      List<RangeSpan> shown = wanted.subList(0, Math.min(maxLines, wanted.size()));
+      int more = wanted.size() - shown.size();
+      if (output.isJson()) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        ranges.epoch().ifPresent(epoch -> json.put("epoch", epoch));
+        json.put("ranges", shown.stream().map(RangeSpan::json).toList());
+        json.put("more", more);
+        output.json(json);
+        return;
+      }
+      TextTable table = TextTable.of("FROM", "TO", "COUNT", "OWNER", "STANDBY");
+      for (RangeSpan span : shown) {
+        table.row(
+            span.from(),
+            span.to(),
+            span.to() - span.from() + 1,
+            span.owner(),
+            span.standby().orElse("-"));
+      }
+      table.print(output);
+      output.note(TerminalEscaping.text("epoch %s".formatted(epoch(ranges))));
+      if (more > 0) {
+        output.note("%d more lines: raise --limit".formatted(more));
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.weir.node.cli;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.client.Session;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.Call;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Room;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** A {@link CliClient} backed by one session of a {@link WeirClient}. */
+record SessionCliClient(WeirClient client, Session session) implements CliClient {
+
+  private static final String NAME = "weir-cli";
+
+  /**
+   * Class loading makes a process's first connection take about 200 ms, or 700 ms on a busy
+   * machine.
+   */
+  private static final Duration MIN_CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+  static CliClient connect(
+      List<NodeAddress> contacts, Duration timeout, ClientConfig.Security security) {
+    WeirClient client =
+        WeirClient.connect(
+            ClientConfig.of(contacts)
+                .withName(NAME)
+                .withTimeout(timeout)
+                .withConnecting(connectingWithin(timeout))
+                .withSecurity(security));
+    return new SessionCliClient(client, client.session());
+  }
+
+  private static ClientConfig.Connecting connectingWithin(Duration timeout) {
+    ClientConfig.Connecting usual = ClientConfig.Connecting.DEFAULT;
+    Duration shorter = timeout.compareTo(usual.timeout()) < 0 ? timeout : usual.timeout();
+    return new ClientConfig.Connecting(
+        shorter.compareTo(MIN_CONNECT_TIMEOUT) > 0 ? shorter : MIN_CONNECT_TIMEOUT,
+        usual.attemptTimeout(),
+        usual.minBackoff(),
+        usual.maxBackoff(),
+        usual.pingInterval(),
+        usual.suspectAfter());
+  }
+
+  @Override
+  public Room messages() {
+    return session;
+  }
+
+  @Override
+  public Call call() {
+    return client.call();
+  }
+
+  @Override
+  public CompletionStage<MessageId> generateId() {
+    return client.nameMessage();
+  }
+
+  @Override
+  public long nextMicros() {
+    return client.nextMicros();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.Deadline;
+import dev.weir.messages.WeirException;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Mixin with {@code --timeout}. */
+final class TimeoutOption {
+
+  private static final Duration DEFAULT = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      description = "How long to wait for each answer, such as 500ms or 30s (default: 5s).")
+  private @Nullable Duration timeout;
+
+  /** Returns the timeout, after checking its range. */
+  Duration checked() {
+    Duration each = timeout != null ? timeout : DEFAULT;
+    if (!each.isPositive() || each.compareTo(Deadline.MAX) > 0) {
+      throw WeirException.invalid(
+          "timeout %s is not within 1ms..%ds".formatted(each, Deadline.MAX.toSeconds()));
+    }
+    return each;
+  }
+}

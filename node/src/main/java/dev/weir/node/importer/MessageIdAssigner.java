@@ -1,0 +1,106 @@
+package dev.weir.node.importer;
+
+import dev.weir.messages.MessageId;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.zip.CRC32C;
+
+/**
+ * Gives ids to entries that arrive sorted by channel and time. An entry without a snowflake gets a
+ * positional id: its time, {@link MessageId#IMPORT_WORKER}, and its place within the millisecond.
+ */
+final class MessageIdAssigner {
+
+  /** The maximum ids per millisecond that are checked for duplicates. */
+  private static final int MAX_SEEN = 10_000;
+
+  /** The outcome for one entry. */
+  sealed interface Result {}
+
+  /**
+   * The entry is a message.
+   *
+   * @param alias the id under which a release that ignores the source's ids stores the entry
+   */
+  record Numbered(MessageId id, Optional<MessageId> alias) implements Result {}
+
+  /** The entry repeats an earlier one. */
+  record Repeated(MessageId id) implements Result {}
+
+  /** The entry is a placeholder. */
+  record Reserved() implements Result {}
+
+  /** No id can be assigned. */
+  record Refused(String reason) implements Result {}
+
+  private record Seen(
+      MessageId id, SourceLocation location, long author, long contentHash, OptionalLong edited) {}
+
+  private Map<String, Seen> bySourceId = new HashMap<>();
+  private Map<MessageId, Seen> byId = new HashMap<>();
+  private long channel;
+  private long millis = Long.MIN_VALUE;
+  private int position;
+
+  Result next(SourceMessage entry) {
+    if (entry.channel().value() != channel || entry.millis() != millis) {
+      channel = entry.channel().value();
+      millis = entry.millis();
+      position = 0;
+      bySourceId = new HashMap<>();
+      byId = new HashMap<>();
+    }
+    if (entry.isPlaceholder()) {
+      position++;
+      return new Reserved();
+    }
+    Seen namesake = bySourceId.get(entry.sourceId());
+    if (namesake != null && isRepetition(namesake, entry)) {
+      position += entry.isBasic() ? 1 : 0; // Every basic line has a position, in every release.
+      return new Repeated(namesake.id);
+    }
+    Optional<MessageId> positional = nextPositional();
+    if (entry.id().isEmpty() && positional.isEmpty()) {
+      return new Refused(
+          "channel %s has more than %,d messages at %s"
+              .formatted(
+                  entry.channelLabel(), MessageId.MAX_SEQUENCE + 1, Instant.ofEpochMilli(millis)));
+    }
+    MessageId id =
+        entry.id().isPresent() ? new MessageId(entry.id().getAsLong()) : positional.orElseThrow();
+    Seen seen =
+        new Seen(id, entry.location(), entry.author(), contentHash(entry), entry.editedMicros());
+    Seen first = byId.size() < MAX_SEEN ? byId.putIfAbsent(id, seen) : byId.get(id);
+    if (first != null) {
+      return isRepetition(first, entry)
+          ? new Repeated(id)
+          : new Refused("id %s belongs to another message, at %s".formatted(id, first.location));
+    }
+    if (!entry.sourceId().isEmpty()) {
+      bySourceId.putIfAbsent(entry.sourceId(), seen);
+    }
+    return new Numbered(
+        id, positional.filter(other -> entry.isBasic() && !byId.containsKey(other)));
+  }
+
+  private Optional<MessageId> nextPositional() {
+    return position > MessageId.MAX_SEQUENCE
+        ? Optional.empty()
+        : Optional.of(MessageId.of(millis, 0, MessageId.IMPORT_WORKER, position++));
+  }
+
+  private static boolean isRepetition(Seen first, SourceMessage second) {
+    return first.author == second.author()
+        && (first.contentHash == contentHash(second)
+            || !first.edited.equals(second.editedMicros()));
+  }
+
+  private static long contentHash(SourceMessage entry) {
+    CRC32C hash = new CRC32C();
+    hash.update(entry.body().utf8().orElseThrow().view());
+    return hash.getValue();
+  }
+}

@@ -1,0 +1,122 @@
+package dev.weir.node.importer.format;
+
+import dev.weir.node.importer.SourceLocation;
+import java.io.IOException;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The logs of irssi and WeeChat, in their default layouts. One instance reads one file. */
+final class IrcLogReader {
+
+  static final Pattern IRSSI_DAY =
+      Pattern.compile(
+          "--- (?:Log opened|Day changed) \\S+ +(\\S+) +(\\d\\d?) (?:[\\d:]+ )?(\\d{4})\\s*");
+  static final Pattern WEECHAT_LINE =
+      Pattern.compile("(?s)(\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d[.\\dZ]*)\t([^\t]*)\t(.*)");
+
+  private static final String MODES = "[ @+%~&!]?";
+  private static final Pattern IRSSI_LINE =
+      Pattern.compile("(?s)\\[?(\\d\\d:\\d\\d(?::\\d\\d)?)]? *(.*)");
+  private static final Pattern SAID = Pattern.compile("(?s)<" + MODES + " *([^>]+)> ?(.*)");
+  private static final Pattern ACTION = Pattern.compile("(?s)\\* " + MODES + "(\\S+) ?(.*)");
+  private static final Pattern NOTICE = Pattern.compile("(?s)-([^\\s!:(]++)[:(]\\S*- (.*)");
+  private static final Pattern JOINED =
+      Pattern.compile("(?m)^[\\d: -]++(?:!- |\t-->\t).* has joined ([#&]\\S+)");
+  private static final Pattern SUFFIXES =
+      Pattern.compile(
+          "([._-](\\d{4}-?\\d\\d(-?\\d\\d)?|\\d\\d-\\d\\d))?(\\.(log|txt|weechatlog))?(\\.gz)?$");
+  private static final Set<String> WEECHAT_EVENTS = Set.of("-->", "<--", "--", "=!=", "");
+  private static final String EVENTS = "joins, parts and other events of the server";
+
+  private final DraftConverter converter;
+  private final TextFile file;
+  private final String channel;
+  private String day = "";
+
+  /** The channel is the one in the file's name, else the first one joined, else the file's name. */
+  IrcLogReader(DraftConverter converter, TextFile file, String fileName) {
+    this.converter = converter;
+    this.file = file;
+    String stem = SUFFIXES.matcher(fileName).replaceFirst("");
+    Matcher joined = JOINED.matcher(file.head());
+    if (stem.contains("#")) {
+      channel = stem.substring(stem.indexOf('#'));
+    } else {
+      channel = joined.find() ? joined.group(1) : stem;
+    }
+  }
+
+  void readIrssi() throws IOException {
+    converter.readLines(file, TextFile.MAX_RECORD_CHARS, this::irssi);
+  }
+
+  void readWeeChat() throws IOException {
+    converter.readLines(file, TextFile.MAX_RECORD_CHARS, this::weeChat);
+  }
+
+  private void irssi(SourceLocation location, String line) throws InvalidRecordException {
+    if (line.startsWith("--- Log opened") || line.startsWith("--- Day changed")) {
+      Matcher date = IRSSI_DAY.matcher(line);
+      day = date.matches() ? date.group(2) + " " + date.group(1) + " " + date.group(3) : "";
+      return;
+    }
+    if (line.startsWith("--- Log closed")) {
+      return;
+    }
+    Matcher timed = IRSSI_LINE.matcher(line);
+    if (!timed.matches()) {
+      throw new InvalidRecordException("text", line, "is no line such as \"23:13 <nick> text\"");
+    }
+    if (day.isEmpty()) {
+      throw new InvalidRecordException(
+          "no line such as \"--- Day changed Wed Nov 15 2023\" gives the date");
+    }
+    String text = timed.group(2);
+    if (text.startsWith("-!-")) {
+      converter.warnings().lose(EVENTS);
+    } else {
+      add(location, day + " " + timed.group(1), text);
+    }
+  }
+
+  private void weeChat(SourceLocation location, String line) throws InvalidRecordException {
+    Matcher cells = WEECHAT_LINE.matcher(line);
+    if (!cells.matches()) {
+      throw new InvalidRecordException(
+          "text", line, "is not a time, a nick and a text between tabs");
+    }
+    String prefix = cells.group(2).strip();
+    if (WEECHAT_EVENTS.contains(prefix)) {
+      converter.warnings().lose(EVENTS);
+    } else {
+      add(
+          location,
+          cells.group(1),
+          (prefix.equals("*") ? "* " : "<" + prefix + "> ") + cells.group(3));
+    }
+  }
+
+  private void add(SourceLocation location, String at, String text) throws InvalidRecordException {
+    MessageDraft draft = new MessageDraft(Json.object());
+    Matcher message = SAID.matcher(text);
+    if (text.startsWith("*")) {
+      draft.type = "action";
+      message = ACTION.matcher(text);
+    } else if (text.startsWith("-")) {
+      draft.type = "notice";
+      message = NOTICE.matcher(text);
+    }
+    if (!message.matches()) {
+      throw new InvalidRecordException("text", text, "is no message such as \"<nick> text\"");
+    }
+    if (converter.options().channel().isEmpty() && !channel.isEmpty()) {
+      converter.warnings().assume("the log is of channel " + channel + "; --channel names another");
+    }
+    draft.channel = channel;
+    draft.at = at;
+    draft.author = message.group(1);
+    draft.content = message.group(2);
+    converter.add(location, draft);
+  }
+}
