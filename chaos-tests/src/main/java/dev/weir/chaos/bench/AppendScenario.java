@@ -1,13 +1,13 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.OpenLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.load.Side;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.node.cli.CommandContext;
@@ -33,51 +33,54 @@ final class AppendScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "messages appended one by one, at a rate that both sides carry";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      double rate = settings.perSecond().orElse(RATE);
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      double rate = options.perSecond().orElse(RATE);
       String load = "%.0f/s".formatted(rate);
-      List<Side> sides =
-          Pair.of(
+      List<Contender> contenders =
+          WeirAndBareDriver.of(
               number ->
-                  arena
+                  setup
                       .client()
                       .nameMessage()
                       .thenCompose(id ->
-                          arena
+                          setup
                               .client()
                               .append(
                                   new Append(
-                                      channel(arena, number),
+                                      channel(setup, number),
                                       id,
                                       AUTHOR,
-                                      Body.of(Channels.content(number))),
-                                  arena.call())),
+                                      Body.of(BenchChannels.content(number))),
+                                  setup.call())),
               number ->
-                  arena
+                  setup
                       .client()
                       .nameMessage()
                       .thenCompose(id ->
-                          arena
+                          setup
                               .driver()
-                              .insert(channel(arena, number), id, Channels.content(number))));
-      Map<String, List<Sample>> samples = rounds.run(load, new OpenLoad(rate), sides);
-      SideTable table = new SideTable();
-      table.add(load, samples);
-      Ratio p99 =
-          Pair.ratio("P9", "p99", samples, each -> each.latencies().millis(99), Target.atMost(1.3));
-      return new Report(name(), List.of(p99), List.of(table.figures()), rounds.warnings())
-          .tell(shell.output());
+                              .insert(channel(setup, number), id, BenchChannels.content(number))));
+      Map<String, List<RoundResult>> results = rounds.run(load, new OpenLoopLoad(rate), contenders);
+      MedianTable table = new MedianTable();
+      table.add(load, results);
+      MeasuredRatio p99 =
+          WeirAndBareDriver.ratio(
+              "P9", "p99", results, each -> each.latencies().millis(99), Threshold.atMost(1.3));
+      return new BenchReport(name(), List.of(p99), List.of(table.figures()), rounds.warnings())
+          .print(context.output());
     }
   }
 
-  private static ChannelId channel(Arena arena, long number) {
-    return arena.channels().channel(number % CHANNELS);
+  private static ChannelId channel(SideBySideSetup setup, long number) {
+    return setup.channels().channel(number % CHANNELS);
   }
 }

@@ -13,13 +13,13 @@ interface BenchScenario {
   String name();
 
   /** One line for {@code weir bench ls}. */
-  String meaning();
+  String description();
 
   /**
    * Starts the processes, measures, prints the report and stops the processes. Returns the exit
    * status.
    */
-  int run(CommandContext shell, Settings settings) throws IOException, InterruptedException;
+  int run(CommandContext context, BenchOptions options) throws IOException, InterruptedException;
 
   /** Creates a directory for the data and logs of the processes. */
   static Path directory() throws IOException {
@@ -27,7 +27,7 @@ interface BenchScenario {
   }
 
   /** Returns the receiver of progress messages. */
-  static Consumer<String> progress(CommandContext shell) {
-    return step -> shell.output().note("  " + step);
+  static Consumer<String> progress(CommandContext context) {
+    return step -> context.output().note("  " + step);
   }
 }

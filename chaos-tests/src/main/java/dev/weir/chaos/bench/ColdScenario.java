@@ -1,14 +1,14 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.ClosedLoad;
-import dev.weir.chaos.bench.load.OpenLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.load.Side;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.ErrorCode;
@@ -47,50 +47,54 @@ final class ColdScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "reads of channels in turn, none repeated: what weir costs where it cannot help";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      arena.fill(CHANNELS, MESSAGES);
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      List<Side> sides =
-          Pair.of(
-              number -> arena.read(channel(arena, number), Slice.newest(), PAGE),
-              number -> arena.readBare(channel(arena, number), PAGE));
-      double rate = settings.perSecond().orElse(RATE);
-      int crowd = CROWD * settings.concurrency();
-      Map<String, List<Sample>> few = closed(rounds, settings.concurrency(), sides);
-      Map<String, List<Sample>> many = closed(rounds, crowd, sides);
-      Map<String, List<Sample>> open =
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      setup.fill(CHANNELS, MESSAGES);
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      List<Contender> contenders =
+          WeirAndBareDriver.of(
+              number -> setup.read(channel(setup, number), Slice.newest(), PAGE),
+              number -> setup.readBare(channel(setup, number), PAGE));
+      double rate = options.perSecond().orElse(RATE);
+      int crowd = CROWD * options.concurrency();
+      Map<String, List<RoundResult>> few = closed(rounds, options.concurrency(), contenders);
+      Map<String, List<RoundResult>> many = closed(rounds, crowd, contenders);
+      Map<String, List<RoundResult>> open =
           rounds.run(
               "%.0f/s".formatted(rate),
-              new OpenLoad(rate),
-              List.of(sides.get(0), sides.get(1), refusals(arena)));
-      SideTable table = new SideTable();
-      table.add(callers(settings.concurrency()), few);
+              new OpenLoopLoad(rate),
+              List.of(contenders.get(0), contenders.get(1), refusals(setup)));
+      MedianTable table = new MedianTable();
+      table.add(callers(options.concurrency()), few);
       table.add(callers(crowd), many);
       table.add("%.0f/s".formatted(rate), open);
-      Ratio p50 =
-          Pair.ratio("P7", "p50", open, each -> each.latencies().millis(50), Target.atMost(1.25));
-      Ratio throughput =
-          Pair.ratio(
+      MeasuredRatio p50 =
+          WeirAndBareDriver.ratio(
+              "P7", "p50", open, each -> each.latencies().millis(50), Threshold.atMost(1.25));
+      MeasuredRatio throughput =
+          WeirAndBareDriver.ratio(
               "P8",
               callers(crowd) + ": reads per second of all processors",
               many,
-              Sample::perCpuSecond,
-              Target.atLeast(0.85));
-      return new Report(
+              RoundResult::perCpuSecond,
+              Threshold.atLeast(0.85));
+      return new BenchReport(
               name(), List.of(p50, throughput), List.of(table.figures()), rounds.warnings())
-          .tell(shell.output());
+          .print(context.output());
     }
   }
 
-  private static Map<String, List<Sample>> closed(Rounds rounds, int callers, List<Side> sides)
+  private static Map<String, List<RoundResult>> closed(
+      AlternatingRounds rounds, int callers, List<Contender> contenders)
       throws InterruptedException {
-    return rounds.run(callers(callers), new ClosedLoad(callers), sides);
+    return rounds.run(callers(callers), new ClosedLoopLoad(callers), contenders);
   }
 
   private static String callers(int count) {
@@ -101,15 +105,15 @@ final class ColdScenario implements BenchScenario {
    * Sends appends dated in the far future, which the node rejects without a query. They measure the
    * round trip through the request pipeline.
    */
-  private static Side refusals(Arena arena) {
-    return new Side(
+  private static Contender refusals(SideBySideSetup setup) {
+    return new Contender(
         "weir, refused",
         number ->
-            arena
+            setup
                 .client()
                 .append(
-                    new Append(channel(arena, number), MessageId.MAX, AUTHOR, Body.of("later")),
-                    arena.call())
+                    new Append(channel(setup, number), MessageId.MAX, AUTHOR, Body.of("later")),
+                    setup.call())
                 .handle((taken, refusal) -> {
                   if (refusal == null
                       || WeirException.of(refusal).code() != ErrorCode.TIMESTAMP_IN_FUTURE) {
@@ -119,7 +123,7 @@ final class ColdScenario implements BenchScenario {
                 }));
   }
 
-  private static ChannelId channel(Arena arena, long number) {
-    return arena.channels().channel(number % CHANNELS);
+  private static ChannelId channel(SideBySideSetup setup, long number) {
+    return setup.channels().channel(number % CHANNELS);
   }
 }

@@ -1,13 +1,13 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.OpenLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.load.Side;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.messages.Body;
 import dev.weir.messages.Edit;
 import dev.weir.messages.MessageId;
@@ -33,50 +33,52 @@ final class EditScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "messages edited one by one, at a rate that both sides carry";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      arena.fill(CHANNELS, 1);
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      double rate = settings.perSecond().orElse(RATE);
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      setup.fill(CHANNELS, 1);
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      double rate = options.perSecond().orElse(RATE);
       String load = "%.0f/s".formatted(rate);
-      MessageId id = arena.last();
-      List<Side> sides =
-          Pair.of(
+      MessageId id = setup.last();
+      List<Contender> contenders =
+          WeirAndBareDriver.of(
               number ->
-                  arena
+                  setup
                       .client()
                       .edit(
                           new Edit(
-                              channel(arena, number),
+                              channel(setup, number),
                               id,
-                              Body.of(Channels.content(number)),
-                              arena.client().nextMicros()),
-                          arena.call()),
+                              Body.of(BenchChannels.content(number)),
+                              setup.client().nextMicros()),
+                          setup.call()),
               number ->
-                  arena
+                  setup
                       .driver()
                       .edit(
-                          channel(arena, number),
+                          channel(setup, number),
                           id,
-                          Channels.content(number),
-                          arena.client().nextMicros()));
-      Map<String, List<Sample>> samples = rounds.run(load, new OpenLoad(rate), sides);
-      SideTable table = new SideTable();
-      table.add(load, samples);
-      Ratio p99 =
-          Pair.ratio(
-              "edit", "p99", samples, each -> each.latencies().millis(99), Target.atMost(1.3));
-      return new Report(name(), List.of(p99), List.of(table.figures()), rounds.warnings())
-          .tell(shell.output());
+                          BenchChannels.content(number),
+                          setup.client().nextMicros()));
+      Map<String, List<RoundResult>> results = rounds.run(load, new OpenLoopLoad(rate), contenders);
+      MedianTable table = new MedianTable();
+      table.add(load, results);
+      MeasuredRatio p99 =
+          WeirAndBareDriver.ratio(
+              "edit", "p99", results, each -> each.latencies().millis(99), Threshold.atMost(1.3));
+      return new BenchReport(name(), List.of(p99), List.of(table.figures()), rounds.warnings())
+          .print(context.output());
     }
   }
 
-  private static ChannelId channel(Arena arena, long number) {
-    return arena.channels().channel(number % CHANNELS);
+  private static ChannelId channel(SideBySideSetup setup, long number) {
+    return setup.channels().channel(number % CHANNELS);
   }
 }

@@ -20,17 +20,18 @@ final class FailoverScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "what callers notice when a region's database or nodes die: a drill for each";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    List<Scenario> drills = settings.drills().stream().map(FailoverScenario::drill).toList();
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    List<Scenario> drills = options.drills().stream().map(FailoverScenario::drill).toList();
     List<Finding> findings =
-        new FailoverBench(DrillPlan.FULL, shell.ticker(), BenchScenario.progress(shell))
+        new FailoverBench(DrillPlan.FULL, context.ticker(), BenchScenario.progress(context))
             .run(drills, BenchScenario.directory());
-    FailoverReport.tell(shell.output(), findings);
+    FailoverReport.tell(context.output(), findings);
     return findings.stream().allMatch(Finding::isMet) ? ExitStatus.OK : ExitStatus.FAILED;
   }
 

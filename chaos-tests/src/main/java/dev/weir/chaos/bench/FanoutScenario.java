@@ -1,11 +1,11 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.fanout.Rival;
-import dev.weir.chaos.bench.fanout.Rival.Figure;
-import dev.weir.chaos.bench.report.Figures;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.fanout.ServerUnderTest;
+import dev.weir.chaos.bench.fanout.ServerUnderTest.Measurement;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,80 +39,81 @@ final class FanoutScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "8 KiB to 50 connections that ask 16 times at once: a node, Netty alone, grpc-java,"
         + " Redis";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException {
+  public int run(CommandContext context, BenchOptions options) throws IOException {
     List<String> warnings = new ArrayList<>();
-    List<Rival> rivals = new ArrayList<>();
+    List<ServerUnderTest> contenders = new ArrayList<>();
     try {
-      Rival weir = Rival.weir();
-      rivals.add(weir);
-      rivals.add(weir.apart());
-      rivals.add(Rival.echo());
-      rivals.add(Rival.grpc());
-      Rival.redis()
-          .ifPresentOrElse(rivals::add, () -> warnings.add("no redis-server here, so no P6"));
-      Map<String, List<Figure>> figures = measure(rivals, settings.rounds().orElse(ROUNDS), shell);
-      return new Report(name(), ratios(figures), List.of(table(figures)), warnings)
-          .tell(shell.output());
+      ServerUnderTest weir = ServerUnderTest.weir();
+      contenders.add(weir);
+      contenders.add(weir.withDistinctChannels());
+      contenders.add(ServerUnderTest.echo());
+      contenders.add(ServerUnderTest.grpc());
+      ServerUnderTest.redis()
+          .ifPresentOrElse(contenders::add, () -> warnings.add("no redis-server here, so no P6"));
+      Map<String, List<Measurement>> measurements =
+          measure(contenders, options.rounds().orElse(ROUNDS), context);
+      return new BenchReport(name(), ratios(measurements), List.of(table(measurements)), warnings)
+          .print(context.output());
     } finally {
-      rivals.forEach(Rival::close);
+      contenders.forEach(ServerUnderTest::close);
     }
   }
 
-  private static Map<String, List<Figure>> measure(
-      List<Rival> rivals, int rounds, CommandContext shell) {
-    Consumer<String> progress = BenchScenario.progress(shell);
+  private static Map<String, List<Measurement>> measure(
+      List<ServerUnderTest> contenders, int rounds, CommandContext context) {
+    Consumer<String> progress = BenchScenario.progress(context);
     progress.accept("warming up");
-    for (Rival rival : rivals) {
-      rival.measure(WINDOW.multipliedBy(WARM_UP), shell.ticker());
+    for (ServerUnderTest contender : contenders) {
+      contender.measure(WINDOW.multipliedBy(WARM_UP), context.ticker());
     }
-    Map<String, List<Figure>> figures = new LinkedHashMap<>();
+    Map<String, List<Measurement>> measurements = new LinkedHashMap<>();
     for (int round = 1; round <= rounds; round++) {
       List<String> words = new ArrayList<>();
-      for (Rival rival : rivals) {
-        Figure figure = rival.measure(WINDOW, shell.ticker());
-        figures.computeIfAbsent(rival.name(), _ -> new ArrayList<>()).add(figure);
-        words.add("%s %.1f µs".formatted(rival.name(), figure.cpuMicros()));
+      for (ServerUnderTest contender : contenders) {
+        Measurement measurement = contender.measure(WINDOW, context.ticker());
+        measurements.computeIfAbsent(contender.name(), _ -> new ArrayList<>()).add(measurement);
+        words.add("%s %.1f µs".formatted(contender.name(), measurement.cpuMicros()));
       }
       progress.accept("round %d: %s".formatted(round, String.join(", ", words)));
     }
-    return figures;
+    return measurements;
   }
 
-  private static List<Ratio> ratios(Map<String, List<Figure>> figures) {
-    List<Ratio> ratios = new ArrayList<>();
-    figures.forEach((rival, theirs) -> {
+  private static List<MeasuredRatio> ratios(Map<String, List<Measurement>> measurements) {
+    List<MeasuredRatio> ratios = new ArrayList<>();
+    measurements.forEach((rival, theirs) -> {
       Goal goal = GOALS.get(rival);
       if (goal != null) {
         ratios.add(
-            Ratio.of(
+            MeasuredRatio.of(
                 goal.id,
                 "the server's processor time of an answer, weir ÷ " + rival,
-                cpuMicros(figures.getOrDefault(Pair.WEIR, List.of())),
+                cpuMicros(measurements.getOrDefault(WeirAndBareDriver.WEIR, List.of())),
                 cpuMicros(theirs),
-                Target.atMost(goal.most)));
+                Threshold.atMost(goal.most)));
       }
     });
     return ratios;
   }
 
-  private static List<Double> cpuMicros(List<Figure> figures) {
-    return figures.stream().map(Figure::cpuMicros).toList();
+  private static List<Double> cpuMicros(List<Measurement> measurements) {
+    return measurements.stream().map(Measurement::cpuMicros).toList();
   }
 
-  private static Figures table(Map<String, List<Figure>> figures) {
+  private static ResultTable table(Map<String, List<Measurement>> measurements) {
     List<List<Object>> rows = new ArrayList<>();
-    figures.forEach((side, some) ->
+    measurements.forEach((side, some) ->
         rows.add(
             List.of(
                 side,
-                Ratio.median(some.stream().map(Figure::perSecond).toList()),
-                Ratio.median(cpuMicros(some)))));
-    return new Figures("sides", List.of("side", "per_second", "server_cpu_micros"), rows);
+                MeasuredRatio.median(some.stream().map(Measurement::perSecond).toList()),
+                MeasuredRatio.median(cpuMicros(some)))));
+    return new ResultTable("sides", List.of("side", "per_second", "server_cpu_micros"), rows);
   }
 }

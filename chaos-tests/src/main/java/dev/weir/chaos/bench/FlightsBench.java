@@ -1,6 +1,6 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.BurstTrial.Bursts;
+import dev.weir.chaos.bench.ReadBurstTrial.Bursts;
 import dev.weir.messages.Ticker;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +17,10 @@ final class FlightsBench {
    *
    * @param bursts identical reads, the same during an owner change, and followers
    */
-  record Result(List<Bursts> bursts, StormTrial.Result storm, SessionTrial.Result sessions) {
+  record Result(
+      List<Bursts> bursts,
+      HotChannelIsolationTrial.Result storm,
+      SessionGuaranteesTrial.Result sessions) {
 
     boolean isMet() {
       return bursts.stream().allMatch(Bursts::isMet) && storm.isMet() && sessions.isMet();
@@ -35,14 +38,15 @@ final class FlightsBench {
   }
 
   Result run(Path directory) throws InterruptedException {
-    try (FlightRegion region = FlightRegion.start(directory, ticker, progress)) {
+    try (CoalescingTestRegion region = CoalescingTestRegion.start(directory, ticker, progress)) {
       List<Bursts> bursts;
-      try (BurstTrial trial = new BurstTrial(region, ticker, progress)) {
+      try (ReadBurstTrial trial = new ReadBurstTrial(region, ticker, progress)) {
         bursts = trial.run(plan.bursts());
       }
-      StormTrial.Result storm = new StormTrial(region, plan.rate(), ticker, progress).run();
-      SessionTrial.Result sessions =
-          new SessionTrial(region, ticker, progress).run(plan.operations());
+      HotChannelIsolationTrial.Result storm =
+          new HotChannelIsolationTrial(region, plan.rate(), ticker, progress).run();
+      SessionGuaranteesTrial.Result sessions =
+          new SessionGuaranteesTrial(region, ticker, progress).run(plan.operations());
       return new Result(bursts, storm, sessions);
     }
   }

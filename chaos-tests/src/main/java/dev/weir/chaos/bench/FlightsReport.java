@@ -1,6 +1,6 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.BurstTrial.Bursts;
+import dev.weir.chaos.bench.ReadBurstTrial.Bursts;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
 
@@ -16,7 +16,7 @@ final class FlightsReport {
     }
     TextTable table = TextTable.of("STEP", "MEASURED", "BAR", "MET");
     for (Bursts bursts : result.bursts()) {
-      Burst.Cost first = bursts.costs().getFirst();
+      ReadBurst.Cost first = bursts.costs().getFirst();
       table.row(
           first.what(),
           "%d reads: at most %d queries a burst of %d, %d failed"
@@ -24,7 +24,7 @@ final class FlightsReport {
           "<= %d queries".formatted(bursts.most()),
           met(bursts.isMet()));
     }
-    StormTrial.Result storm = result.storm();
+    HotChannelIsolationTrial.Result storm = result.storm();
     table.row(
         "storm",
         "p99 %.1f ms before, %.1f in it, %.1f after: ratio %.2f, errors %.2f %%, try %d"
@@ -37,7 +37,7 @@ final class FlightsReport {
                 storm.tries()),
         "ratio <= 2, errors <= 0.1 %",
         met(storm.isMet()));
-    SessionTrial.Result sessions = result.sessions();
+    SessionGuaranteesTrial.Result sessions = result.sessions();
     table.row(
         "sessions",
         "%d operations, %.0f/s, %d failed: %d violations"

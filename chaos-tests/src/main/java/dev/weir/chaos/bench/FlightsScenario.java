@@ -13,21 +13,22 @@ final class FlightsScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "what many readers of a channel cost, who notices, and whether they see what they must";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
     FlightsPlan plan =
         new FlightsPlan(
-            settings.rounds().orElse(5),
-            (int) settings.perSecond().orElse(200),
-            settings.operations());
+            options.rounds().orElse(5),
+            (int) options.perSecond().orElse(200),
+            options.operations());
     FlightsBench.Result result =
-        new FlightsBench(plan, shell.ticker(), BenchScenario.progress(shell))
+        new FlightsBench(plan, context.ticker(), BenchScenario.progress(context))
             .run(BenchScenario.directory());
-    FlightsReport.tell(shell.output(), result);
+    FlightsReport.tell(context.output(), result);
     return result.isMet() ? ExitStatus.OK : ExitStatus.FAILED;
   }
 }

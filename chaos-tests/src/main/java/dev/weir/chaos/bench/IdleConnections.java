@@ -1,6 +1,6 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.NoFigureException;
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
@@ -21,7 +21,7 @@ import java.util.List;
 /** Connections that complete the handshake and then send nothing. */
 final class IdleConnections implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final long KILOBYTE = 1_024;
 
   private final NodeAddress node;
@@ -36,11 +36,11 @@ final class IdleConnections implements AutoCloseable {
     while (sockets.size() < connections) {
       Socket socket = new Socket();
       sockets.add(socket);
-      socket.setSoTimeout((int) PATIENCE.toMillis());
-      socket.connect(new InetSocketAddress(node.host(), node.port()), (int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket.connect(new InetSocketAddress(node.host(), node.port()), (int) TIMEOUT.toMillis());
       RequestFrame hello =
           new RequestFrame(
-              1, PATIENCE, new Query.Hello(Codec.VERSION, Codec.VERSION, Payload.EMPTY, "idle"));
+              1, TIMEOUT, new Query.Hello(Codec.VERSION, Codec.VERSION, Payload.EMPTY, "idle"));
       ByteBuffer bytes = ByteBuffer.allocate(Codec.sizeOf(hello));
       Codec.encode(hello, bytes);
       socket.getOutputStream().write(bytes.array());
@@ -55,7 +55,7 @@ final class IdleConnections implements AutoCloseable {
       socket.setSoTimeout(1);
       try {
         if (socket.getInputStream().read() < 0) {
-          throw new NoFigureException("the node closed an idle connection");
+          throw new InvalidMeasurementException("the node closed an idle connection");
         }
       } catch (SocketTimeoutException _) {
         // The connection is open and idle.

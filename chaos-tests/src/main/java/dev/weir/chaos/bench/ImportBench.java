@@ -1,8 +1,8 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.rival.BareDriver;
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
@@ -65,14 +65,15 @@ final class ImportBench {
   Result run(Path directory) throws InterruptedException {
     RegionPlan region =
         new RegionPlan(REGION, 0, DATABASE, List.of(NodePlan.local("bench", NODE.port())));
-    try (Cluster _ = Cluster.start(List.of(region), ClusterTuning.FAST, directory, progress);
+    try (LocalCluster _ =
+            LocalCluster.start(List.of(region), ClusterTuning.FAST, directory, progress);
         WeirClient client = WeirClient.connect(ClientConfig.of(NODE.toString()));
         BareDriver driver =
             new BareDriver(
                 new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT), REGION.name())) {
       progress.accept("warming up");
-      driver(driver, History.of("warm-d", WARM_UP_MESSAGES, 1));
-      weir(client, History.of("warm-w", WARM_UP_MESSAGES, 1));
+      driver(driver, GeneratedHistory.of("warm-d", WARM_UP_MESSAGES, 1));
+      weir(client, GeneratedHistory.of("warm-w", WARM_UP_MESSAGES, 1));
       return measure(client, driver);
     }
   }
@@ -81,8 +82,8 @@ final class ImportBench {
     List<Double> drivers = new ArrayList<>();
     List<Double> weirs = new ArrayList<>();
     for (int round = 1; round <= plan.rounds(); round++) {
-      drivers.add(driver(driver, History.of("d" + round, plan.messages(), round)));
-      weirs.add(weir(client, History.of("w" + round, plan.messages(), round)));
+      drivers.add(driver(driver, GeneratedHistory.of("d" + round, plan.messages(), round)));
+      weirs.add(weir(client, GeneratedHistory.of("w" + round, plan.messages(), round)));
       progress.accept(
           "round %d: bare driver %.0f/s, weir %.0f/s, ratio %.2f"
               .formatted(
@@ -91,13 +92,13 @@ final class ImportBench {
     return new Result(plan, weirs, drivers);
   }
 
-  private double driver(BareDriver driver, History history) throws InterruptedException {
+  private double driver(BareDriver driver, GeneratedHistory history) throws InterruptedException {
     long begun = ticker.nanos();
     insert(driver, history);
     return history.size() * 1e9 / (ticker.nanos() - begun);
   }
 
-  private void insert(BareDriver driver, History history) throws InterruptedException {
+  private void insert(BareDriver driver, GeneratedHistory history) throws InterruptedException {
     Semaphore inFlight = new Semaphore(plan.concurrency());
     AtomicInteger failures = new AtomicInteger();
     for (int i = 0; i < history.size(); i++) {
@@ -116,7 +117,7 @@ final class ImportBench {
     }
   }
 
-  private double weir(WeirClient client, History history) {
+  private double weir(WeirClient client, GeneratedHistory history) {
     byte[] lines = history.jsonLines();
     Importer importer =
         new Importer(

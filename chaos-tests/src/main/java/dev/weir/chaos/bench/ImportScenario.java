@@ -1,9 +1,9 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.report.Figures;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.util.List;
@@ -17,27 +17,27 @@ final class ImportScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "a history through a node, against the bare driver's inserts one by one: messages/s";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
     ImportBench.Plan plan =
-        new ImportBench.Plan(
-            settings.messages(), settings.rounds().orElse(5), settings.concurrency());
+        new ImportBench.Plan(options.messages(), options.rounds().orElse(5), options.concurrency());
     ImportBench.Result result =
-        new ImportBench(plan, shell.ticker(), BenchScenario.progress(shell))
+        new ImportBench(plan, context.ticker(), BenchScenario.progress(context))
             .run(BenchScenario.directory());
-    Ratio ratio =
-        Ratio.of(
+    MeasuredRatio ratio =
+        MeasuredRatio.of(
             "import",
             "messages/s, weir ÷ bare driver",
             result.weir(),
             result.driver(),
-            Target.atLeast(ImportBench.TARGET));
-    Figures figures =
-        new Figures(
+            Threshold.atLeast(ImportBench.TARGET));
+    ResultTable figures =
+        new ResultTable(
             "sides",
             List.of("side", "messages", "concurrency", "messages_per_second"),
             List.of(
@@ -45,8 +45,13 @@ final class ImportScenario implements BenchScenario {
                     "bare driver",
                     plan.messages(),
                     plan.concurrency(),
-                    Ratio.median(result.driver())),
-                List.of("weir", plan.messages(), plan.concurrency(), Ratio.median(result.weir()))));
-    return new Report(name(), List.of(ratio), List.of(figures), List.of()).tell(shell.output());
+                    MeasuredRatio.median(result.driver())),
+                List.of(
+                    "weir",
+                    plan.messages(),
+                    plan.concurrency(),
+                    MeasuredRatio.median(result.weir()))));
+    return new BenchReport(name(), List.of(ratio), List.of(figures), List.of())
+        .print(context.output());
   }
 }

@@ -1,9 +1,9 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.NoFigureException;
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.micro.CodecBenchmark;
-import dev.weir.chaos.bench.report.Figures;
-import dev.weir.chaos.bench.report.Report;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,21 +32,22 @@ final class MicroScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "frames, flights, owners of channels and plans, each alone: JMH";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
     Path log = BenchScenario.directory().resolve("jmh.txt");
-    BenchScenario.progress(shell).accept("JMH writes to " + log);
+    BenchScenario.progress(context).accept("JMH writes to " + log);
     List<List<Object>> rows = new ArrayList<>();
-    for (RunResult each : measure(options(settings.rounds().orElse(ROUNDS), log))) {
+    for (RunResult each : measure(options(options.rounds().orElse(ROUNDS), log))) {
       rows.add(row(each));
     }
-    Figures figures =
-        new Figures("micro", List.of("benchmark", "of", "nanos", "error_nanos", "bytes"), rows);
-    return new Report(name(), List.of(), List.of(figures), List.of()).tell(shell.output());
+    ResultTable figures =
+        new ResultTable("micro", List.of("benchmark", "of", "nanos", "error_nanos", "bytes"), rows);
+    return new BenchReport(name(), List.of(), List.of(figures), List.of()).print(context.output());
   }
 
   private static Options options(int rounds, Path log) {
@@ -69,7 +70,7 @@ final class MicroScenario implements BenchScenario {
     try {
       return new Runner(options).run();
     } catch (RunnerException e) {
-      throw new NoFigureException("JMH failed: " + e.getMessage());
+      throw new InvalidMeasurementException("JMH failed: " + e.getMessage());
     }
   }
 

@@ -72,7 +72,8 @@ final class OverloadBench {
   }
 
   Result run(Path directory) {
-    try (OverloadRegion region = OverloadRegion.start(directory, ticker, progress)) {
+    try (ThrottledDatabaseRegion region =
+        ThrottledDatabaseRegion.start(directory, ticker, progress)) {
       double peak = peak(region);
       progress.accept("peak: %.0f a second in time".formatted(peak));
       Trial fixed = trial("fixed", region, peak);
@@ -84,36 +85,36 @@ final class OverloadBench {
   }
 
   /** Raises the rate until two steps in a row add no goodput, and returns the highest goodput. */
-  private double peak(OverloadRegion region) {
+  private double peak(ThrottledDatabaseRegion region) {
     double best = 0;
     int worse = 0;
     for (double rate = FIRST_RATE; rate < LAST_RATE && worse < 2; rate *= STEP) {
       Outcome outcome = region.load().offer(rate, STEP_TIME);
-      tell("rising", outcome);
+      log("rising", outcome);
       worse = outcome.goodput() > 1.03 * best ? 0 : worse + 1;
       best = Math.max(best, outcome.goodput());
     }
     return best;
   }
 
-  private Trial trial(String what, OverloadRegion region, double peak) {
-    tell(what + " before", region.load().offer(AFTERWARDS * peak, SETTLING));
+  private Trial trial(String what, ThrottledDatabaseRegion region, double peak) {
+    log(what + " before", region.load().offer(AFTERWARDS * peak, SETTLING));
     long askedBefore = region.received();
     long repeatedBefore = region.repeated();
     Outcome during = region.load().offer(TIMES * peak, OVERLOADED);
     double limit = region.limit();
-    tell(what + " overloaded, limit %.0f".formatted(limit), during);
+    log(what + " overloaded, limit %.0f".formatted(limit), during);
     Outcome settling = region.load().offer(AFTERWARDS * peak, SETTLING);
-    tell(what + " settling", settling);
+    log(what + " settling", settling);
     Outcome settled = region.load().offer(AFTERWARDS * peak, SETTLED);
-    tell(what + " settled", settled);
+    log(what + " settled", settled);
     long offered = List.of(during, settling, settled).stream().mapToLong(Outcome::offered).sum();
     long again =
         Math.max(0, region.received() - askedBefore - offered) + region.repeated() - repeatedBefore;
     return new Trial(during, settling, settled, again / (double) offered, limit);
   }
 
-  private void tell(String what, Outcome outcome) {
+  private void log(String what, Outcome outcome) {
     progress.accept(
         "%-32s offered %6.0f/s, in time %6.0f/s, late %d, refused %d, failed %d, p99 %.0f ms"
             .formatted(

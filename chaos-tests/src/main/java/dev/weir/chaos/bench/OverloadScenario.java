@@ -13,16 +13,17 @@ final class OverloadScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "three times what the database can do: what is answered in time, then and afterwards";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
     OverloadBench.Result result =
-        new OverloadBench(shell.ticker(), BenchScenario.progress(shell))
+        new OverloadBench(context.ticker(), BenchScenario.progress(context))
             .run(BenchScenario.directory());
-    OverloadReport.tell(shell.output(), result);
+    OverloadReport.tell(context.output(), result);
     return result.isMet() ? ExitStatus.OK : ExitStatus.FAILED;
   }
 }

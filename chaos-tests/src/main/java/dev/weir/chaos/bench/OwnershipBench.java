@@ -1,6 +1,6 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.RegionTrial.Figures;
+import dev.weir.chaos.bench.RegionUnderLoad.FaultImpact;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.messages.Ticker;
@@ -32,7 +32,7 @@ final class OwnershipBench {
    * @param acknowledged messages that were stored meanwhile
    * @param missing of them, looked for at the end
    */
-  record Result(double formedMillis, List<Figures> figures, long acknowledged, long missing) {}
+  record Result(double formedMillis, List<FaultImpact> figures, long acknowledged, long missing) {}
 
   private final int perSecond;
   private final Ticker ticker;
@@ -45,49 +45,49 @@ final class OwnershipBench {
   }
 
   Result run(Path directory) {
-    RegionPlan region = RegionTrial.plan(NODES, BASE_PORT, DATABASE);
-    List<Figures> figures = new ArrayList<>();
-    try (RegionTrial trial = RegionTrial.start(region, perSecond, directory, ticker, progress)) {
+    RegionPlan region = RegionUnderLoad.plan(NODES, BASE_PORT, DATABASE);
+    List<FaultImpact> impact = new ArrayList<>();
+    try (RegionUnderLoad trial =
+        RegionUnderLoad.start(region, perSecond, directory, ticker, progress)) {
       progress.accept("formed in %.0f ms".formatted(trial.formedMillis()));
-      trial.pass(WARM_UP);
+      trial.sleep(WARM_UP);
       NodeId second = region.nodes().get(1).id();
-      tell(figures, trial.disturb("kill -9", kill(trial, second), trial.without(second)));
-      tell(figures, trial.disturb("back", start(trial, second), region.nodes()));
-      tell(figures, trial.disturb("freeze", freeze(trial, second), trial.without(second)));
-      trial.pass(FROZEN);
-      tell(figures, trial.disturb("thaw", () -> trial.cluster().resume(second), region.nodes()));
-      tell(figures, trial.disturb("restart all", () -> restartAll(trial), List.of()));
-      trial.settle();
-      if (figures.stream().anyMatch(each -> each.failed() > 0)) {
+      tell(impact, trial.disturb("kill -9", kill(trial, second), trial.without(second)));
+      tell(impact, trial.disturb("back", start(trial, second), region.nodes()));
+      tell(impact, trial.disturb("freeze", freeze(trial, second), trial.without(second)));
+      trial.sleep(FROZEN);
+      tell(impact, trial.disturb("thaw", () -> trial.cluster().resume(second), region.nodes()));
+      tell(impact, trial.disturb("restart all", () -> restartAll(trial), List.of()));
+      trial.stopLoad();
+      if (impact.stream().anyMatch(each -> each.failed() > 0)) {
         progress.accept("failed: " + trial.errors());
       }
       progress.accept("looking for what was acknowledged");
-      return new Result(
-          trial.formedMillis(), figures, trial.acknowledged(), trial.missing().size());
+      return new Result(trial.formedMillis(), impact, trial.acknowledged(), trial.missing().size());
     }
   }
 
-  private void tell(List<Figures> all, Figures figures) {
-    all.add(figures);
+  private void tell(List<FaultImpact> all, FaultImpact impact) {
+    all.add(impact);
     progress.accept(
         "%-12s calls %5d, failed %d, slowest %4.0f ms, healed %5.0f ms"
             .formatted(
-                figures.what(),
-                figures.calls(),
-                figures.failed(),
-                figures.slowestMillis(),
-                figures.healedMillis()));
+                impact.what(),
+                impact.calls(),
+                impact.failed(),
+                impact.slowestMillis(),
+                impact.healedMillis()));
   }
 
-  private static Runnable kill(RegionTrial trial, NodeId node) {
+  private static Runnable kill(RegionUnderLoad trial, NodeId node) {
     return () -> trial.cluster().kill(node);
   }
 
-  private static Runnable freeze(RegionTrial trial, NodeId node) {
+  private static Runnable freeze(RegionUnderLoad trial, NodeId node) {
     return () -> trial.cluster().pause(node);
   }
 
-  private static Runnable start(RegionTrial trial, NodeId node) {
+  private static Runnable start(RegionUnderLoad trial, NodeId node) {
     return () ->
         trial
             .cluster()
@@ -100,11 +100,11 @@ final class OwnershipBench {
   }
 
   /** Stops and starts the nodes gracefully, one at a time. */
-  static void restartAll(RegionTrial trial) {
+  static void restartAll(RegionUnderLoad trial) {
     for (NodePlan node : trial.region().nodes()) {
       trial.cluster().stop(node.id());
       trial.cluster().start(trial.region(), node);
-      trial.pass(Duration.ofSeconds(1));
+      trial.sleep(Duration.ofSeconds(1));
     }
   }
 }

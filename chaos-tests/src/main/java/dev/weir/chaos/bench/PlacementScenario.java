@@ -1,9 +1,9 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.report.Figures;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.util.List;
@@ -17,23 +17,25 @@ final class PlacementScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "planning the range table of 1,000 nodes: at most 50 ms";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
     PlacementBench.Result result =
-        new PlacementBench(shell.ticker()).run(2 * settings.rounds().orElse(5));
-    Ratio millis =
-        new Ratio(
+        new PlacementBench(context.ticker()).run(2 * options.rounds().orElse(5));
+    MeasuredRatio millis =
+        new MeasuredRatio(
             "plan_millis",
             "a plan, ms",
             result.perRound(),
-            Target.atMost(PlacementBench.TARGET_MILLIS));
-    Figures size =
-        new Figures(
+            Threshold.atMost(PlacementBench.TARGET_MILLIS));
+    ResultTable size =
+        new ResultTable(
             "size", List.of("ranges", "nodes"), List.of(List.of(result.ranges(), result.nodes())));
-    return new Report(name(), List.of(millis), List.of(size), List.of()).tell(shell.output());
+    return new BenchReport(name(), List.of(millis), List.of(size), List.of())
+        .print(context.output());
   }
 }

@@ -1,13 +1,13 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.ClosedLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.load.Side;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.node.cli.CommandContext;
@@ -32,31 +32,35 @@ final class PollScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "1,000 pollers of one channel, each with another id to read after";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      arena.fill(1, POLLERS + PAGE);
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      ChannelId channel = arena.channels().channel(0);
-      List<Side> sides =
-          Pair.of(
-              number -> arena.read(channel, Slice.after(after(arena, number)), PAGE),
-              number -> arena.driver().after(channel, after(arena, number), PAGE));
-      Map<String, List<Sample>> samples =
-          rounds.run("1,000 pollers", new ClosedLoad(POLLERS), sides);
-      SideTable table = new SideTable();
-      table.add("1,000 pollers", samples);
-      Ratio reads = Pair.ratio("poll", "reads/s", samples, Sample::perSecond, Target.atLeast(1));
-      return new Report(name(), List.of(reads), List.of(table.figures()), rounds.warnings())
-          .tell(shell.output());
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      setup.fill(1, POLLERS + PAGE);
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      ChannelId channel = setup.channels().channel(0);
+      List<Contender> contenders =
+          WeirAndBareDriver.of(
+              number -> setup.read(channel, Slice.after(after(setup, number)), PAGE),
+              number -> setup.driver().after(channel, after(setup, number), PAGE));
+      Map<String, List<RoundResult>> results =
+          rounds.run("1,000 pollers", new ClosedLoopLoad(POLLERS), contenders);
+      MedianTable table = new MedianTable();
+      table.add("1,000 pollers", results);
+      MeasuredRatio reads =
+          WeirAndBareDriver.ratio(
+              "poll", "reads/s", results, RoundResult::perSecond, Threshold.atLeast(1));
+      return new BenchReport(name(), List.of(reads), List.of(table.figures()), rounds.warnings())
+          .print(context.output());
     }
   }
 
-  private static MessageId after(Arena arena, long number) {
-    return arena.channels().id((int) (number % POLLERS));
+  private static MessageId after(SideBySideSetup setup, long number) {
+    return setup.channels().id((int) (number % POLLERS));
   }
 }

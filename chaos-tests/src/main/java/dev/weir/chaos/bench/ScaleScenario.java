@@ -1,15 +1,15 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.ClosedLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.load.Side;
-import dev.weir.chaos.bench.report.Figures;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
-import dev.weir.chaos.cluster.Patience;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.Slice;
 import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
@@ -37,75 +37,77 @@ final class ScaleScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "what a node costs as channels, idle connections, ranges and members grow";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      Map<String, List<Sample>> samples =
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      Map<String, List<RoundResult>> results =
           rounds.run(
-              settings.concurrency() + " callers",
-              new ClosedLoad(settings.concurrency()),
-              CHANNELS.stream().map(channels -> side(arena, channels)).toList());
-      SideTable table = new SideTable();
-      table.add(settings.concurrency() + " callers", samples);
+              options.concurrency() + " callers",
+              new ClosedLoopLoad(options.concurrency()),
+              CHANNELS.stream().map(channels -> side(setup, channels)).toList());
+      MedianTable table = new MedianTable();
+      table.add(options.concurrency() + " callers", results);
       List<List<Object>> idle = new ArrayList<>();
-      double extra = connect(arena, shell, idle);
-      Ratio cost =
-          Ratio.of(
+      double extra = connect(setup, context, idle);
+      MeasuredRatio cost =
+          MeasuredRatio.of(
               "P11",
               "the node's processor time of a read, 10^7 channels ÷ 10^3",
-              costs(samples, CHANNELS.getLast()),
-              costs(samples, CHANNELS.getFirst()),
-              Target.atMost(1.1));
-      Ratio memory =
-          new Ratio(
+              costs(results, CHANNELS.getLast()),
+              costs(results, CHANNELS.getFirst()),
+              Threshold.atMost(1.1));
+      MeasuredRatio memory =
+          new MeasuredRatio(
               "P12",
               "10,000 idle connections: the node's extra RSS, MB",
               List.of(extra),
-              Target.atMost(200));
-      return new Report(
+              Threshold.atMost(200));
+      return new BenchReport(
               name(),
               List.of(cost, memory),
               List.of(
                   table.figures(),
-                  new Figures("idle", List.of("connections", "node_rss_megabytes"), idle),
-                  new TableLookups(shell.ticker()).figures()),
+                  new ResultTable("idle", List.of("connections", "node_rss_megabytes"), idle),
+                  new RangeTableTimings(context.ticker()).figures()),
               rounds.warnings())
-          .tell(shell.output());
+          .print(context.output());
     }
   }
 
   /** Reads empty channels, so that only the node's per-channel state grows. */
-  private static Side side(Arena arena, long channels) {
-    return new Side(
+  private static Contender side(SideBySideSetup setup, long channels) {
+    return new Contender(
         channels + " channels",
         number ->
-            arena.read(
+            setup.read(
                 new ChannelId(new SplittableRandom(number).nextLong(channels)),
                 Slice.newest(),
                 10));
   }
 
-  private static List<Double> costs(Map<String, List<Sample>> samples, long channels) {
-    return SideTable.each(
-        Objects.requireNonNull(samples.get(channels + " channels")),
+  private static List<Double> costs(Map<String, List<RoundResult>> results, long channels) {
+    return MedianTable.each(
+        Objects.requireNonNull(results.get(channels + " channels")),
         each -> each.microsPerAnswer(each.cpu().nodeNanos()));
   }
 
-  private static double connect(Arena arena, CommandContext shell, List<List<Object>> rows)
-      throws IOException {
-    double before = IdleConnections.residentBytes(arena.pid()) / MEGABYTE;
+  private static double connect(
+      SideBySideSetup setup, CommandContext context, List<List<Object>> rows) throws IOException {
+    double before = IdleConnections.residentBytes(setup.pid()) / MEGABYTE;
     rows.add(List.of(0, before));
     double after = before;
-    try (IdleConnections connections = new IdleConnections(arena.node().listen())) {
+    try (IdleConnections connections = new IdleConnections(setup.node().listen())) {
       for (int wanted : CONNECTIONS) {
         connections.grow(wanted);
-        Patience.pass(WINDOW, shell.ticker());
-        after = IdleConnections.residentBytes(arena.pid()) / MEGABYTE;
+        Eventually.sleep(WINDOW, context.ticker());
+        after = IdleConnections.residentBytes(setup.pid()) / MEGABYTE;
         rows.add(List.of(wanted, after));
       }
       connections.requireOpen();

@@ -1,12 +1,12 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.ClosedLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.Slice;
@@ -40,58 +40,64 @@ final class SpreadScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "Zipf over 100,000 channels, 95 % reads";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      arena.fill(CHANNELS, MESSAGES);
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      Zipf zipf = new Zipf(CHANNELS);
-      String load = settings.concurrency() + " callers";
-      Map<String, List<Sample>> samples =
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      setup.fill(CHANNELS, MESSAGES);
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      ZipfDistribution zipf = new ZipfDistribution(CHANNELS);
+      String load = options.concurrency() + " callers";
+      Map<String, List<RoundResult>> results =
           rounds.run(
               load,
-              new ClosedLoad(settings.concurrency()),
-              Pair.of(number -> weir(arena, zipf, number), number -> bare(arena, zipf, number)));
-      SideTable table = new SideTable();
-      table.add(load, samples);
-      Ratio throughput =
-          Pair.ratio(
+              new ClosedLoopLoad(options.concurrency()),
+              WeirAndBareDriver.of(
+                  number -> weir(setup, zipf, number), number -> bare(setup, zipf, number)));
+      MedianTable table = new MedianTable();
+      table.add(load, results);
+      MeasuredRatio throughput =
+          WeirAndBareDriver.ratio(
               "spread",
               "operations per second of all processors",
-              samples,
-              Sample::perCpuSecond,
-              Target.atLeast(0.85));
-      return new Report(name(), List.of(throughput), List.of(table.figures()), rounds.warnings())
-          .tell(shell.output());
+              results,
+              RoundResult::perCpuSecond,
+              Threshold.atLeast(0.85));
+      return new BenchReport(
+              name(), List.of(throughput), List.of(table.figures()), rounds.warnings())
+          .print(context.output());
     }
   }
 
-  private static CompletionStage<?> weir(Arena arena, Zipf zipf, long number) {
-    ChannelId channel = arena.channels().channel(zipf.at(unit(number)));
+  private static CompletionStage<?> weir(
+      SideBySideSetup setup, ZipfDistribution zipf, long number) {
+    ChannelId channel = setup.channels().channel(zipf.at(unit(number)));
     if (number % ONE_WRITE_OF != 0) {
-      return arena.read(channel, Slice.newest(), PAGE);
+      return setup.read(channel, Slice.newest(), PAGE);
     }
-    Body body = Body.of(Channels.content(number));
-    return arena
+    Body body = Body.of(BenchChannels.content(number));
+    return setup
         .client()
         .nameMessage()
         .thenCompose(
-            id -> arena.client().append(new Append(channel, id, AUTHOR, body), arena.call()));
+            id -> setup.client().append(new Append(channel, id, AUTHOR, body), setup.call()));
   }
 
-  private static CompletionStage<?> bare(Arena arena, Zipf zipf, long number) {
-    ChannelId channel = arena.channels().channel(zipf.at(unit(number)));
+  private static CompletionStage<?> bare(
+      SideBySideSetup setup, ZipfDistribution zipf, long number) {
+    ChannelId channel = setup.channels().channel(zipf.at(unit(number)));
     if (number % ONE_WRITE_OF != 0) {
-      return arena.readBare(channel, PAGE);
+      return setup.readBare(channel, PAGE);
     }
-    return arena
+    return setup
         .client()
         .nameMessage()
-        .thenCompose(id -> arena.driver().insert(channel, id, Channels.content(number)));
+        .thenCompose(id -> setup.driver().insert(channel, id, BenchChannels.content(number)));
   }
 
   /** Seeded by the request number, so that both contenders draw the same channels. */

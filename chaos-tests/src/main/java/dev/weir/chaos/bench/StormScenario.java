@@ -1,13 +1,13 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.ClosedLoad;
-import dev.weir.chaos.bench.load.Plan;
-import dev.weir.chaos.bench.load.Rounds;
-import dev.weir.chaos.bench.load.Sample;
-import dev.weir.chaos.bench.load.Side;
-import dev.weir.chaos.bench.report.Ratio;
-import dev.weir.chaos.bench.report.Report;
-import dev.weir.chaos.bench.report.Target;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.bench.rival.SingleFlight;
 import dev.weir.messages.Message;
 import dev.weir.messages.Slice;
@@ -36,59 +36,63 @@ final class StormScenario implements BenchScenario {
   }
 
   @Override
-  public String meaning() {
+  public String description() {
     return "1 to 10,000 readers of one channel at once: weir, the bare driver, a single flight in"
         + " the caller";
   }
 
   @Override
-  public int run(CommandContext shell, Settings settings) throws IOException, InterruptedException {
-    try (Arena arena = Arena.start(shell, settings)) {
-      arena.fill(1, MESSAGES);
-      Rounds rounds = arena.rounds(new Plan(settings.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      SideTable table = new SideTable();
-      List<Ratio> ratios = new ArrayList<>();
+  public int run(CommandContext context, BenchOptions options)
+      throws IOException, InterruptedException {
+    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
+      setup.fill(1, MESSAGES);
+      AlternatingRounds rounds =
+          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
+      MedianTable table = new MedianTable();
+      List<MeasuredRatio> ratios = new ArrayList<>();
       for (int readers : READERS) {
-        Demand before = Demand.of(arena.metrics());
-        Map<String, List<Sample>> samples =
-            rounds.run(readers + " readers", new ClosedLoad(readers), sides(arena));
-        table.add(readers + " readers", samples);
+        QueryCounts before = QueryCounts.of(setup.metrics());
+        Map<String, List<RoundResult>> results =
+            rounds.run(readers + " readers", new ClosedLoopLoad(readers), sides(setup));
+        table.add(readers + " readers", results);
         if (readers == JUDGED) {
-          double queries = Demand.of(arena.metrics()).queriesPerReadSince(before);
-          ratios.addAll(ratios(samples, queries));
+          double queries = QueryCounts.of(setup.metrics()).queriesPerReadSince(before);
+          ratios.addAll(ratios(results, queries));
         }
       }
-      return new Report(name(), ratios, List.of(table.figures()), rounds.warnings())
-          .tell(shell.output());
+      return new BenchReport(name(), ratios, List.of(table.figures()), rounds.warnings())
+          .print(context.output());
     }
   }
 
-  private static List<Ratio> ratios(Map<String, List<Sample>> samples, double queriesPerRead) {
+  private static List<MeasuredRatio> ratios(
+      Map<String, List<RoundResult>> results, double queriesPerRead) {
     return List.of(
-        Pair.ratio("P1", "1,000 readers: reads/s", samples, Sample::perSecond, Target.atLeast(20)),
-        Pair.ratio(
+        WeirAndBareDriver.ratio(
+            "P1", "1,000 readers: reads/s", results, RoundResult::perSecond, Threshold.atLeast(20)),
+        WeirAndBareDriver.ratio(
             "P2",
             "1,000 readers: p99",
-            samples,
+            results,
             each -> each.latencies().millis(99),
-            Target.atMost(0.1)),
-        new Ratio(
+            Threshold.atMost(0.1)),
+        new MeasuredRatio(
             "P3",
             "1,000 readers: database queries per read",
             List.of(queriesPerRead),
-            Target.atMost(0.005)));
+            Threshold.atMost(0.005)));
   }
 
-  private static List<Side> sides(Arena arena) {
-    ChannelId channel = arena.channels().channel(0);
+  private static List<Contender> sides(SideBySideSetup setup) {
+    ChannelId channel = setup.channels().channel(0);
     SingleFlight<ChannelId, List<Message>> flight =
-        new SingleFlight<>(each -> arena.readBare(each, PAGE));
-    List<Side> sides =
+        new SingleFlight<>(each -> setup.readBare(each, PAGE));
+    List<Contender> contenders =
         new ArrayList<>(
-            Pair.of(
-                _ -> arena.read(channel, Slice.newest(), PAGE),
-                _ -> arena.readBare(channel, PAGE)));
-    sides.add(new Side("single flight", _ -> flight.ask(channel)));
-    return sides;
+            WeirAndBareDriver.of(
+                _ -> setup.read(channel, Slice.newest(), PAGE),
+                _ -> setup.readBare(channel, PAGE)));
+    contenders.add(new Contender("single flight", _ -> flight.get(channel)));
+    return contenders;
   }
 }

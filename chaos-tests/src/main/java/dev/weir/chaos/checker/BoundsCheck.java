@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Agreement;
-import dev.weir.chaos.evidence.Amplification;
-import dev.weir.chaos.evidence.Crossings;
-import dev.weir.chaos.evidence.Maximum;
-import dev.weir.chaos.evidence.Queries;
+import dev.weir.chaos.evidence.CrossRegionCounts;
+import dev.weir.chaos.evidence.LimitUsage;
+import dev.weir.chaos.evidence.QueryUsage;
 import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.Refuge;
+import dev.weir.chaos.evidence.RemoteAnswerCounts;
+import dev.weir.chaos.evidence.RetryCounts;
+import dev.weir.chaos.evidence.TableAgreement;
 import java.time.Duration;
 
 /**
@@ -26,24 +26,24 @@ final class BoundsCheck {
   private static final int MOST_READS_PERCENT = 125;
 
   private final int leastSamples;
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
-  BoundsCheck(CheckerSettings settings, Findings findings) {
+  BoundsCheck(CheckerSettings settings, VerdictBuilder findings) {
     this.leastSamples = settings.leastSamples();
     this.findings = findings;
   }
 
-  void judge(Maximum maximum) {
+  void check(LimitUsage usage) {
     findings.judged(Invariant.MAXIMUM);
-    if (maximum.highest() > maximum.configured()) {
+    if (usage.highest() > usage.configured()) {
       findings.violated(
           Invariant.MAXIMUM,
           "%s of %s: %d, at most %d"
-              .formatted(maximum.name(), maximum.where(), maximum.highest(), maximum.configured()));
+              .formatted(usage.name(), usage.where(), usage.highest(), usage.configured()));
     }
   }
 
-  void judge(Queries some) {
+  void check(QueryUsage some) {
     ReadCounts reads = some.reads();
     if (reads.flights() >= leastSamples) {
       findings.judged(Invariant.EXTRA_READS, reads.flights());
@@ -66,7 +66,7 @@ final class BoundsCheck {
   }
 
   /** Retries beyond the initial credit may be 10 % of the first tries. */
-  void judge(Amplification some) {
+  void check(RetryCounts some) {
     findings.judged(Invariant.AMPLIFICATION);
     if ((some.retries() - some.credit()) * 10 > some.firstTries()) {
       findings.violated(
@@ -76,18 +76,21 @@ final class BoundsCheck {
     }
   }
 
-  void judge(Crossings crossings) {
-    findings.judged(Invariant.AMPLIFICATION, crossings.requests());
-    if (crossings.unbound() > 0) {
+  void check(CrossRegionCounts crossRegionCounts) {
+    findings.judged(Invariant.AMPLIFICATION, crossRegionCounts.requests());
+    if (crossRegionCounts.unbound() > 0) {
       findings.violated(
           Invariant.AMPLIFICATION,
           "%s: of %d requests of other regions %d may be sent on to yet another one"
-              .formatted(crossings.where(), crossings.requests(), crossings.unbound()));
+              .formatted(
+                  crossRegionCounts.where(),
+                  crossRegionCounts.requests(),
+                  crossRegionCounts.unbound()));
     }
   }
 
   /** Allows 10 % of remote answers, because nodes probe whether the remote region has recovered. */
-  void judge(Refuge some) {
+  void check(RemoteAnswerCounts some) {
     if (some.answers() >= leastSamples) {
       findings.judged(Invariant.AMPLIFICATION, some.answers());
       if (some.away() * 10 > some.answers()) {
@@ -99,7 +102,7 @@ final class BoundsCheck {
     }
   }
 
-  void judge(Agreement agreement) {
+  void check(TableAgreement agreement) {
     long within = agreement.viewNanos() + AGREED_WITHIN.toNanos();
     if (agreement.agreedNanos().isEmpty() && agreement.untilNanos() < within) {
       return;
@@ -118,7 +121,7 @@ final class BoundsCheck {
     }
   }
 
-  private static long millis(long nanos, Agreement agreement) {
+  private static long millis(long nanos, TableAgreement agreement) {
     return (nanos - agreement.viewNanos()) / 1_000_000;
   }
 }

@@ -15,18 +15,18 @@ final class ChannelHistory {
 
   private final int number;
   private final Operation[] operations;
-  private final Biographies messages;
+  private final MessageTimelines messages;
 
   private ChannelHistory(int number, Operation[] operations) {
     this.number = number;
     this.operations = operations;
-    this.messages = Biographies.of(operations);
+    this.messages = MessageTimelines.of(operations);
   }
 
   /** Maps each channel number to the indexes of its operations in the history. */
-  static Map<Integer, int[]> places(RecordedHistory history) {
+  static Map<Integer, int[]> indexes(RecordedHistory history) {
     int size = history.size();
-    Map<Integer, int[]> places = new TreeMap<>();
+    Map<Integer, int[]> indexes = new TreeMap<>();
     int highest = Operation.EVERY_CHANNEL;
     for (int i = 0; i < size; i++) {
       highest = Math.max(highest, history.channel(i));
@@ -38,27 +38,27 @@ final class ChannelHistory {
     int everywhere = counts[0];
     for (int channel = 0; channel <= highest; channel++) {
       if (counts[channel + 1] > 0) {
-        places.put(channel, new int[counts[channel + 1] + everywhere]);
+        indexes.put(channel, new int[counts[channel + 1] + everywhere]);
       }
     }
     Arrays.fill(counts, 0);
     for (int i = 0; i < size; i++) {
       int channel = history.channel(i);
       if (channel == Operation.EVERY_CHANNEL) {
-        for (Map.Entry<Integer, int[]> each : places.entrySet()) {
+        for (Map.Entry<Integer, int[]> each : indexes.entrySet()) {
           each.getValue()[counts[each.getKey() + 1]++] = i;
         }
       } else {
-        Objects.requireNonNull(places.get(channel))[counts[channel + 1]++] = i;
+        Objects.requireNonNull(indexes.get(channel))[counts[channel + 1]++] = i;
       }
     }
-    return places;
+    return indexes;
   }
 
-  static ChannelHistory of(int channel, RecordedHistory history, int[] places) {
-    Operation[] operations = new Operation[places.length];
-    for (int i = 0; i < places.length; i++) {
-      operations[i] = history.operation(places[i]);
+  static ChannelHistory of(int channel, RecordedHistory history, int[] indexes) {
+    Operation[] operations = new Operation[indexes.length];
+    for (int i = 0; i < indexes.length; i++) {
+      operations[i] = history.operation(indexes[i]);
     }
     return new ChannelHistory(channel, operations);
   }
@@ -72,11 +72,11 @@ final class ChannelHistory {
     return operations;
   }
 
-  Operation operation(int place) {
-    return operations[place];
+  Operation operation(int index) {
+    return operations[index];
   }
 
-  Biographies messages() {
+  MessageTimelines messages() {
     return messages;
   }
 }

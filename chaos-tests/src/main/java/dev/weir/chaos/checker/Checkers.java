@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.FinalContents;
 import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.RecordedHistory;
 import java.util.ArrayList;
@@ -20,41 +20,43 @@ public final class Checkers {
   /** Takes a few seconds per million operations. */
   public static Verdict all(
       RecordedHistory history, Observations observations, CheckerSettings settings) {
-    Findings findings = new Findings();
-    Map<Integer, List<Sweep>> sweeps = new HashMap<>();
-    for (Sweep sweep : observations.sweeps()) {
-      sweeps.computeIfAbsent(sweep.channel(), ignored -> new ArrayList<>()).add(sweep);
+    VerdictBuilder findings = new VerdictBuilder();
+    Map<Integer, List<FinalContents>> sweeps = new HashMap<>();
+    for (FinalContents finalContents : observations.finalContents()) {
+      sweeps
+          .computeIfAbsent(finalContents.channel(), ignored -> new ArrayList<>())
+          .add(finalContents);
     }
     OutcomeCheck outcomes = new OutcomeCheck(findings);
-    CallersCheck callers = new CallersCheck(observations, settings, findings);
-    ChannelHistory.places(history)
-        .forEach((number, places) -> {
-          ChannelHistory channel = ChannelHistory.of(number, history, places);
-          new ChannelCheck(channel, settings, findings).run();
-          new StrongCheck(channel, settings, findings).run();
-          SweepCheck swept = new SweepCheck(channel, settings, findings);
-          sweeps.getOrDefault(number, List.of()).forEach(swept::judge);
+    AvailabilityCheck callers = new AvailabilityCheck(observations, settings, findings);
+    ChannelHistory.indexes(history)
+        .forEach((number, indexes) -> {
+          ChannelHistory channel = ChannelHistory.of(number, history, indexes);
+          new SessionGuaranteesCheck(channel, settings, findings).run();
+          new LinearizabilityCheck(channel, settings, findings).run();
+          FinalContentsCheck swept = new FinalContentsCheck(channel, settings, findings);
+          sweeps.getOrDefault(number, List.of()).forEach(swept::check);
           for (Operation operation : channel.operations()) {
             if (operation.channel() != Operation.EVERY_CHANNEL) {
-              outcomes.judge(operation);
-              callers.take(operation);
+              outcomes.check(operation);
+              callers.add(operation);
             }
           }
         });
-    callers.judge();
-    new EpochCheck(findings).judge(observations);
+    callers.check();
+    new EpochCheck(findings).check(observations);
     BoundsCheck bounds = new BoundsCheck(settings, findings);
-    observations.maxima().forEach(bounds::judge);
-    observations.amplifications().forEach(bounds::judge);
-    observations.queries().forEach(bounds::judge);
-    observations.agreements().forEach(bounds::judge);
-    observations.crossings().forEach(bounds::judge);
-    observations.refuges().forEach(bounds::judge);
-    observations.replies().forEach(outcomes::judge);
-    observations.dates().forEach(new DatesCheck(findings)::judge);
-    observations.sharings().forEach(new SharingCheck(findings)::judge);
-    observations.services().forEach(new ServiceCheck(findings)::judge);
-    observations.inventories().forEach(new InventoryCheck(findings)::judge);
+    observations.maxima().forEach(bounds::check);
+    observations.counts().forEach(bounds::check);
+    observations.usage().forEach(bounds::check);
+    observations.agreements().forEach(bounds::check);
+    observations.crossRegionCounts().forEach(bounds::check);
+    observations.remoteAnswerCounts().forEach(bounds::check);
+    observations.replies().forEach(outcomes::check);
+    observations.drift().forEach(new DatesCheck(findings)::check);
+    observations.coalesceds().forEach(new SharingCheck(findings)::check);
+    observations.outcomes().forEach(new ServiceCheck(findings)::check);
+    observations.inventories().forEach(new InventoryCheck(findings)::check);
     return findings.verdict();
   }
 }

@@ -1,19 +1,19 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Dates;
+import dev.weir.chaos.evidence.IdTimestampDrift;
 
 /** While clocks are exact, no message is dated ahead of the time (I21). */
 final class DatesCheck {
 
   private static final long MOST_AHEAD_MILLIS = 10;
 
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
-  DatesCheck(Findings findings) {
+  DatesCheck(VerdictBuilder findings) {
     this.findings = findings;
   }
 
-  void judge(Dates some) {
+  void check(IdTimestampDrift some) {
     findings.judged(Invariant.DATED_AHEAD, some.names());
     if (some.mostAheadMillis() > MOST_AHEAD_MILLIS) {
       findings.violated(

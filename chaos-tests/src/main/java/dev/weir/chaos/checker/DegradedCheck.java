@@ -3,9 +3,9 @@ package dev.weir.chaos.checker;
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Span;
-import dev.weir.chaos.history.Told;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.Degraded;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,12 +34,12 @@ final class DegradedCheck {
   private final ChannelHistory channel;
   private final long skewMicros;
   private final List<Period> calm;
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
   /** Degraded answers in calm periods, by answering region. */
   private final Map<Integer, List<Operation>> needless = new TreeMap<>();
 
-  DegradedCheck(ChannelHistory channel, CheckerSettings settings, Findings findings) {
+  DegradedCheck(ChannelHistory channel, CheckerSettings settings, VerdictBuilder findings) {
     this.channel = channel;
     this.skewMicros = settings.skew().toNanos() / NANOS_PER_MICRO;
     this.calm = settings.calm();
@@ -50,9 +50,9 @@ final class DegradedCheck {
    * Records a read in a calm period whose session has seen a remote region. All regions are
    * reachable then, so the answer should not be degraded.
    */
-  void judgeNeed(Operation read, Memory memory) {
-    int region = read.told().region();
-    if ((read.isDegraded() || memory.knowsMoreThan(region))
+  void recordIfCalm(Operation read, SessionView view) {
+    int region = read.metadata().region();
+    if ((read.isDegraded() || view.knowsMoreThan(region))
         && calm.stream().anyMatch(period -> isWithin(period, read.span()))) {
       findings.judged(Invariant.NEEDLESS);
       if (read.isDegraded()) {
@@ -87,27 +87,27 @@ final class DegradedCheck {
     return times;
   }
 
-  private static boolean isWithin(Period period, Span span) {
-    return period.holds(span.startedNanos()) && period.holds(span.endedNanos());
+  private static boolean isWithin(Period period, TimeSpan span) {
+    return period.contains(span.startedNanos()) && period.contains(span.endedNanos());
   }
 
   /** Compares a degraded answer with the session's view, region by region. */
-  void judge(Operation read, Action.Read page, Shown shown, Memory memory) {
-    Degraded said = read.told().degraded().orElseThrow();
+  void check(Operation read, Action.Read page, PageIndex pageIndex, SessionView view) {
+    Degraded said = read.metadata().degraded().orElseThrow();
     // Versions from an unknown region are skipped.
-    for (int region = 0; region < memory.regions() + Told.NOBODY; region++) {
-      Knowledge knowledge = memory.of(region);
-      for (int at = knowledge.ceiling(shown.first()); at < knowledge.size(); at++) {
-        int place = knowledge.message(at);
-        Biography message = channel.messages().get(place);
-        if (!page.coverage().holds(message.id())) {
+    for (int region = 0; region < view.regions() + ResponseMetadata.UNKNOWN_REGION; region++) {
+      KnownVersions known = view.of(region);
+      for (int at = known.ceiling(pageIndex.first()); at < known.size(); at++) {
+        int index = known.message(at);
+        MessageTimeline message = channel.messages().get(index);
+        if (!page.coverage().contains(message.id())) {
           break;
         }
         findings.judged(Invariant.UNDECLARED);
-        Operation source = channel.operation(knowledge.operation(at));
-        int version = shown.version(place);
-        if (ChannelCheck.contradicts(read, message, version, knowledge.version(at))
-            && !excuses(said, read.told().region(), source)
+        Operation source = channel.operation(known.operation(at));
+        int version = pageIndex.version(index);
+        if (SessionGuaranteesCheck.contradicts(read, message, version, known.version(at))
+            && !excuses(said, read.metadata().region(), source)
             && !lacksTheMessage(read, message, version, source)) {
           findings.violated(Invariant.UNDECLARED, message.id(), read, Optional.of(source));
         }
@@ -117,32 +117,33 @@ final class DegradedCheck {
 
   /** Whether a missing edit is excused because the append of its message is excused. */
   private boolean lacksTheMessage(
-      Operation read, Biography message, int version, Operation source) {
+      Operation read, MessageTimeline message, int version, Operation source) {
     boolean isEdit =
         source.action() instanceof Action.Write write
-            && write.version() > Version.APPENDED
-            && write.version() < Version.DELETED;
-    if (version != Shown.ABSENT || !isEdit) {
+            && write.version() > VersionedContent.APPENDED
+            && write.version() < VersionedContent.DELETED;
+    if (version != PageIndex.ABSENT || !isEdit) {
       return false;
     }
-    Degraded said = read.told().degraded().orElseThrow();
-    Optional<Edition> appended = message.edition(Version.APPENDED);
+    Degraded said = read.metadata().degraded().orElseThrow();
+    Optional<MessageVersion> appended = message.edition(VersionedContent.APPENDED);
     return appended.isEmpty()
         || appended.get().tries().stream()
             .filter(one -> one.isOk() && one.span().endedNanos() <= read.span().startedNanos())
-            .allMatch(one -> excuses(said, read.told().region(), one));
+            .allMatch(one -> excuses(said, read.metadata().region(), one));
   }
 
   private boolean excuses(Degraded said, int answerer, Operation source) {
-    Told told = source.told();
-    if (answerer == Told.NOBODY) {
+    ResponseMetadata metadata = source.metadata();
+    if (answerer == ResponseMetadata.UNKNOWN_REGION) {
       return true;
     }
     boolean named =
         said.region() == Degraded.SEVERAL_REGIONS
-            ? told.region() != answerer
-            : told.region() == said.region() && told.region() != answerer;
+            ? metadata.region() != answerer
+            : metadata.region() == said.region() && metadata.region() != answerer;
     return named
-        && (told.atMicros() == Told.NEVER || told.atMicros() < said.beforeMicros() + skewMicros);
+        && (metadata.atMicros() == ResponseMetadata.UNKNOWN_TIME
+            || metadata.atMicros() < said.beforeMicros() + skewMicros);
   }
 }

@@ -1,8 +1,8 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Adoption;
-import dev.weir.chaos.evidence.Lead;
+import dev.weir.chaos.evidence.FlightStart;
 import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.TableAdoption;
 import dev.weir.topology.Epoch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,22 +16,22 @@ import java.util.concurrent.TimeUnit;
  */
 final class EpochCheck {
 
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
   /** The valid adoptions of each incarnation, in time order. */
-  private final Map<Long, List<Adoption>> newest = new HashMap<>();
+  private final Map<Long, List<TableAdoption>> newest = new HashMap<>();
 
-  EpochCheck(Findings findings) {
+  EpochCheck(VerdictBuilder findings) {
     this.findings = findings;
   }
 
-  void judge(Observations observations) {
+  void check(Observations observations) {
     observations.adoptions().forEach(this::adopted);
-    observations.leads().forEach(this::led);
+    observations.flightStarts().forEach(this::led);
   }
 
-  private void adopted(Adoption adoption) {
-    List<Adoption> before =
+  private void adopted(TableAdoption adoption) {
+    List<TableAdoption> before =
         newest.computeIfAbsent(adoption.incarnation(), ignored -> new ArrayList<>());
     if (!before.isEmpty()) {
       findings.judged(Invariant.EPOCHS);
@@ -47,28 +47,28 @@ final class EpochCheck {
     before.add(adoption);
   }
 
-  private void led(Lead lead) {
+  private void led(FlightStart flightStart) {
     findings.judged(Invariant.EPOCHS);
-    List<Adoption> adoptions = newest.getOrDefault(lead.incarnation(), List.of());
-    int seen = adoptedBefore(adoptions, lead.nanos());
+    List<TableAdoption> adoptions = newest.getOrDefault(flightStart.incarnation(), List.of());
+    int seen = adoptedBefore(adoptions, flightStart.nanos());
     if (seen == 0) {
       return;
     }
-    Adoption last = adoptions.get(seen - 1);
-    if (last.epoch().isNewerThan(lead.epoch())) {
+    TableAdoption last = adoptions.get(seen - 1);
+    if (last.epoch().isNewerThan(flightStart.epoch())) {
       findings.violated(
           Invariant.EPOCHS,
           "incarnation %d led by %s, though it had taken up %s %d ms before"
               .formatted(
-                  lead.incarnation(),
-                  lead.epoch(),
+                  flightStart.incarnation(),
+                  flightStart.epoch(),
                   last.epoch(),
-                  TimeUnit.NANOSECONDS.toMillis(lead.nanos() - last.nanos())));
+                  TimeUnit.NANOSECONDS.toMillis(flightStart.nanos() - last.nanos())));
     }
   }
 
   /** Counts the adoptions before {@code nanos}. */
-  private static int adoptedBefore(List<Adoption> adoptions, long nanos) {
+  private static int adoptedBefore(List<TableAdoption> adoptions, long nanos) {
     int low = 0;
     int high = adoptions.size();
     while (low < high) {

@@ -1,17 +1,17 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Inventory;
+import dev.weir.chaos.evidence.PageExpectation;
 
 /** A channel's only writer finds all that was kept (I1), and nothing that was deleted (I2). */
 final class InventoryCheck {
 
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
-  InventoryCheck(Findings findings) {
+  InventoryCheck(VerdictBuilder findings) {
     this.findings = findings;
   }
 
-  void judge(Inventory page) {
+  void check(PageExpectation page) {
     findings.judged(Invariant.LOST_WRITE, page.kept().size());
     findings.judged(Invariant.RESURRECTED, page.deleted().size());
     for (long message : page.kept()) {

@@ -1,10 +1,10 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Replies;
+import dev.weir.chaos.evidence.ReplyCounts;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Terms;
+import dev.weir.chaos.history.RequestOptions;
 import java.util.List;
 
 /**
@@ -18,15 +18,16 @@ final class OutcomeCheck {
 
   private static final long NANOS_PER_MICRO = 1_000;
 
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
-  OutcomeCheck(Findings findings) {
+  OutcomeCheck(VerdictBuilder findings) {
     this.findings = findings;
   }
 
-  void judge(Operation operation) {
+  void check(Operation operation) {
     int timeoutMicros = operation.terms().timeoutMicros();
-    if (timeoutMicros == Terms.NO_TIMEOUT || operation.action() instanceof Action.TakeOver) {
+    if (timeoutMicros == RequestOptions.NO_TIMEOUT
+        || operation.action() instanceof Action.SessionHandOver) {
       return;
     }
     long took = operation.span().endedNanos() - operation.span().startedNanos();
@@ -45,7 +46,7 @@ final class OutcomeCheck {
     }
   }
 
-  void judge(Replies replies) {
+  void check(ReplyCounts replies) {
     findings.judged(Invariant.ONE_OUTCOME, replies.requests());
     if (replies.latestNanos() > LATE_NANOS) {
       findings.violated(

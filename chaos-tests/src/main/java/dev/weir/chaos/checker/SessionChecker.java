@@ -30,10 +30,11 @@ public final class SessionChecker {
 
   /** Checks everything; blocks, for some seconds per million operations. */
   public Verdict check(RecordedHistory history) {
-    Findings findings = new Findings();
-    ChannelHistory.places(history)
-        .forEach((channel, places) ->
-            new ChannelCheck(ChannelHistory.of(channel, history, places), settings, findings)
+    VerdictBuilder findings = new VerdictBuilder();
+    ChannelHistory.indexes(history)
+        .forEach((channel, indexes) ->
+            new SessionGuaranteesCheck(
+                    ChannelHistory.of(channel, history, indexes), settings, findings)
                 .run());
     return findings.verdict();
   }

@@ -1,6 +1,6 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Sharing;
+import dev.weir.chaos.evidence.CoalescedReads;
 
 /**
  * Reads that may share a query do so (I22). How many fit into one is a matter of limits, so only a
@@ -10,13 +10,13 @@ final class SharingCheck {
 
   private static final int LEAST_READS = 20;
 
-  private final Findings findings;
+  private final VerdictBuilder findings;
 
-  SharingCheck(Findings findings) {
+  SharingCheck(VerdictBuilder findings) {
     this.findings = findings;
   }
 
-  void judge(Sharing some) {
+  void check(CoalescedReads some) {
     if (some.reads() >= LEAST_READS) {
       findings.judged(Invariant.NOT_SHARED, some.reads());
       if (some.shared() == 0) {

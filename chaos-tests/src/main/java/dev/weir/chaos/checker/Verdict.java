@@ -13,20 +13,20 @@ import java.util.stream.Collectors;
  * The result of checking a run.
  *
  * @param tallies how often each invariant was checked and violated
- * @param violations the first {@value #MAX_TOLD} of each invariant
- * @param shares failure rates by invariant, including samples too small to check
+ * @param violations the first {@value #MAX_REPORTED} of each invariant
+ * @param failureRates failure rates by invariant, including samples too small to check
  * @param degraded degraded answers by reason and region
  * @param seen how much the reads exercised the checks
  */
 public record Verdict(
-    Map<Invariant, Tally> tallies,
+    Map<Invariant, InvariantCounts> tallies,
     List<Violation> violations,
-    Map<Invariant, Share> shares,
+    Map<Invariant, FailureRate> failureRates,
     Map<String, Long> degraded,
-    Seen seen) {
+    ReadCoverage seen) {
 
   /** Maximum violations listed per invariant. */
-  public static final int MAX_TOLD = 20;
+  public static final int MAX_REPORTED = 20;
 
   /**
    * How much the reads of a history exercised the checks.
@@ -40,7 +40,7 @@ public record Verdict(
    * @param strong reads checked as STRONG
    * @param degraded reads with a degraded answer
    */
-  public record Seen(
+  public record ReadCoverage(
       long reads,
       long compared,
       long closeReads,
@@ -50,35 +50,35 @@ public record Verdict(
       long degraded) {}
 
   public Verdict {
-    Map<Invariant, Tally> all = new EnumMap<>(Invariant.class);
+    Map<Invariant, InvariantCounts> all = new EnumMap<>(Invariant.class);
     for (Invariant invariant : Invariant.values()) {
-      all.put(invariant, tallies.getOrDefault(invariant, Tally.NONE));
+      all.put(invariant, tallies.getOrDefault(invariant, InvariantCounts.NONE));
     }
     tallies = Collections.unmodifiableMap(all);
     violations = List.copyOf(violations);
-    shares = Map.copyOf(shares);
+    failureRates = Map.copyOf(failureRates);
     degraded = Collections.unmodifiableMap(new TreeMap<>(degraded));
   }
 
   /** The total number of violations. */
   public long violated() {
-    return tallies.values().stream().mapToLong(Tally::violated).sum();
+    return tallies.values().stream().mapToLong(InvariantCounts::violated).sum();
   }
 
   public boolean isClean() {
     return violated() == 0;
   }
 
-  public Tally tally(Invariant invariant) {
-    return tallies.getOrDefault(invariant, Tally.NONE);
+  public InvariantCounts tally(Invariant invariant) {
+    return tallies.getOrDefault(invariant, InvariantCounts.NONE);
   }
 
   /** Checked cases by invariant, omitting zeros. */
   public Map<Invariant, Long> judged() {
     Map<Invariant, Long> judged = new EnumMap<>(Invariant.class);
-    tallies.forEach((invariant, tally) -> {
-      if (tally.judged() > 0) {
-        judged.put(invariant, tally.judged());
+    tallies.forEach((invariant, counts) -> {
+      if (counts.judged() > 0) {
+        judged.put(invariant, counts.judged());
       }
     });
     return judged;
@@ -87,8 +87,8 @@ public record Verdict(
   /** The invariants without any checked case. */
   public Set<Invariant> unjudged() {
     Set<Invariant> unjudged = EnumSet.noneOf(Invariant.class);
-    tallies.forEach((invariant, tally) -> {
-      if (tally.judged() == 0) {
+    tallies.forEach((invariant, counts) -> {
+      if (counts.judged() == 0) {
         unjudged.add(invariant);
       }
     });
@@ -96,7 +96,7 @@ public record Verdict(
   }
 
   /** The listed violations as text. */
-  public String told() {
+  public String describe() {
     return violations.stream().map(Violation::toString).collect(Collectors.joining("\n"));
   }
 }

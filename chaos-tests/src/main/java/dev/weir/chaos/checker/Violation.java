@@ -24,9 +24,11 @@ public record Violation(Invariant invariant, String subject, List<Operation> ope
    * @param before the contradicted operation; empty if the offending one is wrong by itself
    */
   static Violation of(
-      Invariant invariant, long message, Operation told, Optional<Operation> before) {
+      Invariant invariant, long message, Operation offending, Optional<Operation> before) {
     return new Violation(
-        invariant, "message " + message, Stream.concat(Stream.of(told), before.stream()).toList());
+        invariant,
+        "message " + message,
+        Stream.concat(Stream.of(offending), before.stream()).toList());
   }
 
   @Override

@@ -12,32 +12,32 @@ import java.util.Map;
  *
  * @param database heap and compiler of the databases
  * @param nodeJvm JVM flags of all nodes
- * @param special additional settings of single nodes
- * @param instead class directories that precede the nodes' class path
+ * @param extras additional settings of single nodes
+ * @param patchedClasses class directories that precede the nodes' class path
  */
 public record ClusterTuning(
     DatabaseTuning database,
     List<String> nodeJvm,
-    Map<NodeId, Special> special,
-    List<Path> instead) {
+    Map<NodeId, NodeExtras> extras,
+    List<Path> patchedClasses) {
 
   /** The JDWP port of a debuggable node. */
   public static final int DEBUGGER_PORT = 7_999;
 
   /** Additional JVM flags and environment variables for one node. */
-  public record Special(List<String> jvm, Map<String, String> environment) {
+  public record NodeExtras(List<String> jvm, Map<String, String> environment) {
 
-    static final Special NOTHING = new Special(List.of(), Map.of());
+    static final NodeExtras NOTHING = new NodeExtras(List.of(), Map.of());
 
     /** Lets a debugger attach to the node. */
-    public static final Special DEBUGGABLE =
-        new Special(
+    public static final NodeExtras DEBUGGABLE =
+        new NodeExtras(
             List.of(
                 "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=*:"
                     + DEBUGGER_PORT),
             Map.of());
 
-    public Special {
+    public NodeExtras {
       jvm = List.copyOf(jvm);
       environment = Map.copyOf(environment);
     }
@@ -63,8 +63,8 @@ public record ClusterTuning(
 
   public ClusterTuning {
     nodeJvm = List.copyOf(nodeJvm);
-    special = Map.copyOf(special);
-    instead = List.copyOf(instead);
+    extras = Map.copyOf(extras);
+    patchedClasses = List.copyOf(patchedClasses);
   }
 
   /** Creates settings without extras or patched classes. */
@@ -73,18 +73,18 @@ public record ClusterTuning(
   }
 
   /** Returns a copy in which the classes in a directory replace the nodes' own. */
-  public ClusterTuning instead(Path classes) {
-    return new ClusterTuning(database, nodeJvm, special, List.of(classes));
+  public ClusterTuning patchedClasses(Path classes) {
+    return new ClusterTuning(database, nodeJvm, extras, List.of(classes));
   }
 
   /** Returns a copy with more JVM flags for each node. */
   public ClusterTuning withNodeJvm(List<String> flags) {
     List<String> all = new ArrayList<>(nodeJvm);
     all.addAll(flags);
-    return new ClusterTuning(database, all, special, instead);
+    return new ClusterTuning(database, all, extras, patchedClasses);
   }
 
-  Special special(NodeId node) {
-    return special.getOrDefault(node, Special.NOTHING);
+  NodeExtras special(NodeId node) {
+    return extras.getOrDefault(node, NodeExtras.NOTHING);
   }
 }

@@ -29,7 +29,7 @@ public final class NodeBreakers {
    * @param region of which
    * @param what the states that it left and came to, and why, for people
    */
-  public record Move(long atMicros, String node, String region, String what) {
+  public record Transition(long atMicros, String node, String region, String what) {
 
     /** Whether the region is trusted no more from now on. */
     public boolean isOpening() {
@@ -40,7 +40,7 @@ public final class NodeBreakers {
   private NodeBreakers() {}
 
   /** The last moves of a node's breakers, oldest first; blocks, for half a second at most. */
-  public static List<Move> of(NodePlan node, AdminPort port) {
+  public static List<Transition> of(NodePlan node, AdminHttpClient port) {
     try {
       return port.poll(node.admin(), "/regions", PATIENCE)
           .map(body -> moves(node.id().toString(), AdminJson.read(body, Map.class)))
@@ -51,28 +51,28 @@ public final class NodeBreakers {
   }
 
   /** The moves in a document, wherever in it the timeline is. */
-  static List<Move> moves(String node, Object document) {
-    List<Move> moves = new ArrayList<>();
+  static List<Transition> moves(String node, Object document) {
+    List<Transition> transitions = new ArrayList<>();
     if (document instanceof Map<?, ?> map) {
       map.forEach((key, value) -> {
         if (key.equals(TIMELINE) && value instanceof List<?> list) {
-          list.stream().flatMap(each -> move(node, each)).forEach(moves::add);
+          list.stream().flatMap(each -> move(node, each)).forEach(transitions::add);
         } else {
-          moves.addAll(moves(node, value));
+          transitions.addAll(moves(node, value));
         }
       });
     } else if (document instanceof List<?> list) {
-      list.forEach(each -> moves.addAll(moves(node, each)));
+      list.forEach(each -> transitions.addAll(moves(node, each)));
     }
-    return moves;
+    return transitions;
   }
 
-  private static Stream<Move> move(String node, Object entry) {
+  private static Stream<Transition> move(String node, Object entry) {
     return entry instanceof Map<?, ?> map
             && map.get("at") instanceof String at
             && map.get("region") instanceof String region
             && map.get("what") instanceof String what
-        ? Stream.of(new Move(micros(at), node, region, what))
+        ? Stream.of(new Transition(micros(at), node, region, what))
         : Stream.empty();
   }
 

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /** A snapshot of a node's {@code /metrics}. It is empty if the node does not answer. */
 public final class NodeMetrics {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Map<String, Double> values;
 
@@ -19,13 +19,13 @@ public final class NodeMetrics {
 
   /** Fetches the metrics. Blocks for two seconds at most. */
   public static NodeMetrics of(NodePlan node) {
-    return of(node, AdminPort.PLAIN);
+    return of(node, AdminHttpClient.PLAIN);
   }
 
   /** Fetches the metrics of a node that may require TLS or an access token. */
-  public static NodeMetrics of(NodePlan node, AdminPort port) {
+  public static NodeMetrics of(NodePlan node, AdminHttpClient port) {
     String body =
-        port.poll(node.admin(), "/metrics", PATIENCE)
+        port.poll(node.admin(), "/metrics", TIMEOUT)
             .map(bytes -> new String(bytes, UTF_8))
             .orElse("");
     return new NodeMetrics(

@@ -45,7 +45,7 @@ final class NodeProcess {
   /**
    * Starts the process without waiting for it.
    *
-   * @param command built by {@link NodeJava}
+   * @param command built by {@link NodeCommandLine}
    * @param environment additional variables
    * @param log the file to append to
    */
@@ -132,7 +132,7 @@ final class NodeProcess {
   }
 
   /** Makes the node drain and stop. Does not wait. */
-  void askToStop() {
+  void requestStop() {
     try {
       process.getOutputStream().close();
     } catch (IOException e) {

@@ -40,7 +40,7 @@ final class NodeYaml {
   }
 
   private String own() {
-    List<String> mates =
+    List<String> members =
         Stream.concat(region.nodes().stream(), Stream.of(node))
             .map(mate -> mate.cluster().toString())
             .distinct()
@@ -69,9 +69,9 @@ final class NodeYaml {
             node.namespace().isPresent(),
             node.admin(),
             region.number(),
-            mates.size() > 1 ? "static" : "none",
+            members.size() > 1 ? "static" : "none",
             node.cluster(),
-            mates.size() > 1 ? String.join(", ", mates) : "",
+            members.size() > 1 ? String.join(", ", members) : "",
             region.databaseAddress(),
             CassandraMember.CQL_PORT,
             regions.stream().map(each -> each.region() + "=1").collect(Collectors.joining(", ")));

@@ -1,13 +1,13 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.chaos.cluster.Clients;
-import dev.weir.chaos.cluster.Cluster;
+import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.cluster.ClusterTuning;
-import dev.weir.chaos.cluster.Patience;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.demo.Happenings.Happening;
+import dev.weir.chaos.demo.EventLog.Event;
 import dev.weir.chaos.workload.ChatLoad;
-import dev.weir.chaos.workload.Tally;
+import dev.weir.chaos.workload.LoadStats;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.NameChannels;
 import dev.weir.messages.Ticker;
@@ -36,25 +36,25 @@ final class Demo implements AutoCloseable {
   private static final long PAUSE_MILLIS = 10;
   private static final Duration FIRST_ANSWER = Duration.ofMinutes(1);
   private static final int WARM_SECONDS = 30;
-  private static final double CALM_MILLIS = 150;
+  private static final double WARM_P99_MILLIS = 150;
 
   private record RegionLoad(
-      RegionPlan region, WeirClient client, ChatLoad load, Whereabouts whereabouts) {}
+      RegionPlan region, WeirClient client, ChatLoad load, ServingRegions servingRegions) {}
 
   private final Ticker ticker;
 
   /** Split for each load, because two loads with the same seed would send the same texts. */
   private final SplittableRandom random;
 
-  private final Cluster cluster;
+  private final LocalCluster cluster;
   private final List<RegionPlan> regions;
-  private final Mischief mischief;
-  private final Happenings happenings = new Happenings();
+  private final DemoFaults faults;
+  private final EventLog events = new EventLog();
   private final List<RegionLoad> loads = new ArrayList<>();
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("demo-load").factory());
-  private final Control control;
+  private final ControlSocket control;
   private final CountDownLatch closing = new CountDownLatch(1);
   private volatile boolean closed;
   private long startedMillis;
@@ -62,13 +62,13 @@ final class Demo implements AutoCloseable {
   private long intervalNanos;
   private volatile String lastLine = "nothing was asked yet";
 
-  private Demo(long begunNanos, Ticker ticker, Cluster cluster, DemoSites sites) {
+  private Demo(long begunNanos, Ticker ticker, LocalCluster cluster, DemoTopology topology) {
     this.ticker = ticker;
     this.random = new SplittableRandom(begunNanos);
     this.cluster = cluster;
-    this.regions = sites.regions();
-    this.mischief = new Mischief(cluster, sites);
-    this.control = Control.listen(this, cluster.directory());
+    this.regions = topology.regions();
+    this.faults = new DemoFaults(cluster, topology);
+    this.control = ControlSocket.listen(this, cluster.directory());
   }
 
   /**
@@ -77,20 +77,21 @@ final class Demo implements AutoCloseable {
    * @param requestsPerSecond per region; 0 for no load
    */
   static Demo start(
-      DemoSites sites,
+      DemoTopology topology,
       ClusterTuning tuning,
       int requestsPerSecond,
       Path directory,
       Ticker ticker,
       Consumer<String> progress) {
     long begun = ticker.nanos();
-    Cluster cluster =
-        Cluster.start(sites.regions(), tuning.withNodeJvm(sites.nodeJvm()), directory, progress);
-    Demo demo = new Demo(begun, ticker, cluster, sites);
+    LocalCluster cluster =
+        LocalCluster.start(
+            topology.regions(), tuning.withNodeJvm(topology.nodeJvm()), directory, progress);
+    Demo demo = new Demo(begun, ticker, cluster, topology);
     try {
       if (requestsPerSecond > 0) {
         progress.accept("starting the load");
-        demo.startLoad(sites.regions(), requestsPerSecond);
+        demo.startLoad(topology.regions(), requestsPerSecond);
       }
     } catch (RuntimeException e) {
       demo.close();
@@ -103,15 +104,15 @@ final class Demo implements AutoCloseable {
   private void startLoad(List<RegionPlan> regions, int requestsPerSecond) {
     for (RegionPlan region : regions) {
       WeirClient client =
-          Patience.untilAvailable(
-              FIRST_ANSWER, () -> WeirClient.connect(Clients.of(region, regions)), ticker);
-      Patience.untilAvailable(FIRST_ANSWER, () -> client.channel(ChatLoad.HOT).latest(1), ticker);
+          Eventually.untilAvailable(
+              FIRST_ANSWER, () -> WeirClient.connect(ClientConfigs.of(region, regions)), ticker);
+      Eventually.untilAvailable(FIRST_ANSWER, () -> client.channel(ChatLoad.HOT).latest(1), ticker);
       client.channel(ChatLoad.HOT).append(1, "welcome to " + region.region());
       var _ =
           client.nameChannels(
               new NameChannels(Map.of(ChatLoad.HOT, ChatLoad.HOT_NAME)), client.call());
       ChatLoad load = loadOf(client, requestsPerSecond);
-      loads.add(new RegionLoad(region, client, load, new Whereabouts(region, regions)));
+      loads.add(new RegionLoad(region, client, load, new ServingRegions(region, regions)));
     }
     warmUp(requestsPerSecond);
     loadBegunNanos = ticker.nanos();
@@ -133,9 +134,9 @@ final class Demo implements AutoCloseable {
     try {
       warming.forEach(load -> load.start(scheduler));
       for (int second = 0; second < WARM_SECONDS; second++) {
-        Patience.pass(Duration.ofSeconds(1), ticker);
-        List<Tally> seconds = warming.stream().map(ChatLoad::interval).toList();
-        if (seconds.stream().allMatch(Demo::isCalm)) {
+        Eventually.sleep(Duration.ofSeconds(1), ticker);
+        List<LoadStats> seconds = warming.stream().map(ChatLoad::interval).toList();
+        if (seconds.stream().allMatch(Demo::isWarm)) {
           return;
         }
       }
@@ -144,8 +145,8 @@ final class Demo implements AutoCloseable {
     }
   }
 
-  private static boolean isCalm(Tally second) {
-    return second.errors() == 0 && second.reads() > 0 && second.readMillis(99) < CALM_MILLIS;
+  private static boolean isWarm(LoadStats second) {
+    return second.errors() == 0 && second.reads() > 0 && second.readMillis(99) < WARM_P99_MILLIS;
   }
 
   /** Returns how long the start took. */
@@ -182,14 +183,14 @@ final class Demo implements AutoCloseable {
     double seconds = (now - intervalNanos) / 1e9;
     intervalNanos = now;
     Map<String, String> changes = new LinkedHashMap<>();
-    Tally total = new Tally();
+    LoadStats total = new LoadStats();
     long second = TimeUnit.NANOSECONDS.toSeconds(now - loadBegunNanos);
     StringBuilder line = new StringBuilder("%02d:%02d".formatted(second / 60, second % 60));
     for (RegionLoad load : loads) {
-      Tally interval = load.load().interval();
-      line.append("  ").append(said(load.region(), interval, seconds));
+      LoadStats interval = load.load().interval();
+      line.append("  ").append(describe(load.region(), interval, seconds));
       String name = load.region().region().name();
-      load.whereabouts().look(interval::answeredBy).ifPresent(what -> changes.put(name, what));
+      load.servingRegions().update(interval::answeredBy).ifPresent(what -> changes.put(name, what));
       total.add(load.load().total());
     }
     line.append("  errors ").append(total.errors());
@@ -197,7 +198,7 @@ final class Demo implements AutoCloseable {
     return changes;
   }
 
-  private static String said(RegionPlan region, Tally interval, double seconds) {
+  private static String describe(RegionPlan region, LoadStats interval, double seconds) {
     return "%s %4.0f reads/s %3.0f appends/s p99 %5.1f ms"
         .formatted(
             region.region(),
@@ -216,40 +217,40 @@ final class Demo implements AutoCloseable {
   }
 
   /** Injects or heals a fault, and adds it to the event log. */
-  void harm(DemoCommand command, String who, Instant now) {
+  void applyFault(PromptCommand command, String who, Instant now) {
     if (closed) {
       return;
     }
-    happenings.tell(new Happening(now, who, command.word()));
+    events.append(new Event(now, who, command.word()));
     switch (command) {
-      case DemoCommand.Kill kill -> mischief.kill(kill.victim());
-      case DemoCommand.Slow slow -> mischief.slow(slow.victim());
-      case DemoCommand.Freeze freeze -> mischief.freeze(freeze.victim());
-      case DemoCommand.Spoil spoil -> mischief.spoil(spoil.victim());
-      case DemoCommand.Restart restart -> mischief.restart(restart.victim());
-      case DemoCommand.Cut cut -> mischief.cut(cut);
-      case DemoCommand.Heal _ -> mischief.heal();
+      case PromptCommand.Kill kill -> faults.kill(kill.target());
+      case PromptCommand.Slow slow -> faults.slow(slow.target());
+      case PromptCommand.Freeze freeze -> faults.freeze(freeze.target());
+      case PromptCommand.Spoil spoil -> faults.spoil(spoil.target());
+      case PromptCommand.Restart restart -> faults.restart(restart.target());
+      case PromptCommand.Cut cut -> faults.cut(cut);
+      case PromptCommand.Heal _ -> faults.heal();
       default -> throw WeirException.invalid("'%s' harms nothing".formatted(command.word()));
     }
   }
 
-  Mischief mischief() {
-    return mischief;
+  DemoFaults faults() {
+    return faults;
   }
 
-  Happenings happenings() {
-    return happenings;
+  EventLog events() {
+    return events;
   }
 
   /** Stops the load, waits for the requests in flight, and returns the totals. */
   DemoReport report() throws InterruptedException {
     loads.forEach(load -> load.load().close());
     double seconds = millisSince(loadBegunNanos) / 1_000.0;
-    long patienceEnds = ticker.nanos() + DemoPlan.TIMEOUT.multipliedBy(2).toNanos();
-    while (inFlight() > 0 && ticker.nanos() < patienceEnds) {
+    long deadlineNanos = ticker.nanos() + DemoPlan.TIMEOUT.multipliedBy(2).toNanos();
+    while (inFlight() > 0 && ticker.nanos() < deadlineNanos) {
       closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
-    Tally total = new Tally();
+    LoadStats total = new LoadStats();
     loads.forEach(load -> total.add(load.load().total()));
     return new DemoReport(startedMillis, seconds, total);
   }
@@ -271,7 +272,7 @@ final class Demo implements AutoCloseable {
       scheduler.shutdownNow();
       loads.forEach(load -> load.client().close());
       control.close();
-      mischief.close();
+      faults.close();
       cluster.close();
     }
   }

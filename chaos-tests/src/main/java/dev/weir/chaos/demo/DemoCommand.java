@@ -1,167 +1,196 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.messages.WeirException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.ExitStatus;
+import dev.weir.node.cli.Output;
+import dev.weir.node.cli.ProgressLine;
+import dev.weir.node.embedded.WorkDirectories;
+import dev.weir.node.logging.LogFormat;
+import dev.weir.node.logging.LogLevel;
+import dev.weir.node.logging.LogSetup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** A command of the demo's prompt and control socket. */
-sealed interface DemoCommand {
+/** {@code weir demo}: runs two regions on this machine. */
+@Command(
+    name = "demo",
+    header = "Runs two regions on this machine, under load.",
+    description = {
+      "Starts regions eu and us, each with its own real database and two nodes, every one of them a"
+          + " process; then chat load with one hot channel. Prints what runs where, and each second"
+          + " how it goes. Ctrl-C ends everything that it started.",
+      "",
+      "On a terminal there is a prompt instead: kill or slow a database, a node or a whole region,"
+          + " see who answers whose clients meanwhile, heal; help says more.",
+      "",
+      "The first start makes a start-up cache for the database: half a minute, once.",
+    },
+    footer = {
+      "  weir demo                               a prompt; without a terminal: until Ctrl-C",
+      "  printf 'kill eu-db\\n' | weir demo --prompt  the same from a script; ends with the input",
+      "  weir demo --for 20s --report r.json     unattended: status 0 only if there were reads and",
+      "                                          appends, and no errors",
+      "  weir history announcements --limit 5    in a second terminal",
+    })
+public final class DemoCommand implements CliCommand {
 
-  /** The processes that a fault applies to. */
-  sealed interface Victim {
+  private static final int DEFAULT_RATE = 150;
 
-    /** Returns the name used at the prompt. */
-    String word();
+  @Option(names = "--for", paramLabel = "DURATION", description = "End by itself after this time.")
+  private @Nullable Duration duration;
 
-    /** A region: its nodes and its database. */
-    record Whole(RegionPlan region) implements Victim {
-      @Override
-      public String word() {
-        return region.region().name();
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description = "Write what was measured, in JSON.")
+  private @Nullable Path report;
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description = "Requests a second in each region, 0 for none (default: " + DEFAULT_RATE + ").")
+  private int rate = DEFAULT_RATE;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Keep databases, configurations and logs there (default: in the build folder).")
+  private @Nullable Path data;
+
+  @Option(
+      names = "--base-port",
+      paramLabel = "PORT",
+      description = "The first node's port; the others follow it (default: 7400).")
+  private int basePort = DemoPlan.BASE_PORT;
+
+  @Option(
+      names = "--network",
+      paramLabel = "127.X.Y",
+      description = "What the databases' addresses begin with (default: 127.0.1).")
+  private String network = DemoPlan.NETWORK;
+
+  @Option(
+      names = "--apart",
+      description = "Every process on a host of its own, so that links can be cut; takes root.")
+  private boolean apart;
+
+  @Option(
+      names = "--proxied",
+      description = "A proxy before each database, so that it can be told to answer with errors.")
+  private boolean proxied;
+
+  @Option(
+      names = "--prompt",
+      description = "Take commands, though standard input is no terminal, or there is --for.")
+  private boolean prompt;
+
+  @Option(
+      names = "--instead",
+      paramLabel = "DIR",
+      hidden = true,
+      description = "Classes that take the place of the nodes' own: nodes that were built wrong.")
+  private @Nullable Path instead;
+
+  @Override
+  public int run(CommandContext context) throws IOException, InterruptedException {
+    LogSetup.configure(LogFormat.TEXT, LogLevel.WARN);
+    Path directory = data != null ? data : defaultDirectory(context);
+    Output output = context.output();
+    output.line("weir demo: two regions on this machine, each with its own database and two nodes");
+    Thread main = Thread.currentThread();
+    try (var _ = context.onInterrupt(main::interrupt);
+        DemoTopology topology = topology(context.ticker());
+        Demo demo =
+            Demo.start(
+                topology,
+                instead == null ? ClusterTuning.SMALL : ClusterTuning.SMALL.patchedClasses(instead),
+                rate,
+                directory,
+                context.ticker(),
+                step -> output.note("  " + step + " …"))) {
+      introduce(output, demo);
+      boolean prompts = prompt || (context.isInteractive() && duration == null);
+      if (prompts) {
+        prompt(context, demo);
       }
-    }
-
-    /** A region's database. */
-    record Database(RegionPlan region) implements Victim {
-      @Override
-      public String word() {
-        return region.region() + "-db";
+      DemoReport result = prompts ? demo.report() : run(output, demo);
+      if (report != null) {
+        Files.writeString(report, result.json() + "\n");
       }
-    }
-
-    /** One node. */
-    record Node(NodePlan node) implements Victim {
-      @Override
-      public String word() {
-        return node.id().toString();
-      }
+      conclude(output, result);
+      // Errors are expected when the user injects faults.
+      return prompts || result.isGood() ? ExitStatus.OK : ExitStatus.FAILED;
     }
   }
 
-  /** Kills processes (SIGKILL). */
-  record Kill(Victim victim) implements DemoCommand {}
-
-  /** Throttles processes to a tenth of the time. */
-  record Slow(Victim victim) implements DemoCommand {}
-
-  /** Freezes processes (SIGSTOP). */
-  record Freeze(Victim victim) implements DemoCommand {}
-
-  /** Makes a region's database fail some statements. */
-  record Spoil(Victim victim) implements DemoCommand {}
-
-  /** Restarts nodes gracefully, one at a time. */
-  record Restart(Victim victim) implements DemoCommand {}
-
-  /** Drops all packets between two targets, in one direction or both. */
-  record Cut(Victim from, Victim to, boolean bothWays) implements DemoCommand {}
-
-  /** Ends all faults. */
-  record Heal() implements DemoCommand {}
-
-  /** Shows the faults, the processes and the last second's load. */
-  record Status() implements DemoCommand {}
-
-  /** Lists the channels that are read most. */
-  record Hot() implements DemoCommand {}
-
-  /** Lists past events. */
-  record Past() implements DemoCommand {}
-
-  /** Lists the commands. */
-  record Help() implements DemoCommand {}
-
-  /** Ends the demo. */
-  record Quit() implements DemoCommand {}
-
-  /** Returns the command as it is typed. */
-  default String word() {
-    return switch (this) {
-      case Kill kill -> "kill " + kill.victim().word();
-      case Slow slow -> "slow " + slow.victim().word();
-      case Freeze freeze -> "freeze " + freeze.victim().word();
-      case Spoil spoil -> "spoil " + spoil.victim().word();
-      case Restart restart -> "restart " + restart.victim().word();
-      case Cut cut ->
-          "cut %s%s%s".formatted(cut.from().word(), cut.bothWays() ? " " : " to ", cut.to().word());
-      case Heal _ -> "heal";
-      case Status _ -> "status";
-      case Hot _ -> "hot";
-      case Past _ -> "timeline";
-      case Help _ -> "help";
-      case Quit _ -> "quit";
-    };
+  /** Where the demo keeps its data without {@code --data}. */
+  public static Path defaultDirectory(CommandContext context) {
+    return WorkDirectories.writable(context.home().resolve("chaos-tests/target/demo"));
   }
 
-  /** Parses a line; the result is empty if the line is blank. */
-  static Optional<DemoCommand> parse(String line, List<RegionPlan> regions) {
-    String[] words = line.strip().toLowerCase(Locale.ROOT).split("\\s+");
-    if (words[0].isEmpty()) {
-      return Optional.empty();
+  private DemoTopology topology(Ticker ticker) {
+    DemoTopology topology =
+        apart ? DemoTopology.apart(ticker) : DemoTopology.together(basePort, network);
+    return proxied ? topology.proxied() : topology;
+  }
+
+  private DemoReport run(Output output, Demo demo) throws InterruptedException {
+    ProgressLine line = new ProgressLine(output);
+    try {
+      demo.watch(Optional.ofNullable(duration), line::show);
+    } catch (InterruptedException _) {
+      output.note("");
+      output.note("ending …");
     }
-    return Optional.of(
-        switch (words[0]) {
-          case "kill" -> new Kill(victim(words, regions));
-          case "slow" -> new Slow(victim(words, regions));
-          case "freeze" -> new Freeze(victim(words, regions));
-          case "spoil" -> new Spoil(victim(words, regions));
-          case "restart" -> new Restart(victim(words, regions));
-          case "cut" -> cut(words, regions);
-          case "heal" -> alone(words, new Heal());
-          case "status" -> alone(words, new Status());
-          case "hot" -> alone(words, new Hot());
-          case "timeline" -> alone(words, new Past());
-          case "help", "?" -> alone(words, new Help());
-          case "quit", "exit" -> alone(words, new Quit());
-          default ->
-              throw WeirException.invalid("'%s' is no command; say help".formatted(words[0]));
-        });
+    line.end();
+    return demo.report();
   }
 
-  private static DemoCommand alone(String[] words, DemoCommand command) {
-    if (words.length > 1) {
-      throw WeirException.invalid("'%s' stands alone".formatted(words[0]));
+  private static void prompt(CommandContext context, Demo demo) {
+    try (DemoMonitor _ = new DemoMonitor(demo, context.clock())) {
+      new DemoPrompt(demo, context.output(), context.clock(), ZoneId.systemDefault())
+          .run(context.in());
+    } catch (InterruptedException _) {
+      context.output().note("");
+      context.output().note("ending …");
     }
-    return command;
   }
 
-  private static Victim victim(String[] words, List<RegionPlan> regions) {
-    Optional<Victim> victim = words.length == 2 ? victim(words[1], regions) : Optional.empty();
-    return victim.orElseThrow(() ->
-        WeirException.invalid(
-            "say %s and one of %s"
-                .formatted(
-                    words[0],
-                    String.join(", ", victims(regions).stream().map(Victim::word).toList()))));
+  private static void introduce(Output output, Demo demo) {
+    output.line("");
+    demo.inventory().forEach(line -> output.line("  " + line));
+    output.line("");
+    output.line("  data and logs: " + demo.directory());
+    output.line(
+        "  up after %.1f s; in a second terminal: ./weir history announcements --limit 5"
+            .formatted(demo.startedMillis() / 1_000.0));
+    output.line("");
+    output.flush();
   }
 
-  private static Optional<Victim> victim(String word, List<RegionPlan> regions) {
-    return victims(regions).stream().filter(victim -> victim.word().equals(word)).findFirst();
-  }
-
-  private static DemoCommand cut(String[] words, List<RegionPlan> regions) {
-    boolean oneWay = words.length == 4 && words[2].equals("to");
-    if (words.length == 3 || oneWay) {
-      Optional<Victim> from = victim(words[1], regions);
-      Optional<Victim> to = victim(words[words.length - 1], regions);
-      if (from.isPresent() && to.isPresent() && !from.equals(to)) {
-        return new Cut(from.get(), to.get(), !oneWay);
-      }
+  private static void conclude(Output output, DemoReport result) {
+    if (output.isJson()) {
+      output.json(result.values());
     }
-    throw WeirException.invalid("say cut ONE OTHER, or cut ONE to OTHER, of regions or nodes");
-  }
-
-  static List<Victim> victims(List<RegionPlan> regions) {
-    List<Victim> victims = new ArrayList<>();
-    for (RegionPlan region : regions) {
-      victims.add(new Victim.Whole(region));
-      victims.add(new Victim.Database(region));
-      region.nodes().forEach(node -> victims.add(new Victim.Node(node)));
-    }
-    return victims;
+    output.line(
+        "%d reads (p50 %.1f ms, p99 %.1f ms), %d appends (p99 %.1f ms), %d errors%s"
+            .formatted(
+                result.total().reads(),
+                result.total().readMillis(50),
+                result.total().readMillis(99),
+                result.total().appends(),
+                result.total().appendMillis(99),
+                result.total().errors(),
+                result.total().errors() > 0 ? " " + result.total().errorsByCode() : ""));
   }
 }

@@ -24,12 +24,12 @@ public final class DemoProcess implements AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
-  private static final String COMPLAINT = "weir: ";
+  private static final String ERROR_PREFIX = "weir: ";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Process process;
 
-  private final CompletableFuture<String> complaint = new CompletableFuture<>();
+  private final CompletableFuture<String> startError = new CompletableFuture<>();
 
   private DemoProcess(Process process) {
     this.process = process;
@@ -61,7 +61,7 @@ public final class DemoProcess implements AutoCloseable {
               .redirectOutput(directory.resolve("demo.log").toFile())
               .start();
       DemoProcess demo = new DemoProcess(process);
-      Thread.ofPlatform().daemon().name("demo-notes").start(() -> demo.pass(progress));
+      Thread.ofPlatform().daemon().name("demo-notes").start(() -> demo.relayProgress(progress));
       return demo;
     } catch (IOException e) {
       throw new WeirException(
@@ -69,33 +69,33 @@ public final class DemoProcess implements AutoCloseable {
     }
   }
 
-  private void pass(Consumer<String> progress) {
+  private void relayProgress(Consumer<String> progress) {
     try (BufferedReader notes = process.errorReader(StandardCharsets.UTF_8)) {
       for (String line = notes.readLine(); line != null; line = notes.readLine()) {
         if (line.endsWith("…")) {
           progress.accept(line.strip());
-        } else if (line.startsWith(COMPLAINT)) {
-          complaint.complete(line.substring(COMPLAINT.length()));
+        } else if (line.startsWith(ERROR_PREFIX)) {
+          startError.complete(line.substring(ERROR_PREFIX.length()));
         }
       }
     } catch (IOException _) {
       // The process has exited.
     }
-    complaint.complete("it ended");
+    startError.complete("it ended");
   }
 
   /** Blocks until the demo accepts commands. */
-  public DemoLink await(Path directory, Ticker ticker) {
+  public ControlClient await(Path directory, Ticker ticker) {
     long end = ticker.nanos() + START_LIMIT.toNanos();
     while (process.isAlive() && ticker.nanos() - end < 0) {
-      Optional<DemoLink> link = DemoLink.to(directory);
+      Optional<ControlClient> link = ControlClient.to(directory);
       if (link.isPresent()) {
         return link.get();
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }
     close();
-    String why = complaint.completeOnTimeout("it takes long", 1, TimeUnit.SECONDS).join();
+    String why = startError.completeOnTimeout("it takes long", 1, TimeUnit.SECONDS).join();
     throw new WeirException(
         ErrorCode.UNAVAILABLE,
         "the demo did not start: %s; %s says more".formatted(why, directory.resolve("demo.log")));

@@ -1,7 +1,7 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.chaos.demo.DemoCommand.Victim;
-import dev.weir.chaos.demo.Happenings.Happening;
+import dev.weir.chaos.demo.EventLog.Event;
+import dev.weir.chaos.demo.PromptCommand.Target;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.Output;
 import java.io.BufferedReader;
@@ -22,13 +22,13 @@ final class DemoPrompt {
   private static final String PROMPT = "weir> ";
   private static final String CLEAR = "\r\u001b[K";
   private static final int LINES = 16;
-  private static final long LOOK_MILLIS = 200;
+  private static final long POLL_MILLIS = 200;
 
   /** Queued at the end of the input. */
   private static final String END = "quit";
 
   private final Demo demo;
-  private final Mischief mischief;
+  private final DemoFaults faults;
   private final Output output;
   private final InstantSource clock;
   private final ZoneId zone;
@@ -36,7 +36,7 @@ final class DemoPrompt {
 
   DemoPrompt(Demo demo, Output output, InstantSource clock, ZoneId zone) {
     this.demo = demo;
-    this.mischief = demo.mischief();
+    this.faults = demo.faults();
     this.output = output;
     this.clock = clock;
     this.zone = zone;
@@ -46,18 +46,18 @@ final class DemoPrompt {
   void run(InputStream input) throws InterruptedException {
     Thread.ofPlatform().daemon().name("demo-input").start(() -> read(input));
     output.line("what now? help lists what can be said");
-    ask();
-    boolean goesOn = true;
-    while (goesOn) {
-      String line = lines.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    printPrompt();
+    boolean running = true;
+    while (running) {
+      String line = lines.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
       if (line != null) {
-        goesOn = obey(line);
+        running = execute(line);
         output.flush();
-        if (goesOn) {
-          ask();
+        if (running) {
+          printPrompt();
         }
       }
-      tellNews();
+      printNewEvents();
     }
   }
 
@@ -75,62 +75,62 @@ final class DemoPrompt {
     }
   }
 
-  private void ask() {
+  private void printPrompt() {
     output.err().print(PROMPT);
     output.err().flush();
   }
 
-  private void tellNews() {
-    for (Happening happening : demo.happenings().news()) {
-      output.err().println(CLEAR + happening.line(zone));
-      ask();
+  private void printNewEvents() {
+    for (Event event : demo.events().drainUnseen()) {
+      output.err().println(CLEAR + event.line(zone));
+      printPrompt();
     }
   }
 
   /** Executes a line; returns false for {@code quit}. */
-  private boolean obey(String line) throws InterruptedException {
+  private boolean execute(String line) throws InterruptedException {
     try {
-      Optional<DemoCommand> command = DemoCommand.parse(line, demo.regions());
-      return command.isEmpty() || obey(command.get());
+      Optional<PromptCommand> command = PromptCommand.parse(line, demo.regions());
+      return command.isEmpty() || execute(command.get());
     } catch (WeirException e) {
       String.valueOf(e.getMessage()).lines().forEach(output::note);
       return true;
     }
   }
 
-  private boolean obey(DemoCommand command) {
+  private boolean execute(PromptCommand command) {
     switch (command) {
-      case DemoCommand.Kill _,
-          DemoCommand.Slow _,
-          DemoCommand.Freeze _,
-          DemoCommand.Spoil _,
-          DemoCommand.Restart _,
-          DemoCommand.Cut _ ->
-          demo.harm(command, "you", clock.instant());
-      case DemoCommand.Heal _ -> {
-        told("heal");
+      case PromptCommand.Kill _,
+          PromptCommand.Slow _,
+          PromptCommand.Freeze _,
+          PromptCommand.Spoil _,
+          PromptCommand.Restart _,
+          PromptCommand.Cut _ ->
+          demo.applyFault(command, "you", clock.instant());
+      case PromptCommand.Heal _ -> {
+        logEvent("heal");
         output.note("healing …");
-        mischief.heal();
-        told("all runs again");
+        faults.heal();
+        logEvent("all runs again");
       }
-      case DemoCommand.Status _ -> status();
-      case DemoCommand.Hot _ -> HotChannels.lines(demo.regions()).forEach(output::line);
-      case DemoCommand.Past _ ->
-          demo.happenings().all().forEach(each -> output.line(each.line(zone)));
-      case DemoCommand.Help _ -> help();
-      case DemoCommand.Quit _ -> {
+      case PromptCommand.Status _ -> status();
+      case PromptCommand.Hot _ -> HotChannelReport.lines(demo.regions()).forEach(output::line);
+      case PromptCommand.Timeline _ ->
+          demo.events().all().forEach(each -> output.line(each.line(zone)));
+      case PromptCommand.Help _ -> help();
+      case PromptCommand.Quit _ -> {
         return false;
       }
     }
     return true;
   }
 
-  private void told(String what) {
-    demo.happenings().tell(new Happening(clock.instant(), "you", what));
+  private void logEvent(String what) {
+    demo.events().append(new Event(clock.instant(), "you", what));
   }
 
   private void status() {
-    output.line(mischief.told());
+    output.line(faults.status());
     demo.inventory().forEach(output::line);
     output.line(demo.lastLine());
   }
@@ -151,6 +151,6 @@ final class DemoPrompt {
     output.line(
         "VICTIM is one of "
             + String.join(
-                ", ", DemoCommand.victims(demo.regions()).stream().map(Victim::word).toList()));
+                ", ", PromptCommand.targets(demo.regions()).stream().map(Target::word).toList()));
   }
 }

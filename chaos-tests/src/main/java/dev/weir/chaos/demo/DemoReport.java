@@ -1,6 +1,6 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.chaos.workload.Tally;
+import dev.weir.chaos.workload.LoadStats;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param secondsOfLoad how long the load ran
  * @param total the requests of all regions
  */
-record DemoReport(long startedMillis, double secondsOfLoad, Tally total) {
+record DemoReport(long startedMillis, double secondsOfLoad, LoadStats total) {
 
   /** Whether there were reads and appends, and no errors. */
   boolean isGood() {

@@ -16,28 +16,28 @@ final class ExpiringFaults implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(ExpiringFaults.class);
 
-  private final Consumer<DemoCommand> demo;
+  private final Consumer<PromptCommand> demo;
   private final ScheduledExecutorService timer;
-  private final AtomicBoolean harmed = new AtomicBoolean();
+  private final AtomicBoolean faultActive = new AtomicBoolean();
   private Optional<Future<?>> expiring = Optional.empty();
 
-  ExpiringFaults(Consumer<DemoCommand> demo, ScheduledExecutorService timer) {
+  ExpiringFaults(Consumer<PromptCommand> demo, ScheduledExecutorService timer) {
     this.demo = demo;
     this.timer = timer;
   }
 
   /** Runs a command, blocking. Each fault restarts the expiry timer. */
-  void apply(DemoCommand command, Duration expiry) {
+  void apply(PromptCommand command, Duration expiry) {
     switch (command) {
-      case DemoCommand.Heal _ -> heal();
-      case DemoCommand.Restart _ -> restore(command);
+      case PromptCommand.Heal _ -> heal();
+      case PromptCommand.Restart _ -> restore(command);
       default -> {
-        harmed.set(true);
+        faultActive.set(true);
         expiring.ifPresent(earlier -> earlier.cancel(false));
         expiring =
             Optional.of(
                 timer.schedule(
-                    () -> healIfHarmed("the fault has expired"),
+                    () -> healIfActive("the fault has expired"),
                     expiry.toMillis(),
                     TimeUnit.MILLISECONDS));
         demo.accept(command);
@@ -45,8 +45,8 @@ final class ExpiringFaults implements AutoCloseable {
     }
   }
 
-  private void healIfHarmed(String reason) {
-    if (harmed.get()) {
+  private void healIfActive(String reason) {
+    if (faultActive.get()) {
       log.warn("{}: healing", reason);
       try {
         heal();
@@ -57,16 +57,16 @@ final class ExpiringFaults implements AutoCloseable {
   }
 
   private void heal() {
-    harmed.set(false);
-    restore(new DemoCommand.Heal());
+    faultActive.set(false);
+    restore(new PromptCommand.Heal());
   }
 
   /** A heal or a restart leaves something to heal only if it fails. */
-  private void restore(DemoCommand command) {
+  private void restore(PromptCommand command) {
     try {
       demo.accept(command);
     } catch (RuntimeException e) {
-      harmed.set(true);
+      faultActive.set(true);
       throw e;
     }
   }
@@ -74,6 +74,6 @@ final class ExpiringFaults implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    healIfHarmed("the connection that ordered the fault is closed");
+    healIfActive("the connection that ordered the fault is closed");
   }
 }

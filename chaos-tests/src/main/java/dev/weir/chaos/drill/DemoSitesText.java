@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill;
 
-import dev.weir.chaos.drill.spec.Target;
+import dev.weir.chaos.drill.spec.RegionEndpoints;
 import dev.weir.chaos.drill.spec.Targets;
 import java.util.List;
 
@@ -9,7 +9,7 @@ final class DemoSitesText {
 
   private DemoSitesText() {}
 
-  static List<Target> targets(String text) {
+  static List<RegionEndpoints> targets(String text) {
     String[] parts = text.split("\\|", 2);
     return Targets.parse(parts[0], Targets.admin(parts.length > 1 ? parts[1] : ""));
   }

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill;
 
-import dev.weir.chaos.cluster.AdminPort;
-import dev.weir.chaos.demo.DemoVerb;
+import dev.weir.chaos.cluster.AdminHttpClient;
+import dev.weir.chaos.demo.DemoCommand;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.ShippedDrills;
 import dev.weir.messages.WeirException;
@@ -51,19 +51,19 @@ final class DrillOptions {
       description = "Of a demo that is started (default: 127.0.1).")
   private @Nullable String network;
 
-  @Mixin private SecurityOptions secured = new SecurityOptions();
+  @Mixin private SecurityOptions securityOptions = new SecurityOptions();
 
   /** The demo is unprotected, so credentials in the environment belong to another cluster. */
-  AdminPort port(CommandContext shell, DrillSpec spec) {
+  AdminHttpClient port(CommandContext context, DrillSpec spec) {
     if (!spec.isOfDemo()) {
-      return new AdminPort(secured.resolve(shell));
+      return new AdminHttpClient(securityOptions.resolve(context));
     }
-    if (!secured.asGiven().isEmpty()) {
+    if (!securityOptions.asGiven().isEmpty()) {
       throw WeirException.invalid(
           "the demo takes no%s; name your cluster with cluster.regions"
-              .formatted(secured.asGiven()));
+              .formatted(securityOptions.asGiven()));
     }
-    return AdminPort.PLAIN;
+    return AdminHttpClient.PLAIN;
   }
 
   DrillSpec spec() {
@@ -74,8 +74,8 @@ final class DrillOptions {
     return drill;
   }
 
-  Path demo(CommandContext shell) {
-    return demo != null ? demo : DemoVerb.defaultDirectory(shell);
+  Path demo(CommandContext context) {
+    return demo != null ? demo : DemoCommand.defaultDirectory(context);
   }
 
   /** Returns the options for a demo that the drill starts. */
@@ -98,7 +98,7 @@ final class DrillOptions {
       command.append(" --demo ").append(quoted(demo.toString()));
     }
     demoOptions().forEach(option -> command.append(' ').append(option));
-    command.append(secured.asGiven()).append(force ? " --force" : "");
+    command.append(securityOptions.asGiven()).append(force ? " --force" : "");
     return command.append(" --report ").append(quoted(report.toString())).toString();
   }
 

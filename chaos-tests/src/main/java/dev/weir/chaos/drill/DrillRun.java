@@ -1,14 +1,14 @@
 package dev.weir.chaos.drill;
 
-import dev.weir.chaos.cluster.BreakerWatch;
-import dev.weir.chaos.drill.report.Moments;
-import dev.weir.chaos.drill.report.Tape;
+import dev.weir.chaos.cluster.BreakerMonitor;
+import dev.weir.chaos.drill.report.DrillRecording;
+import dev.weir.chaos.drill.report.PhaseTimes;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.chaos.drill.spec.Mode;
-import dev.weir.chaos.drill.spec.Scope.Part;
-import dev.weir.chaos.evidence.Evidence;
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.workload.Tally;
+import dev.weir.chaos.drill.spec.FaultMode;
+import dev.weir.chaos.drill.spec.FaultScope.Part;
+import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.workload.LoadStats;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
@@ -27,26 +27,26 @@ import java.util.function.Consumer;
  */
 final class DrillRun {
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final double MOST_AWAY = 0.02;
 
   /** Sessions must reach this share of their nominal request rate. */
   private static final double LEAST_SHARE = 0.3;
 
-  private final Scene scene;
+  private final DrillContext context;
   private final DrillSpec spec;
   private final Ticker ticker;
-  private final Brake brake;
-  private final Log log;
+  private final StopConditionMonitor stopMonitor;
+  private final DrillLog log;
   private final Consumer<String> phase;
-  private final Crowd crowd;
-  private final Counters counters;
-  private final BreakerWatch breakers;
-  private final List<Evidence> evidence = new ArrayList<>();
+  private final DrillLoad drillLoad;
+  private final NodeCounterSampler counters;
+  private final BreakerMonitor breakers;
+  private final List<FaultEvidence> evidence = new ArrayList<>();
   private final List<String> inconclusive = new ArrayList<>();
   private Optional<String> aborted = Optional.empty();
-  private final TapeMaker tape;
+  private final RecordingBuilder tape;
   private long baseline;
   private long fault;
   private long heal;
@@ -57,40 +57,46 @@ final class DrillRun {
    *
    * @param phase receives the name of each phase as it starts
    */
-  DrillRun(Scene scene, Ticker ticker, Brake brake, Log log, Consumer<String> phase) {
-    this.scene = scene;
-    this.spec = scene.spec();
+  DrillRun(
+      DrillContext context,
+      Ticker ticker,
+      StopConditionMonitor stopMonitor,
+      DrillLog log,
+      Consumer<String> phase) {
+    this.context = context;
+    this.spec = context.spec();
     this.ticker = ticker;
-    this.brake = brake;
+    this.stopMonitor = stopMonitor;
     this.log = log;
     this.phase = phase;
-    this.crowd =
-        new Crowd(spec, scene.targets(), scene.port().security(), scene.firstChannel(), ticker);
-    this.counters = new Counters(scene.nodes(), scene.port(), "", ticker);
-    this.breakers = new BreakerWatch(scene.nodes(), scene.port());
-    this.tape = new TapeMaker(scene, crowd, counters, breakers, ticker);
+    this.drillLoad =
+        new DrillLoad(
+            spec, context.targets(), context.port().security(), context.firstChannel(), ticker);
+    this.counters = new NodeCounterSampler(context.nodes(), context.port(), "", ticker);
+    this.breakers = new BreakerMonitor(context.nodes(), context.port());
+    this.tape = new RecordingBuilder(context, drillLoad, counters, breakers, ticker);
   }
 
   /** Blocks until the drill is complete. */
-  Tape run() throws InterruptedException {
+  DrillRecording run() throws InterruptedException {
     try (counters;
         breakers;
-        crowd) {
+        drillLoad) {
       begin();
       try {
         preconditions();
         baseline();
-        harm();
-      } catch (Aborted e) {
+        injectFault();
+      } catch (DrillAborted e) {
         aborted = Optional.of(String.valueOf(e.getMessage()));
-        log.tell("drill", "broken off: " + e.getMessage());
+        log.add("drill", "broken off: " + e.getMessage());
       } catch (WeirException e) {
         inconclusive.add("it could not go on: " + e.getMessage());
       } finally {
         heal();
       }
-      comeBack();
-      crowd.stop();
+      awaitReturn();
+      drillLoad.stop();
       return sweep();
     }
   }
@@ -101,21 +107,21 @@ final class DrillRun {
     fault = now;
     heal = now;
     healed = now;
-    crowd.start();
+    drillLoad.start();
   }
 
   /** Waits for a healthy window, because freshly started processes are slow for a while. */
-  private void preconditions() throws Aborted {
+  private void preconditions() throws DrillAborted {
     enter("preconditions");
     Duration window = spec.timing().preconditions();
     long begun = ticker.nanos();
     long end = begun + spec.timing().patience().toNanos();
     while (!isCalm(begun, window)) {
       if (ticker.nanos() - end >= 0) {
-        inconclusive.add("no calm %d s before: %s".formatted(window.toSeconds(), told(window)));
+        inconclusive.add("no calm %d s before: %s".formatted(window.toSeconds(), describe(window)));
         return;
       }
-      pass(Duration.ofMillis(200), false);
+      sleep(Duration.ofMillis(200), false);
     }
   }
 
@@ -123,184 +129,187 @@ final class DrillRun {
     long now = ticker.nanos();
     long from = now - window.toNanos();
     return from - begun >= 0
-        && scene.sites().stream().allMatch(site -> isCalm(lately(site, from, now), window));
+        && context.sites().stream().allMatch(site -> isCalm(lately(site, from, now), window));
   }
 
-  private boolean isCalm(Stretch stretch, Duration window) {
-    return stretch.operations() >= least(window)
-        && stretch.failed() == 0
-        && stretch.awayShare() <= MOST_AWAY
-        && stretch.p99Millis() <= spec.objectives().p99().toMillis();
+  private boolean isCalm(OperationStats stats, Duration window) {
+    return stats.operations() >= minRequests(window)
+        && stats.failed() == 0
+        && stats.awayShare() <= MOST_AWAY
+        && stats.p99Millis() <= spec.objectives().p99().toMillis();
   }
 
   /** Returns the requests per region that make a window meaningful. */
-  private long least(Duration window) {
-    double perSecond = Capacity.callers(spec, scene.sites().size()) - spec.load().hotReads();
-    return Math.max(Brake.LEAST, (long) (LEAST_SHARE * perSecond * window.toMillis() / 1_000));
+  private long minRequests(Duration window) {
+    double perSecond = CapacityCheck.callers(spec, context.sites().size()) - spec.load().hotReads();
+    return Math.max(
+        StopConditionMonitor.MIN_REQUESTS,
+        (long) (LEAST_SHARE * perSecond * window.toMillis() / 1_000));
   }
 
-  private String told(Duration window) {
+  private String describe(Duration window) {
     long now = ticker.nanos();
-    Map<String, String> told = new HashMap<>();
-    scene
+    Map<String, String> describe = new HashMap<>();
+    context
         .sites()
-        .forEach(
-            site -> told.put(site.name(), lately(site, now - window.toNanos(), now).toString()));
-    return told.toString();
+        .forEach(site ->
+            describe.put(site.name(), lately(site, now - window.toNanos(), now).toString()));
+    return describe.toString();
   }
 
-  private Stretch lately(Site site, long from, long to) {
-    return crowd.recent().stretch(site.target().number(), from, to);
+  private OperationStats lately(DrillRegion site, long from, long to) {
+    return drillLoad.recent().stretch(site.target().number(), from, to);
   }
 
-  private void baseline() throws Aborted {
+  private void baseline() throws DrillAborted {
     if (!inconclusive.isEmpty()) {
       return;
     }
     enter("baseline");
     baseline = ticker.nanos();
-    counters.begin(Tape.BEFORE);
-    pass(spec.timing().baseline(), true);
+    counters.begin(DrillRecording.BEFORE);
+    sleep(spec.timing().baseline(), true);
   }
 
-  private void harm() throws Aborted {
+  private void injectFault() throws DrillAborted {
     fault = ticker.nanos();
     if (!inconclusive.isEmpty()) {
       return;
     }
     if (spec.cold()) {
-      seen("cold", scene.hands().cold());
+      addEvidence("cold", context.hands().restartSurvivors());
     }
     enter("fault");
-    counters.begin(Tape.DURING);
+    counters.begin(DrillRecording.DURING);
     tape.mark();
     fault = ticker.nanos();
     heal = fault;
-    Evidence done = scene.hands().inject();
-    seen("fault", done);
-    if (spec.mode() == Mode.SURGE) {
-      crowd.storm();
+    FaultEvidence done = context.hands().inject();
+    addEvidence("fault", done);
+    if (spec.mode() == FaultMode.SURGE) {
+      drillLoad.startHotReads();
     }
     enter("hold");
     hold(spec.timing().away(spec.mode()));
-    if (spec.mode() != Mode.GRACEFUL) {
-      seen("check", scene.hands().check());
+    if (spec.mode() != FaultMode.GRACEFUL) {
+      addEvidence("check", context.hands().check());
     }
-    look();
+    readSurvivor();
   }
 
-  private void hold(Duration time) throws Aborted {
+  private void hold(Duration time) throws DrillAborted {
     long end = ticker.nanos() + time.toNanos();
     for (long left = time.toNanos(); left > 0; left = end - ticker.nanos()) {
-      if (spec.mode() == Mode.SURGE) {
-        crowd.rise();
+      if (spec.mode() == FaultMode.SURGE) {
+        drillLoad.raiseSurge();
       }
-      pass(Duration.ofNanos(Math.min(left, SECOND_NANOS)), true);
+      sleep(Duration.ofNanos(Math.min(left, SECOND_NANOS)), true);
     }
   }
 
   /** Records a surviving region's contents while the affected database is down. */
-  private void look() {
+  private void readSurvivor() {
     boolean isAway =
-        spec.mode() == Mode.DATABASE_ONLY
-            || ((spec.mode() == Mode.KILL || spec.mode() == Mode.PAUSE)
+        spec.mode() == FaultMode.DATABASE_ONLY
+            || ((spec.mode() == FaultMode.KILL || spec.mode() == FaultMode.PAUSE)
                 && (spec.scope().part() == Part.REGION || spec.scope().part() == Part.DATABASE));
     if (isAway) {
-      tape.away(scene.others().getFirst().target());
+      tape.away(context.others().getFirst().target());
     }
   }
 
-  private void seen(String who, Evidence what) {
+  private void addEvidence(String who, FaultEvidence what) {
     evidence.add(what);
-    log.tell(who, what.what() + (what.told().isEmpty() ? "" : ": " + what.told()));
+    log.add(who, what.what() + (what.told().isEmpty() ? "" : ": " + what.told()));
     if (!what.seen()) {
       inconclusive.add("%s: not seen: %s".formatted(what.what(), what.told()));
     }
   }
 
   private void heal() {
-    crowd.calm();
+    drillLoad.stopExtraLoad();
     heal = ticker.nanos();
-    counters.begin(Tape.AFTER);
+    counters.begin(DrillRecording.AFTER);
     if (evidence.isEmpty()) {
       healed = heal;
       return;
     }
     enter("heal");
     try {
-      seen("heal", scene.hands().heal());
+      addEvidence("heal", context.hands().heal());
     } catch (WeirException e) {
       inconclusive.add("it could not be healed, and heals by itself: " + e.getMessage());
     }
     healed = ticker.nanos();
   }
 
-  private void comeBack() {
+  private void awaitReturn() {
     if (evidence.isEmpty()) {
       return;
     }
     enter("return");
-    int home = scene.harmed().target().number();
+    int home = context.affected().target().number();
     long end = ticker.nanos() + spec.timing().patience().toNanos();
     try {
-      while (!crowd.recent().isAtHome(home, ticker.nanos())) {
+      while (!drillLoad.recent().isAtHome(home, ticker.nanos())) {
         if (ticker.nanos() - end >= 0) {
-          log.tell("drill", "the region's callers are not back at home");
+          log.add("drill", "the region's callers are not back at home");
           return;
         }
-        pass(Duration.ofMillis(200), false);
+        sleep(Duration.ofMillis(200), false);
       }
-      pass(spec.timing().settle(), false);
-    } catch (Aborted e) {
-      log.tell("drill", "not waited for: " + e.getMessage());
+      sleep(spec.timing().settle(), false);
+    } catch (DrillAborted e) {
+      log.add("drill", "not waited for: " + e.getMessage());
     }
   }
 
   /**
    * Sleeps, but aborts on a stop request. With {@code conditions}, also aborts on a stop condition.
    */
-  private void pass(Duration time, boolean conditions) throws Aborted {
+  private void sleep(Duration time, boolean conditions) throws DrillAborted {
     long end = ticker.nanos() + time.toNanos();
     while (ticker.nanos() - end < 0) {
-      LockSupport.parkNanos(Math.min(LOOK_NANOS, Math.max(1, end - ticker.nanos())));
+      LockSupport.parkNanos(Math.min(POLL_NANOS, Math.max(1, end - ticker.nanos())));
       if (aborted.isEmpty()) {
-        brake.look();
+        stopMonitor.throwIfStopRequested();
       }
       if (Thread.interrupted()) {
-        throw new Aborted("interrupted");
+        throw new DrillAborted("interrupted");
       }
       if (conditions) {
-        brakeIfTooMuch();
+        checkStopConditions();
       }
     }
   }
 
-  private void brakeIfTooMuch() throws Aborted {
+  private void checkStopConditions() throws DrillAborted {
     long now = ticker.nanos();
-    long from = now - brake.conditions().window().toNanos();
-    Map<String, Stretch> others = new HashMap<>();
-    scene.others().forEach(site -> others.put(site.name(), lately(site, from, now)));
+    long from = now - stopMonitor.conditions().window().toNanos();
+    Map<String, OperationStats> others = new HashMap<>();
+    context.others().forEach(site -> others.put(site.name(), lately(site, from, now)));
     Optional<String> why =
-        Brake.tooMuch(brake.conditions(), lately(scene.harmed(), from, now), others);
+        StopConditionMonitor.violation(
+            stopMonitor.conditions(), lately(context.affected(), from, now), others);
     if (why.isPresent()) {
-      throw new Aborted(why.get());
+      throw new DrillAborted(why.get());
     }
   }
 
   private void enter(String next) {
     phase.accept(next);
-    log.tell("phase", next);
+    log.add("phase", next);
   }
 
-  private Tape sweep() {
+  private DrillRecording sweep() {
     enter("sweep");
-    Moments moments = new Moments(baseline, fault, heal, healed, ticker.nanos());
-    requireTraffic(moments);
-    return tape.make(moments, log, evidence, inconclusive, aborted);
+    PhaseTimes times = new PhaseTimes(baseline, fault, heal, healed, ticker.nanos());
+    requireTraffic(times);
+    return tape.make(times, log, evidence, inconclusive, aborted);
   }
 
-  private void requireSurge(Tally beyond, int perSecond) {
-    log.tell(
+  private void requireSurge(LoadStats beyond, int perSecond) {
+    log.add(
         "surge",
         "up to %d requests/s beside; %d reads answered, failed %s"
             .formatted(perSecond, beyond.reads(), beyond.errorsByCode()));
@@ -313,24 +322,25 @@ final class DrillRun {
     }
   }
 
-  private void requireTraffic(Moments moments) {
+  private void requireTraffic(PhaseTimes times) {
     if (evidence.isEmpty() || aborted.isPresent()) {
       return;
     }
-    for (Site site : scene.sites()) {
-      Duration before = Duration.ofNanos(moments.fault() - moments.baseline());
-      Stretch calm = crowd.stretch(site.target().number(), moments.baseline(), moments.fault());
-      if (!spec.cold() && calm.operations() < least(before)) {
+    for (DrillRegion site : context.sites()) {
+      Duration before = Duration.ofNanos(times.fault() - times.baseline());
+      OperationStats calm =
+          drillLoad.stretch(site.target().number(), times.baseline(), times.fault());
+      if (!spec.cold() && calm.operations() < minRequests(before)) {
         inconclusive.add("too little traffic before, in %s: %s".formatted(site.name(), calm));
       }
     }
-    Stretch during =
-        crowd.stretch(scene.harmed().target().number(), moments.fault(), moments.heal());
-    if (during.operations() < Brake.LEAST) {
+    OperationStats during =
+        drillLoad.stretch(context.affected().target().number(), times.fault(), times.heal());
+    if (during.operations() < StopConditionMonitor.MIN_REQUESTS) {
       inconclusive.add("too little traffic during the fault: " + during);
     }
-    if (spec.mode() == Mode.SURGE) {
-      requireSurge(crowd.beyond(), crowd.surge());
+    if (spec.mode() == FaultMode.SURGE) {
+      requireSurge(drillLoad.extra(), drillLoad.surge());
     }
   }
 }

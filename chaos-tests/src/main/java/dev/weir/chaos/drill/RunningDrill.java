@@ -78,10 +78,10 @@ record RunningDrill(long pid, String drill, String phase) {
                 .orElse("another drill runs");
         throw new WeirException(ErrorCode.UNAVAILABLE, running + "; weir drill stop ends it");
       }
-      forget(directory);
+      clear(directory);
       return () -> {
         try (lock) {
-          forget(directory);
+          clear(directory);
         }
       };
     } catch (IOException e) {
@@ -101,7 +101,7 @@ record RunningDrill(long pid, String drill, String phase) {
   }
 
   /** Writes the state; the caller holds the {@linkplain #claim claim}. */
-  void keep(Path directory) {
+  void save(Path directory) {
     try {
       Path next = directory.resolve(STATE + ".next");
       Files.writeString(next, MAPPER.writeValueAsString(this), StandardCharsets.UTF_8);
@@ -116,7 +116,7 @@ record RunningDrill(long pid, String drill, String phase) {
   }
 
   /** Deletes the state and any stop request. */
-  private static void forget(Path directory) {
+  private static void clear(Path directory) {
     try {
       Files.deleteIfExists(directory.resolve(STATE));
       Files.deleteIfExists(stopFile(directory));
@@ -125,7 +125,7 @@ record RunningDrill(long pid, String drill, String phase) {
     }
   }
 
-  static void askToStop(Path directory) {
+  static void requestStop(Path directory) {
     try {
       Files.writeString(stopFile(directory), "");
     } catch (IOException e) {

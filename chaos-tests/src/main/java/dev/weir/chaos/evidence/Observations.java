@@ -9,184 +9,184 @@ import java.util.List;
  */
 public final class Observations {
 
-  private final List<Adoption> adoptions = new ArrayList<>();
-  private final List<Lead> leads = new ArrayList<>();
-  private final List<Maximum> maxima = new ArrayList<>();
-  private final List<Recovery> recoveries = new ArrayList<>();
-  private final List<Storm> storms = new ArrayList<>();
-  private final List<Amplification> amplifications = new ArrayList<>();
-  private final List<Queries> queries = new ArrayList<>();
-  private final List<Agreement> agreements = new ArrayList<>();
-  private final List<SingleFault> unnoticed = new ArrayList<>();
-  private final List<SingleFault> singleFaults = new ArrayList<>();
-  private final List<Replies> replies = new ArrayList<>();
-  private final List<Crossings> crossings = new ArrayList<>();
-  private final List<Sweep> sweeps = new ArrayList<>();
-  private final List<Dates> dates = new ArrayList<>();
-  private final List<Sharing> sharings = new ArrayList<>();
-  private final List<Service> services = new ArrayList<>();
-  private final List<Inventory> inventories = new ArrayList<>();
-  private final List<Refuge> refuges = new ArrayList<>();
+  private final List<TableAdoption> adoptions = new ArrayList<>();
+  private final List<FlightStart> flightStarts = new ArrayList<>();
+  private final List<LimitUsage> maxima = new ArrayList<>();
+  private final List<RecoveryObservation> recoveries = new ArrayList<>();
+  private final List<HotChannelStorm> storms = new ArrayList<>();
+  private final List<RetryCounts> retryCounts = new ArrayList<>();
+  private final List<QueryUsage> queryUsage = new ArrayList<>();
+  private final List<TableAgreement> agreements = new ArrayList<>();
+  private final List<SingleFaultPeriod> unnoticed = new ArrayList<>();
+  private final List<SingleFaultPeriod> singleFaults = new ArrayList<>();
+  private final List<ReplyCounts> replies = new ArrayList<>();
+  private final List<CrossRegionCounts> crossRegionCounts = new ArrayList<>();
+  private final List<FinalContents> sweeps = new ArrayList<>();
+  private final List<IdTimestampDrift> drift = new ArrayList<>();
+  private final List<CoalescedReads> coalesceds = new ArrayList<>();
+  private final List<RequestOutcomes> outcomes = new ArrayList<>();
+  private final List<PageExpectation> inventories = new ArrayList<>();
+  private final List<RemoteAnswerCounts> remoteAnswerCounts = new ArrayList<>();
 
   /** A node took up a range table. */
-  public synchronized void adopted(Adoption adoption) {
+  public synchronized void adopted(TableAdoption adoption) {
     adoptions.add(adoption);
   }
 
   /** A node began a flight as the owner of its channel. */
-  public synchronized void led(Lead lead) {
-    leads.add(lead);
+  public synchronized void led(FlightStart flightStart) {
+    flightStarts.add(flightStart);
   }
 
   /** Something with a configured maximum; told once, at the end. */
-  public synchronized void limited(Maximum maximum) {
-    maxima.add(maximum);
+  public synchronized void limited(LimitUsage usage) {
+    maxima.add(usage);
   }
 
   /** What came after the last heal. */
-  public synchronized void recovered(Recovery recovery) {
+  public synchronized void recovered(RecoveryObservation recovery) {
     recoveries.add(recovery);
   }
 
   /** A storm on one channel. */
-  public synchronized void stormed(Storm storm) {
+  public synchronized void stormed(HotChannelStorm storm) {
     storms.add(storm);
   }
 
   /** What asking led to; told once, at the end. */
-  public synchronized void amplified(Amplification amplification) {
-    amplifications.add(amplification);
+  public synchronized void amplified(RetryCounts counts) {
+    retryCounts.add(counts);
   }
 
   /** How many queries some reads took; told once, at the end. */
-  public synchronized void queried(Queries some) {
-    queries.add(some);
+  public synchronized void queried(QueryUsage some) {
+    queryUsage.add(some);
   }
 
   /** Whether a region's members agreed. */
-  public synchronized void agreed(Agreement agreement) {
+  public synchronized void agreed(TableAgreement agreement) {
     agreements.add(agreement);
   }
 
   /** A time of one fault alone. */
-  public synchronized void disturbed(SingleFault singleFault) {
+  public synchronized void disturbed(SingleFaultPeriod singleFault) {
     singleFaults.add(singleFault);
   }
 
   /** A time of one fault alone, in which not one call may fail of those that it does not touch. */
-  public synchronized void unnoticed(SingleFault singleFault) {
+  public synchronized void unnoticed(SingleFaultPeriod singleFault) {
     unnoticed.add(singleFault);
   }
 
   /** What became of requests on connections; told once, at the end. */
-  public synchronized void replied(Replies some) {
+  public synchronized void replied(ReplyCounts some) {
     replies.add(some);
   }
 
   /** What came from other regions; told once, at the end. */
-  public synchronized void crossed(Crossings some) {
-    crossings.add(some);
+  public synchronized void crossed(CrossRegionCounts some) {
+    crossRegionCounts.add(some);
   }
 
   /** What a channel held at the end. */
-  public synchronized void swept(Sweep sweep) {
-    sweeps.add(sweep);
+  public synchronized void swept(FinalContents finalContents) {
+    sweeps.add(finalContents);
   }
 
   /** How a client dated its messages; told once, at the end. */
-  public synchronized void dated(Dates some) {
-    dates.add(some);
+  public synchronized void dated(IdTimestampDrift some) {
+    drift.add(some);
   }
 
   /** What became of reads that might share; told once, at the end. */
-  public synchronized void shared(Sharing some) {
-    sharings.add(some);
+  public synchronized void shared(CoalescedReads some) {
+    coalesceds.add(some);
   }
 
   /** How callers fared; told once, at the end. */
-  public synchronized void served(Service some) {
-    services.add(some);
+  public synchronized void served(RequestOutcomes some) {
+    outcomes.add(some);
   }
 
   /** What a page showed to who knows what must be there. */
-  public synchronized void listed(Inventory some) {
+  public synchronized void listed(PageExpectation some) {
     inventories.add(some);
   }
 
   /** Which regions answered while none was better than the others. */
-  public synchronized void soughtRefuge(Refuge some) {
-    refuges.add(some);
+  public synchronized void soughtRefuge(RemoteAnswerCounts some) {
+    remoteAnswerCounts.add(some);
   }
 
-  public synchronized List<Adoption> adoptions() {
+  public synchronized List<TableAdoption> adoptions() {
     return List.copyOf(adoptions);
   }
 
-  public synchronized List<Lead> leads() {
-    return List.copyOf(leads);
+  public synchronized List<FlightStart> flightStarts() {
+    return List.copyOf(flightStarts);
   }
 
-  public synchronized List<Maximum> maxima() {
+  public synchronized List<LimitUsage> maxima() {
     return List.copyOf(maxima);
   }
 
-  public synchronized List<Recovery> recoveries() {
+  public synchronized List<RecoveryObservation> recoveries() {
     return List.copyOf(recoveries);
   }
 
-  public synchronized List<Storm> storms() {
+  public synchronized List<HotChannelStorm> storms() {
     return List.copyOf(storms);
   }
 
-  public synchronized List<Amplification> amplifications() {
-    return List.copyOf(amplifications);
+  public synchronized List<RetryCounts> counts() {
+    return List.copyOf(retryCounts);
   }
 
-  public synchronized List<Queries> queries() {
-    return List.copyOf(queries);
+  public synchronized List<QueryUsage> usage() {
+    return List.copyOf(queryUsage);
   }
 
-  public synchronized List<Agreement> agreements() {
+  public synchronized List<TableAgreement> agreements() {
     return List.copyOf(agreements);
   }
 
-  public synchronized List<SingleFault> unnoticed() {
+  public synchronized List<SingleFaultPeriod> unnoticed() {
     return List.copyOf(unnoticed);
   }
 
-  public synchronized List<SingleFault> singleFaults() {
+  public synchronized List<SingleFaultPeriod> singleFaults() {
     return List.copyOf(singleFaults);
   }
 
-  public synchronized List<Replies> replies() {
+  public synchronized List<ReplyCounts> replies() {
     return List.copyOf(replies);
   }
 
-  public synchronized List<Crossings> crossings() {
-    return List.copyOf(crossings);
+  public synchronized List<CrossRegionCounts> crossRegionCounts() {
+    return List.copyOf(crossRegionCounts);
   }
 
-  public synchronized List<Sweep> sweeps() {
+  public synchronized List<FinalContents> finalContents() {
     return List.copyOf(sweeps);
   }
 
-  public synchronized List<Dates> dates() {
-    return List.copyOf(dates);
+  public synchronized List<IdTimestampDrift> drift() {
+    return List.copyOf(drift);
   }
 
-  public synchronized List<Sharing> sharings() {
-    return List.copyOf(sharings);
+  public synchronized List<CoalescedReads> coalesceds() {
+    return List.copyOf(coalesceds);
   }
 
-  public synchronized List<Service> services() {
-    return List.copyOf(services);
+  public synchronized List<RequestOutcomes> outcomes() {
+    return List.copyOf(outcomes);
   }
 
-  public synchronized List<Inventory> inventories() {
+  public synchronized List<PageExpectation> inventories() {
     return List.copyOf(inventories);
   }
 
-  public synchronized List<Refuge> refuges() {
-    return List.copyOf(refuges);
+  public synchronized List<RemoteAnswerCounts> remoteAnswerCounts() {
+    return List.copyOf(remoteAnswerCounts);
   }
 }

@@ -17,7 +17,7 @@ public record Period(long fromNanos, long toNanos) {
     }
   }
 
-  public boolean holds(long nanos) {
+  public boolean contains(long nanos) {
     return nanos >= fromNanos && nanos < toNanos;
   }
 

@@ -1,11 +1,11 @@
 package dev.weir.chaos.failover;
 
 import dev.weir.chaos.cluster.CqlPing;
+import dev.weir.chaos.history.OperationStats;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.nemesis.TwoRegions;
-import dev.weir.chaos.workload.Habits;
-import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.chaos.workload.RegionalClient;
+import dev.weir.chaos.workload.SessionBehaviour;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
 import dev.weir.client.WeirClient;
@@ -29,12 +29,12 @@ final class DatabaseFrozen implements Drill {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
   @Override
-  public Finding run(TwoRegions regions, DrillPlan plan, Ticker ticker)
+  public Finding run(TwoRegionCluster regions, DrillPlan plan, Ticker ticker)
       throws InterruptedException {
-    Habits habits = Habits.settled(plan.thinks());
-    try (Trial trial = new Trial(regions, plan, habits, NUMBER, ticker)) {
+    SessionBehaviour behaviour = SessionBehaviour.settled(plan.thinks());
+    try (Trial trial = new Trial(regions, plan, behaviour, NUMBER, ticker)) {
       trial.begin();
-      Stretch far = far(regions, trial, habits);
+      OperationStats far = far(regions, trial, behaviour);
       trial.fault(() -> regions.cluster().pauseDatabase(regions.eu()));
       trial.require(!CqlPing.answers(regions.eu()), "the database was not frozen");
       trial.pass(plan.frozen());
@@ -44,10 +44,10 @@ final class DatabaseFrozen implements Drill {
       trial.stop();
       DatabaseKilled.judgeOutage(trial);
       DatabaseKilled.judgeOpening(regions, trial);
-      Stretch later = trial.eu(trial.faultNanos() + SECOND, wellNanos);
+      OperationStats later = trial.eu(trial.faultNanos() + SECOND, wellNanos);
       trial.require(far.failed() == 0 && far.operations() > 0, "asking us directly: " + far);
       trial.bar(
-          Bar.ratio(
+          ObjectiveResult.ratio(
               "p99 after the first second, to that of asking us",
               later.p99Millis() / far.p99Millis(),
               TIMES,
@@ -58,21 +58,22 @@ final class DatabaseFrozen implements Drill {
   }
 
   /** What sessions of eu notice that ask us directly. */
-  private static Stretch far(TwoRegions regions, Trial trial, Habits habits)
+  private static OperationStats far(
+      TwoRegionCluster regions, Trial trial, SessionBehaviour behaviour)
       throws InterruptedException {
     int sessions = Math.max(1, trial.plan().sessions() / FAR_SHARE);
     try (WeirClient direct = regions.direct(regions.us())) {
       SessionLoad load =
           new SessionLoad(
-              List.of(new Home(regions.eu().number(), direct)),
-              new SessionLoadConfig(sessions, OPERATIONS, FAR_CHANNELS, 10, NUMBER, habits),
+              List.of(new RegionalClient(regions.eu().number(), direct)),
+              new SessionLoadConfig(sessions, OPERATIONS, FAR_CHANNELS, 10, NUMBER, behaviour),
               trial.ticker(),
               ForkJoinPool.commonPool());
       load.start();
       long warm = trial.nanos() + SECOND;
       trial.pass(trial.plan().baseline());
       RecordedHistory history = load.stop();
-      return Stretch.of(history, warm, trial.nanos(), Stretch::needsOneRegion);
+      return OperationStats.of(history, warm, trial.nanos(), OperationStats::needsOneRegion);
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.weir.chaos.failover;
 
-import dev.weir.chaos.nemesis.TwoRegions;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
 import dev.weir.messages.Ticker;
 
 /**
@@ -10,5 +10,5 @@ import dev.weir.messages.Ticker;
 interface Drill {
 
   /** Blocks until it is over. */
-  Finding run(TwoRegions regions, DrillPlan plan, Ticker ticker) throws InterruptedException;
+  Finding run(TwoRegionCluster regions, DrillPlan plan, Ticker ticker) throws InterruptedException;
 }

@@ -1,6 +1,6 @@
 package dev.weir.chaos.failover;
 
-import dev.weir.chaos.nemesis.TwoRegions;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
 import java.time.Duration;
 
 /**
@@ -54,7 +54,7 @@ public record DrillPlan(
           1);
 
   /** No request takes longer. */
-  static final Duration TIMEOUT = TwoRegions.TIMEOUT;
+  static final Duration TIMEOUT = TwoRegionCluster.TIMEOUT;
 
   /** How long a region may take until it is back. */
   static final Duration PATIENCE = Duration.ofSeconds(60);

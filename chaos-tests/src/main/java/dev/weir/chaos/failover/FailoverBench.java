@@ -1,6 +1,6 @@
 package dev.weir.chaos.failover;
 
-import dev.weir.chaos.nemesis.TwoRegions;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public final class FailoverBench {
 
   /** Starts both regions, runs the drills, and stops everything. Blocks. */
   public List<Finding> run(List<Scenario> scenarios, Path directory) throws InterruptedException {
-    try (TwoRegions regions = TwoRegions.start(directory, ticker, progress)) {
+    try (TwoRegionCluster regions = TwoRegionCluster.start(directory, ticker, progress)) {
       List<Finding> findings = new ArrayList<>();
       for (Scenario scenario : scenarios) {
         findings.add(run(scenario, regions));
@@ -33,7 +33,7 @@ public final class FailoverBench {
   }
 
   /** Runs one drill, and heals whatever it left. A drill that cannot go on is invalid. */
-  public Finding run(Scenario scenario, TwoRegions regions) throws InterruptedException {
+  public Finding run(Scenario scenario, TwoRegionCluster regions) throws InterruptedException {
     progress.accept(scenario.word() + ": " + scenario.meaning());
     try {
       return drill(scenario).run(regions, plan, ticker);
@@ -51,7 +51,7 @@ public final class FailoverBench {
       case NODES_KILLED -> new NodesKilled();
       case HOT_CHANNEL -> new HotChannel();
       case LINK_CUT -> new LinkCut();
-      case DURABILITY -> new EuLost();
+      case DURABILITY -> new RegionLost();
     };
   }
 }

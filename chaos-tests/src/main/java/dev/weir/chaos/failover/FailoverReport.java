@@ -24,13 +24,13 @@ public final class FailoverReport {
       finding
           .invalid()
           .forEach(why -> table.row(finding.scenario().word(), "valid", why, "yes", "INVALID"));
-      for (Bar bar : finding.bars()) {
+      for (ObjectiveResult objective : finding.bars()) {
         table.row(
             finding.scenario().word(),
-            bar.what(),
-            bar.measured(),
-            bar.bound(),
-            bar.met() ? "met" : "MISSED");
+            objective.what(),
+            objective.measured(),
+            objective.bound(),
+            objective.met() ? "met" : "MISSED");
       }
     }
     table.print(output);
@@ -40,8 +40,9 @@ public final class FailoverReport {
     output.line("");
     output.line(finding.scenario().word() + ": " + finding.scenario().meaning());
     finding.timeline().lines(List.of("eu", "us")).forEach(line -> output.line("  " + line));
-    for (NodeBreakers.Move move : finding.moves()) {
-      output.line("  %s: %s %s".formatted(move.node(), move.region(), move.what()));
+    for (NodeBreakers.Transition transition : finding.moves()) {
+      output.line(
+          "  %s: %s %s".formatted(transition.node(), transition.region(), transition.what()));
     }
     finding.notes().forEach(note -> output.line("  " + note));
     output.line("");

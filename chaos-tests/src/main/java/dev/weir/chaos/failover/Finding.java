@@ -1,7 +1,7 @@
 package dev.weir.chaos.failover;
 
 import dev.weir.chaos.cluster.NodeBreakers;
-import dev.weir.chaos.history.Timeline;
+import dev.weir.chaos.history.OperationTimeline;
 import java.util.List;
 
 /**
@@ -15,10 +15,10 @@ import java.util.List;
 public record Finding(
     Scenario scenario,
     List<String> invalid,
-    List<Bar> bars,
+    List<ObjectiveResult> bars,
     List<String> notes,
-    Timeline timeline,
-    List<NodeBreakers.Move> moves) {
+    OperationTimeline timeline,
+    List<NodeBreakers.Transition> moves) {
 
   public Finding {
     invalid = List.copyOf(invalid);
@@ -30,7 +30,7 @@ public record Finding(
   /** A drill that could not take place. */
   static Finding impossible(Scenario scenario, String why) {
     return new Finding(
-        scenario, List.of(why), List.of(), List.of(), new Timeline(List.of()), List.of());
+        scenario, List.of(why), List.of(), List.of(), new OperationTimeline(List.of()), List.of());
   }
 
   public boolean isValid() {
@@ -39,6 +39,6 @@ public record Finding(
 
   /** Whether it proves something, and all of its bars are met. */
   public boolean isMet() {
-    return isValid() && !bars.isEmpty() && bars.stream().allMatch(Bar::met);
+    return isValid() && !bars.isEmpty() && bars.stream().allMatch(ObjectiveResult::met);
   }
 }

@@ -1,14 +1,14 @@
 package dev.weir.chaos.failover;
 
-import dev.weir.chaos.cluster.BreakerWatch;
+import dev.weir.chaos.cluster.BreakerMonitor;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeBreakers;
 import dev.weir.chaos.cluster.NodeMetrics;
-import dev.weir.chaos.cluster.Patience;
-import dev.weir.chaos.history.Timeline;
-import dev.weir.chaos.nemesis.TwoRegions;
+import dev.weir.chaos.history.OperationTimeline;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.ChatLoadConfig;
-import dev.weir.chaos.workload.Tally;
+import dev.weir.chaos.workload.LoadStats;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Ticker;
 import java.time.Clock;
@@ -40,7 +40,7 @@ final class HotChannel implements Drill {
   private static final double MOST_QUERIES_A_READ = 0.3;
 
   /** What us did in a stretch of time. */
-  private record Rates(double queries, Tally eu, Tally us, double seconds) {
+  private record Rates(double queries, LoadStats eu, LoadStats us, double seconds) {
 
     double reads() {
       return us.reads() / seconds;
@@ -48,7 +48,7 @@ final class HotChannel implements Drill {
   }
 
   @Override
-  public Finding run(TwoRegions regions, DrillPlan plan, Ticker ticker)
+  public Finding run(TwoRegionCluster regions, DrillPlan plan, Ticker ticker)
       throws InterruptedException {
     ScheduledExecutorService scheduler =
         Executors.newScheduledThreadPool(2, Thread.ofPlatform().daemon().name("hot").factory());
@@ -56,20 +56,20 @@ final class HotChannel implements Drill {
         new ChatLoadConfig(plan.hotReads(), APPENDS, 2, 1, PAGE, DrillPlan.TIMEOUT);
     try (WeirClient euClient = regions.client(regions.eu());
         WeirClient usClient = regions.client(regions.us());
-        BreakerWatch watch = new BreakerWatch(regions.nodes());
+        BreakerMonitor watch = new BreakerMonitor(regions.nodes());
         ChatLoad eu = new ChatLoad(euClient, config, new SplittableRandom(1), ticker);
         ChatLoad us = new ChatLoad(usClient, config, new SplittableRandom(2), ticker)) {
       eu.start(scheduler);
       us.start(scheduler);
-      Patience.pass(plan.warm(), ticker);
+      Eventually.sleep(plan.warm(), ticker);
       Rates before = rates(regions, eu, us, plan.baseline(), ticker);
       long faultMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Clock.systemUTC().instant());
       regions.cluster().killDatabase(regions.eu());
-      Patience.pass(Duration.ofSeconds(2), ticker);
-      Tally moving = eu.interval();
+      Eventually.sleep(Duration.ofSeconds(2), ticker);
+      LoadStats moving = eu.interval();
       Rates during = rates(regions, eu, us, plan.baseline(), ticker);
       eu.close();
-      Patience.pass(Duration.ofSeconds(2), ticker);
+      Eventually.sleep(Duration.ofSeconds(2), ticker);
       Rates alone = rates(regions, eu, us, plan.baseline(), ticker);
       return finding(before, during, alone, moving, watch.since(faultMicros));
     } finally {
@@ -78,25 +78,29 @@ final class HotChannel implements Drill {
   }
 
   private static Rates rates(
-      TwoRegions regions, ChatLoad eu, ChatLoad us, Duration time, Ticker ticker) {
+      TwoRegionCluster regions, ChatLoad eu, ChatLoad us, Duration time, Ticker ticker) {
     eu.interval();
     us.interval();
     double before = queries(regions);
     long begun = ticker.nanos();
-    Patience.pass(time, ticker);
+    Eventually.sleep(time, ticker);
     double queries = queries(regions) - before;
     double seconds = (ticker.nanos() - begun) / 1e9;
     return new Rates(queries / seconds, eu.interval(), us.interval(), seconds);
   }
 
-  private static double queries(TwoRegions regions) {
+  private static double queries(TwoRegionCluster regions) {
     return regions.us().nodes().stream()
         .mapToDouble(node -> NodeMetrics.of(node).value(QUERIES))
         .sum();
   }
 
   private static Finding finding(
-      Rates before, Rates during, Rates alone, Tally moving, List<NodeBreakers.Move> moves) {
+      Rates before,
+      Rates during,
+      Rates alone,
+      LoadStats moving,
+      List<NodeBreakers.Transition> transitions) {
     List<String> invalid = new ArrayList<>();
     if (before.queries() == 0 || before.queries() > MOST_QUERIES_A_READ * before.reads()) {
       invalid.add(
@@ -108,15 +112,15 @@ final class HotChannel implements Drill {
           "the readers of eu did not come: %d answered, %d before"
               .formatted(during.eu().reads(), before.eu().reads()));
     }
-    List<Bar> bars =
+    List<ObjectiveResult> objectives =
         List.of(
-            Bar.ratio(
+            ObjectiveResult.ratio(
                 "queries of us, to those without the readers of eu",
                 during.queries() / alone.queries(),
                 TIMES,
                 "%.0f/s, %.0f/s".formatted(during.queries(), alone.queries())),
-            Bar.none("failed in eu after two seconds", during.eu().errors()),
-            Bar.none("failed in us", before.us().errors() + during.us().errors()));
+            ObjectiveResult.none("failed in eu after two seconds", during.eu().errors()),
+            ObjectiveResult.none("failed in us", before.us().errors() + during.us().errors()));
     List<String> notes =
         List.of(
             "queries of us before the fault, when the machine had a database more to run: %.0f/s"
@@ -125,6 +129,12 @@ final class HotChannel implements Drill {
                 .formatted(before.reads(), during.reads(), during.eu().reads() / during.seconds()),
             "eu in the first two seconds: %d reads, p99 %.0f ms, failed %s"
                 .formatted(moving.reads(), moving.readMillis(99), moving.errorsByCode()));
-    return new Finding(Scenario.HOT_CHANNEL, invalid, bars, notes, new Timeline(List.of()), moves);
+    return new Finding(
+        Scenario.HOT_CHANNEL,
+        invalid,
+        objectives,
+        notes,
+        new OperationTimeline(List.of()),
+        transitions);
   }
 }

@@ -1,9 +1,9 @@
 package dev.weir.chaos.failover;
 
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.nemesis.TwoRegions;
-import dev.weir.chaos.workload.Habits;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.chaos.workload.SessionBehaviour;
 import dev.weir.messages.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,7 +30,7 @@ final class LinkCut implements Drill {
   private record Cut(String what, Runnable harm) {}
 
   /** The same sessions before, in and after a cut. */
-  record Comparison(Stretch before, Stretch during, Stretch after) {
+  record Comparison(OperationStats before, OperationStats during, OperationStats after) {
 
     /** To the middle of what it was before and after. */
     double ratio() {
@@ -50,15 +50,15 @@ final class LinkCut implements Drill {
   }
 
   @Override
-  public Finding run(TwoRegions regions, DrillPlan plan, Ticker ticker)
+  public Finding run(TwoRegionCluster regions, DrillPlan plan, Ticker ticker)
       throws InterruptedException {
     if (!regions.hasLinks()) {
       return Finding.impossible(Scenario.LINK_CUT, "links can only be cut between namespaces");
     }
-    Habits habits = new Habits(0, false, 0, 0, 0, plan.thinks());
+    SessionBehaviour behaviour = new SessionBehaviour(0, false, 0, 0, 0, plan.thinks());
     RegionPlan eu = regions.eu();
     RegionPlan us = regions.us();
-    try (Trial trial = new Trial(regions, plan, habits, NUMBER, ticker)) {
+    try (Trial trial = new Trial(regions, plan, behaviour, NUMBER, ticker)) {
       trial.begin();
       trial.fault(() -> {});
       for (Cut cut :
@@ -77,7 +77,7 @@ final class LinkCut implements Drill {
     }
   }
 
-  private static void compare(TwoRegions regions, Trial trial, Cut cut) {
+  private static void compare(TwoRegionCluster regions, Trial trial, Cut cut) {
     Map<String, Boolean> met = new HashMap<>();
     int most = trial.plan().tries();
     for (int tries = 1; tries <= most && !isAllMet(met); tries++) {
@@ -102,10 +102,11 @@ final class LinkCut implements Drill {
       boolean isLast = tries == most;
       judge(trial, cut.what() + ": p99 in eu", eu, met, isLast);
       judge(trial, cut.what() + ": p99 in us", us, met, isLast);
-      Stretch here = trial.eu(until, to);
-      Stretch there = trial.us(until, to);
-      trial.bar(Bar.none(cut.what() + ": failed", here.failed() + there.failed()));
-      trial.bar(Bar.none(cut.what() + ": answered elsewhere", here.away() + there.away()));
+      OperationStats here = trial.eu(until, to);
+      OperationStats there = trial.us(until, to);
+      trial.bar(ObjectiveResult.none(cut.what() + ": failed", here.failed() + there.failed()));
+      trial.bar(
+          ObjectiveResult.none(cut.what() + ": answered elsewhere", here.away() + there.away()));
     }
   }
 
@@ -119,16 +120,18 @@ final class LinkCut implements Drill {
     if (met.getOrDefault(what, false)) {
       return;
     }
-    Bar bar = Bar.ratio(what, comparison.ratio(), TIMES, comparison.told());
-    boolean counts = comparison.isFair() && bar.met();
+    ObjectiveResult objective =
+        ObjectiveResult.ratio(what, comparison.ratio(), TIMES, comparison.told());
+    boolean counts = comparison.isFair() && objective.met();
     met.put(what, counts);
     if (counts || isLast) {
-      trial.bar(bar);
+      trial.bar(objective);
       trial.require(comparison.isFair(), what + ": the machine is too noisy, " + comparison.told());
     } else {
       trial.note(
           "%s: %s%s"
-              .formatted(what, bar.measured(), comparison.isFair() ? "" : ", too noisy to tell"));
+              .formatted(
+                  what, objective.measured(), comparison.isFair() ? "" : ", too noisy to tell"));
     }
   }
 }

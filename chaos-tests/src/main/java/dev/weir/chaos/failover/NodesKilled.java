@@ -1,8 +1,8 @@
 package dev.weir.chaos.failover;
 
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.nemesis.TwoRegions;
-import dev.weir.chaos.workload.Habits;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.chaos.workload.SessionBehaviour;
 import dev.weir.messages.Ticker;
 import java.util.OptionalLong;
 
@@ -14,10 +14,10 @@ final class NodesKilled implements Drill {
   private static final double P99_MILLIS = 1_000;
 
   @Override
-  public Finding run(TwoRegions regions, DrillPlan plan, Ticker ticker)
+  public Finding run(TwoRegionCluster regions, DrillPlan plan, Ticker ticker)
       throws InterruptedException {
-    Habits habits = Habits.settled(plan.thinks());
-    try (Trial trial = new Trial(regions, plan, habits, NUMBER, ticker)) {
+    SessionBehaviour behaviour = SessionBehaviour.settled(plan.thinks());
+    try (Trial trial = new Trial(regions, plan, behaviour, NUMBER, ticker)) {
       trial.begin();
       trial.fault(() -> regions.cluster().killNodes(regions.eu()));
       trial.require(
@@ -28,15 +28,18 @@ final class NodesKilled implements Drill {
       regions.cluster().startNodes(regions.eu());
       long wellNanos = trial.nanos();
       trial.awaitHome(wellNanos);
-      HomeAgain home = new HomeAgain(trial.stop(), regions.eu().number());
-      Stretch outage = trial.eu(trial.faultNanos(), killedUntil);
-      Stretch after = trial.eu(killedUntil, trial.nanos());
+      ReturnDetector home = new ReturnDetector(trial.stop(), regions.eu().number());
+      OperationStats outage = trial.eu(trial.faultNanos(), killedUntil);
+      OperationStats after = trial.eu(killedUntil, trial.nanos());
       trial.require(outage.operations() > 0, "nobody asked in the outage");
       trial.bar(
-          Bar.withinMillis("p99 of calls begun since the kill", outage.p99Millis(), P99_MILLIS));
-      trial.bar(Bar.none("failed in the outage", outage.failed()));
-      trial.bar(Bar.none("failed in the return", after.failed()));
-      trial.bar(Bar.none("failed in us", trial.us(trial.faultNanos(), trial.nanos()).failed()));
+          ObjectiveResult.withinMillis(
+              "p99 of calls begun since the kill", outage.p99Millis(), P99_MILLIS));
+      trial.bar(ObjectiveResult.none("failed in the outage", outage.failed()));
+      trial.bar(ObjectiveResult.none("failed in the return", after.failed()));
+      trial.bar(
+          ObjectiveResult.none(
+              "failed in us", trial.us(trial.faultNanos(), trial.nanos()).failed()));
       trial.note("outage: " + outage);
       trial.note("return: " + after);
       trial.note("before: " + trial.euBaseline());
@@ -45,10 +48,11 @@ final class NodesKilled implements Drill {
     }
   }
 
-  private static void judgeReturn(Trial trial, HomeAgain home, long killedUntil, long wellNanos) {
+  private static void judgeReturn(
+      Trial trial, ReturnDetector home, long killedUntil, long wellNanos) {
     OptionalLong back = home.at(wellNanos, trial.nanos());
     if (back.isEmpty()) {
-      trial.bar(Bar.holds("back at home", false, "never"));
+      trial.bar(ObjectiveResult.holds("back at home", false, "never"));
       return;
     }
     trial.note(

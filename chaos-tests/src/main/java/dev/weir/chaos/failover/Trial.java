@@ -1,18 +1,18 @@
 package dev.weir.chaos.failover;
 
-import dev.weir.chaos.checker.Losses;
+import dev.weir.chaos.checker.LostWrites;
 import dev.weir.chaos.checker.SessionChecker;
 import dev.weir.chaos.checker.Verdict;
-import dev.weir.chaos.cluster.BreakerWatch;
+import dev.weir.chaos.cluster.BreakerMonitor;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeBreakers;
-import dev.weir.chaos.cluster.Patience;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.history.OperationTimeline;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.history.Timeline;
-import dev.weir.chaos.nemesis.TwoRegions;
-import dev.weir.chaos.workload.ChannelContents;
-import dev.weir.chaos.workload.Habits;
-import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.chaos.workload.ChannelContentsReader;
+import dev.weir.chaos.workload.RegionalClient;
+import dev.weir.chaos.workload.SessionBehaviour;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
 import dev.weir.client.WeirClient;
@@ -39,7 +39,7 @@ final class Trial implements AutoCloseable {
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final double MOST_AWAY = 0.01;
 
-  private final TwoRegions regions;
+  private final TwoRegionCluster regions;
   private final DrillPlan plan;
   private final Ticker ticker;
   private final Clock wall;
@@ -47,9 +47,9 @@ final class Trial implements AutoCloseable {
   private final WeirClient eu;
   private final WeirClient us;
   private final SessionLoad load;
-  private final BreakerWatch watch;
+  private final BreakerMonitor watch;
   private final List<String> invalid = new ArrayList<>();
-  private final List<Bar> bars = new ArrayList<>();
+  private final List<ObjectiveResult> objectives = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private long begunNanos;
   private long faultNanos;
@@ -61,7 +61,12 @@ final class Trial implements AutoCloseable {
    *
    * @param number of the drill: no two have the same channels
    */
-  Trial(TwoRegions regions, DrillPlan plan, Habits habits, int number, Ticker ticker) {
+  Trial(
+      TwoRegionCluster regions,
+      DrillPlan plan,
+      SessionBehaviour behaviour,
+      int number,
+      Ticker ticker) {
     this.regions = regions;
     this.plan = plan;
     this.ticker = ticker;
@@ -71,21 +76,23 @@ final class Trial implements AutoCloseable {
     this.us = regions.client(regions.us());
     this.load =
         new SessionLoad(
-            List.of(new Home(regions.eu().number(), eu), new Home(regions.us().number(), us)),
+            List.of(
+                new RegionalClient(regions.eu().number(), eu),
+                new RegionalClient(regions.us().number(), us)),
             new SessionLoadConfig(
-                plan.sessions(), OPERATIONS, firstChannel, CHANNELS, number, habits),
+                plan.sessions(), OPERATIONS, firstChannel, CHANNELS, number, behaviour),
             ticker,
             ForkJoinPool.commonPool());
-    this.watch = new BreakerWatch(regions.nodes());
+    this.watch = new BreakerMonitor(regions.nodes());
   }
 
   /** Begins; blocks until all is calm, and then for the baseline. */
   void begin() {
     load.start();
-    Patience.pass(plan.warm(), ticker);
+    Eventually.sleep(plan.warm(), ticker);
     awaitCalm();
     begunNanos = ticker.nanos();
-    Patience.pass(plan.baseline(), ticker);
+    Eventually.sleep(plan.baseline(), ticker);
   }
 
   /**
@@ -97,7 +104,7 @@ final class Trial implements AutoCloseable {
     long end = begun + DrillPlan.PATIENCE.toNanos();
     long from = ticker.nanos() - plan.baseline().toNanos();
     while (from - begun < 0 || (!isCalm(from) && ticker.nanos() - end < 0)) {
-      Patience.pass(LOOK, ticker);
+      Eventually.sleep(LOOK, ticker);
       from = ticker.nanos() - plan.baseline().toNanos();
     }
   }
@@ -108,10 +115,10 @@ final class Trial implements AutoCloseable {
   }
 
   /** Whether enough was asked, nothing failed, and everybody was at home. */
-  private boolean isBaseline(Stretch stretch) {
-    return stretch.operations() >= plan.leastOperations()
-        && stretch.failed() == 0
-        && stretch.awayShare() < MOST_AWAY;
+  private boolean isBaseline(OperationStats stats) {
+    return stats.operations() >= plan.leastOperations()
+        && stats.failed() == 0
+        && stats.awayShare() < MOST_AWAY;
   }
 
   /** Does the harm. */
@@ -138,7 +145,7 @@ final class Trial implements AutoCloseable {
   }
 
   void pass(Duration time) {
-    Patience.pass(time, ticker);
+    Eventually.sleep(time, ticker);
   }
 
   /**
@@ -146,9 +153,9 @@ final class Trial implements AutoCloseable {
    * over; then for the time to settle.
    */
   void awaitHome(long fromNanos) {
-    HomeAgain back = new HomeAgain(load.history(), regions.eu().number());
+    ReturnDetector back = new ReturnDetector(load.history(), regions.eu().number());
     boolean isBack =
-        Patience.holdsWithin(
+        Eventually.holdsWithin(
             DrillPlan.PATIENCE,
             () -> {
               long now = ticker.nanos();
@@ -159,45 +166,45 @@ final class Trial implements AutoCloseable {
     if (!isBack) {
       notes.add("eu was not back within %d s".formatted(DrillPlan.PATIENCE.toSeconds()));
     }
-    Patience.pass(plan.settle(), ticker);
+    Eventually.sleep(plan.settle(), ticker);
   }
 
   /** What those of a home noticed between two moments, of what one region can serve. */
-  Stretch stretch(int home, long fromNanos, long toNanos) {
-    return Stretch.of(
+  OperationStats stretch(int home, long fromNanos, long toNanos) {
+    return OperationStats.of(
         load.history(),
         fromNanos,
         toNanos,
-        operation -> operation.terms().home() == home && Stretch.needsOneRegion(operation));
+        operation -> operation.terms().home() == home && OperationStats.needsOneRegion(operation));
   }
 
-  Stretch eu(long fromNanos, long toNanos) {
+  OperationStats eu(long fromNanos, long toNanos) {
     return stretch(regions.eu().number(), fromNanos, toNanos);
   }
 
-  Stretch us(long fromNanos, long toNanos) {
+  OperationStats us(long fromNanos, long toNanos) {
     return stretch(regions.us().number(), fromNanos, toNanos);
   }
 
   /** What eu's callers began before the fault. */
-  Stretch euBaseline() {
+  OperationStats euBaseline() {
     return eu(begunNanos, faultNanos);
   }
 
   /** What those of a home were told before the fault: what was still in flight then it may hurt. */
-  private Stretch undisturbed(int home) {
-    return Stretch.of(
+  private OperationStats undisturbed(int home) {
+    return OperationStats.of(
         load.history(),
         begunNanos,
         faultNanos,
         operation ->
             operation.terms().home() == home
-                && Stretch.needsOneRegion(operation)
+                && OperationStats.needsOneRegion(operation)
                 && operation.span().endedNanos() - faultNanos < 0);
   }
 
   /** The moves of breakers since the fault. */
-  List<NodeBreakers.Move> moves() {
+  List<NodeBreakers.Transition> transitions() {
     return watch.since(faultMicros);
   }
 
@@ -212,8 +219,8 @@ final class Trial implements AutoCloseable {
     }
   }
 
-  void bar(Bar bar) {
-    bars.add(bar);
+  void bar(ObjectiveResult objective) {
+    objectives.add(objective);
   }
 
   void note(String note) {
@@ -227,34 +234,43 @@ final class Trial implements AutoCloseable {
   }
 
   /** What of all that was acknowledged cannot be read by a client at a level. */
-  Losses losses(WeirClient client, ReadLevel level) {
-    ChannelContents contents = new ChannelContents(client, level, ticker);
-    return Losses.of(load.history(), channel -> contents.of(new ChannelId(firstChannel + channel)));
+  LostWrites losses(WeirClient client, ReadLevel level) {
+    ChannelContentsReader contents = new ChannelContentsReader(client, level, ticker);
+    return LostWrites.of(
+        load.history(), channel -> contents.of(new ChannelId(firstChannel + channel)));
   }
 
   /** Ends the load, checks what every drill must keep, and says what came of it. */
   Finding conclude(Scenario scenario) throws InterruptedException {
     RecordedHistory history = stop();
-    Stretch euBefore = undisturbed(regions.eu().number());
-    Stretch usBefore = undisturbed(regions.us().number());
-    for (Stretch before : List.of(euBefore, usBefore)) {
+    OperationStats euBefore = undisturbed(regions.eu().number());
+    OperationStats usBefore = undisturbed(regions.us().number());
+    for (OperationStats before : List.of(euBefore, usBefore)) {
       require(
           isBaseline(before),
           "the baseline has too little traffic, failures, or callers who are not at home: "
               + before);
     }
-    Stretch all = Stretch.of(history, begunNanos, ticker.nanos(), _ -> true);
+    OperationStats all = OperationStats.of(history, begunNanos, ticker.nanos(), _ -> true);
     bar(
-        Bar.withinMillis(
+        ObjectiveResult.withinMillis(
             "the slowest call ends by its deadline",
             all.slowestMillis(),
             DrillPlan.TIMEOUT.plus(SPARE).toMillis()));
     Verdict verdict = SessionChecker.ofSeveralRegions().check(history);
-    bar(Bar.none("answers that contradict what was promised, undeclared", verdict.violated()));
+    bar(
+        ObjectiveResult.none(
+            "answers that contradict what was promised, undeclared", verdict.violated()));
     verdict.violations().stream().limit(5).map(Object::toString).forEach(notes::add);
     load.examples().forEach((code, said) -> note("the first %s: %s".formatted(code, said)));
     note("%d operations; the checker saw %s".formatted(history.size(), verdict.seen()));
-    return new Finding(scenario, invalid, bars, notes, Timeline.of(history, faultNanos), moves());
+    return new Finding(
+        scenario,
+        invalid,
+        objectives,
+        notes,
+        OperationTimeline.of(history, faultNanos),
+        transitions());
   }
 
   @Override

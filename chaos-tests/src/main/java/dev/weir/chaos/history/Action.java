@@ -8,24 +8,25 @@ public sealed interface Action {
   /**
    * An append, edit or deletion.
    *
-   * @param version {@link Version#APPENDED}, the version of an edit, or {@link Version#DELETED}
+   * @param version {@link VersionedContent#APPENDED}, the version of an edit, or {@link
+   *     VersionedContent#DELETED}
    */
   record Write(long message, int version) implements Action {}
 
   /**
    * A read of a page or of one message.
    *
-   * @param sightings in the order of the answer
+   * @param messages in the order of the answer
    */
-  record Read(Coverage coverage, List<Sighting> sightings) implements Action {
+  record Read(CoveredIdRange coverage, List<SeenMessage> messages) implements Action {
 
-    public static final Read UNANSWERED = new Read(Coverage.NOTHING, List.of());
+    public static final Read UNANSWERED = new Read(CoveredIdRange.NOTHING, List.of());
 
     public Read {
-      sightings = List.copyOf(sightings);
+      messages = List.copyOf(messages);
     }
   }
 
   /** The session continues from the token of another session. */
-  record TakeOver(int from) implements Action {}
+  record SessionHandOver(int from) implements Action {}
 }

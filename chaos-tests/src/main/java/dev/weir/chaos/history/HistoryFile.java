@@ -36,7 +36,7 @@ public final class HistoryFile {
   }
 
   private static String line(Operation operation, long fromNanos) {
-    Span span = operation.span();
+    TimeSpan span = operation.span();
     return "%.3f\t%.3f\t%d\t%d\t%d\t%s\t%s%n"
         .formatted(
             (span.endedNanos() - fromNanos) / 1e6,
@@ -57,20 +57,22 @@ public final class HistoryFile {
           "read %s %s"
               .formatted(
                   operation.terms().level(),
-                  read.sightings().stream()
+                  read.messages().stream()
                       .map(seen -> "%d v%d".formatted(seen.message(), seen.version()))
                       .collect(Collectors.joining(", ", "[", "]")));
-      case Action.TakeOver other -> "take over " + other.from();
+      case Action.SessionHandOver other -> "take over " + other.from();
     };
   }
 
   private static String outcome(Operation operation) {
-    Told told = operation.told();
+    ResponseMetadata metadata = operation.metadata();
     return "%s%s%s%s"
         .formatted(
             operation.outcome(),
-            told.region() == Told.NOBODY ? "" : " by region " + told.region(),
-            told.failure().map(ErrorCode::name).map(code -> " " + code).orElse(""),
-            told.degraded().map(how -> " " + how).orElse(""));
+            metadata.region() == ResponseMetadata.UNKNOWN_REGION
+                ? ""
+                : " by region " + metadata.region(),
+            metadata.failure().map(ErrorCode::name).map(code -> " " + code).orElse(""),
+            metadata.degraded().map(how -> " " + how).orElse(""));
   }
 }

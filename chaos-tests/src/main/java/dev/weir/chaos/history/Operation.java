@@ -7,14 +7,20 @@ package dev.weir.chaos.history;
  * @param channel the channel's number in the history, or {@link #EVERY_CHANNEL}
  */
 public record Operation(
-    int session, int channel, Action action, Outcome outcome, Span span, Terms terms, Told told) {
+    int session,
+    int channel,
+    Action action,
+    Outcome outcome,
+    TimeSpan span,
+    RequestOptions terms,
+    ResponseMetadata metadata) {
 
   /** The channel of a session hand-over. */
   public static final int EVERY_CHANNEL = -1;
 
   /** Creates an operation with default options and no response metadata. */
-  public Operation(int session, int channel, Action action, Outcome outcome, Span span) {
-    this(session, channel, action, outcome, span, Terms.DEFAULT, Told.NOTHING);
+  public Operation(int session, int channel, Action action, Outcome outcome, TimeSpan span) {
+    this(session, channel, action, outcome, span, RequestOptions.DEFAULT, ResponseMetadata.NOTHING);
   }
 
   public boolean isOk() {
@@ -22,6 +28,6 @@ public record Operation(
   }
 
   public boolean isDegraded() {
-    return told.degraded().isPresent();
+    return metadata.degraded().isPresent();
   }
 }

@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All operations of a load, in memory. An operation takes {@value Chunk#OPERATION_BYTES} bytes and
- * a message on a page {@value Chunk#SIGHTING_BYTES}: about 170 MB for a million operations with
- * pages of ten. Thread-safe.
+ * All operations of a load, in memory. An operation takes {@value OperationChunk#OPERATION_BYTES}
+ * bytes and a message on a page {@value OperationChunk#SEEN_MESSAGE_BYTES}: about 170 MB for a
+ * million operations with pages of ten. Thread-safe.
  */
 public final class RecordedHistory {
 
   public static final int MAX_CHANNELS = Short.MAX_VALUE;
 
-  private final List<Chunk> chunks = new ArrayList<>();
+  private final List<OperationChunk> chunks = new ArrayList<>();
   private int size;
 
   /** Adds an operation that has ended. */
@@ -22,7 +22,7 @@ public final class RecordedHistory {
           "channel %d, at most %d".formatted(operation.channel(), MAX_CHANNELS));
     }
     if (chunks.isEmpty() || chunks.getLast().isFull()) {
-      chunks.add(new Chunk());
+      chunks.add(new OperationChunk());
     }
     chunks.getLast().add(operation);
     size++;
@@ -34,17 +34,18 @@ public final class RecordedHistory {
 
   /** Operations are indexed in order of completion. */
   public synchronized Operation operation(int index) {
-    return chunks.get(index / Chunk.OPERATIONS).get(index % Chunk.OPERATIONS);
+    return chunks.get(index / OperationChunk.OPERATIONS).get(index % OperationChunk.OPERATIONS);
   }
 
   /** Returns an operation's channel without decoding the operation. */
   public synchronized int channel(int index) {
-    return chunks.get(index / Chunk.OPERATIONS).channel(index % Chunk.OPERATIONS);
+    return chunks.get(index / OperationChunk.OPERATIONS).channel(index % OperationChunk.OPERATIONS);
   }
 
   /** Memory used, without spare capacity. */
   public synchronized long bytes() {
-    long sightings = chunks.stream().mapToLong(Chunk::sightings).sum();
-    return (long) size * Chunk.OPERATION_BYTES + sightings * Chunk.SIGHTING_BYTES;
+    long sightings = chunks.stream().mapToLong(OperationChunk::seenCount).sum();
+    return (long) size * OperationChunk.OPERATION_BYTES
+        + sightings * OperationChunk.SEEN_MESSAGE_BYTES;
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class FailingDisk implements AutoCloseable {
 
   /** The system calls to fail. */
-  public enum Calls {
+  public enum SystemCalls {
     /** Positional file reads. */
     READS("pread64,preadv"),
     /** Positional file writes. */
@@ -27,7 +27,7 @@ public final class FailingDisk implements AutoCloseable {
 
     private final String names;
 
-    Calls(String names) {
+    SystemCalls(String names) {
       this.names = names;
     }
   }
@@ -44,7 +44,7 @@ public final class FailingDisk implements AutoCloseable {
   private static final int LIMIT_SECONDS = 10;
 
   private final Process process;
-  private final CompletableFuture<String> firstWords = new CompletableFuture<>();
+  private final CompletableFuture<String> firstLine = new CompletableFuture<>();
   private final AtomicLong failures = new AtomicLong();
 
   private FailingDisk(Process process) {
@@ -57,7 +57,7 @@ public final class FailingDisk implements AutoCloseable {
    * @param every fails every nth call of each thread; 1 fails all
    * @throws WeirException {@code UNAVAILABLE} without strace or the permission to trace
    */
-  public static FailingDisk of(long pid, Calls calls, int every) {
+  public static FailingDisk of(long pid, SystemCalls calls, int every) {
     List<String> command =
         List.of(
             "/bin/sh",
@@ -82,7 +82,7 @@ public final class FailingDisk implements AutoCloseable {
 
   private void requireAttached(long pid) {
     String words =
-        firstWords.completeOnTimeout("it says nothing", LIMIT_SECONDS, TimeUnit.SECONDS).join();
+        firstLine.completeOnTimeout("it says nothing", LIMIT_SECONDS, TimeUnit.SECONDS).join();
     if (!words.contains(ATTACHED)) {
       close();
       throw unavailable(pid, words);
@@ -98,7 +98,7 @@ public final class FailingDisk implements AutoCloseable {
   private void read() {
     try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = output.readLine(); line != null; line = output.readLine()) {
-        firstWords.complete(line);
+        firstLine.complete(line);
         if (line.endsWith(INJECTED)) {
           failures.incrementAndGet();
         }
@@ -106,7 +106,7 @@ public final class FailingDisk implements AutoCloseable {
     } catch (IOException _) {
       // The stream was closed.
     }
-    firstWords.complete("strace ended");
+    firstLine.complete("strace ended");
   }
 
   /** Returns the number of calls failed so far. */

@@ -25,7 +25,7 @@ public enum CqlError {
   }
 
   /** Picks an error that is reported before execution. */
-  static CqlError ofUndone(RandomGenerator random) {
+  static CqlError randomRejection(RandomGenerator random) {
     return random.nextBoolean() ? UNAVAILABLE : OVERLOADED;
   }
 

@@ -8,7 +8,7 @@ import java.io.IOException;
  */
 interface CqlFilter {
 
-  void asked(CqlFrame question, CqlLine line) throws IOException;
+  void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException;
 
-  void answered(CqlFrame answer, CqlLine line) throws IOException;
+  void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException;
 }

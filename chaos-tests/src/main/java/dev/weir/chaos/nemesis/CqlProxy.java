@@ -22,13 +22,13 @@ final class CqlProxy implements AutoCloseable {
   private static final int CONNECT_MILLIS = 2_000;
 
   private final InetSocketAddress database;
-  private final ServerSocket door;
+  private final ServerSocket listener;
   private final Supplier<CqlFilter> filters;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-  private CqlProxy(InetSocketAddress database, ServerSocket door, Supplier<CqlFilter> filters) {
+  private CqlProxy(InetSocketAddress database, ServerSocket listener, Supplier<CqlFilter> filters) {
     this.database = database;
-    this.door = door;
+    this.listener = listener;
     this.filters = filters;
   }
 
@@ -50,7 +50,7 @@ final class CqlProxy implements AutoCloseable {
   }
 
   NodeAddress address() {
-    return new NodeAddress(door.getInetAddress().getHostAddress(), door.getLocalPort());
+    return new NodeAddress(listener.getInetAddress().getHostAddress(), listener.getLocalPort());
   }
 
   /** Returns the number of open connections from nodes. */
@@ -59,9 +59,9 @@ final class CqlProxy implements AutoCloseable {
   }
 
   private void listen() {
-    while (!door.isClosed()) {
+    while (!listener.isClosed()) {
       try {
-        Socket node = door.accept();
+        Socket node = listener.accept();
         sockets.add(node);
         Thread.ofVirtual().name("cql-proxy-in").start(() -> join(node));
       } catch (IOException _) {
@@ -77,15 +77,16 @@ final class CqlProxy implements AutoCloseable {
       behind.connect(database, CONNECT_MILLIS);
       behind.setTcpNoDelay(true);
       node.setTcpNoDelay(true);
-      CqlLine line = new CqlLine(behind.getOutputStream(), node.getOutputStream());
+      ProxiedCqlConnection line =
+          new ProxiedCqlConnection(behind.getOutputStream(), node.getOutputStream());
       CqlFilter filter = filters.get();
       Thread.ofVirtual()
           .name("cql-proxy-out")
           .start(() -> {
-            passOn(behind, answer -> filter.answered(answer, line));
+            forward(behind, answer -> filter.onResponse(answer, line));
             end(node, behind);
           });
-      passOn(node, question -> filter.asked(question, line));
+      forward(node, request -> filter.onRequest(request, line));
     } catch (IOException _) {
       // The database is unreachable, so the node's connection is closed.
     } finally {
@@ -94,15 +95,15 @@ final class CqlProxy implements AutoCloseable {
   }
 
   @FunctionalInterface
-  private interface Way {
-    void take(CqlFrame frame) throws IOException;
+  private interface FrameConsumer {
+    void accept(CqlFrame frame) throws IOException;
   }
 
-  private static void passOn(Socket from, Way way) {
+  private static void forward(Socket from, FrameConsumer consumer) {
     try {
       DataInputStream frames = new DataInputStream(from.getInputStream());
       while (true) {
-        way.take(CqlFrame.read(frames));
+        consumer.accept(CqlFrame.read(frames));
       }
     } catch (IOException _) {
       // One side disconnected; the caller closes the other.
@@ -123,7 +124,7 @@ final class CqlProxy implements AutoCloseable {
   @Override
   public void close() {
     try {
-      door.close();
+      listener.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

@@ -81,12 +81,12 @@ public final class Debugger implements AutoCloseable {
   }
 
   /** Allocates about this many bytes, or as many as fit, and returns the amount allocated. */
-  public long take(long bytes) {
+  public long fillHeap(long bytes) {
     ArrayType type = (ArrayType) machine.classesByName("byte[]").getFirst();
     try {
       long chunks = Math.ceilDiv(bytes, CHUNK_BYTES);
       for (long tries = 0; taken.size() < chunks && tries < MOST_TRIES * chunks; tries++) {
-        takeOne(type);
+        allocateChunk(type);
       }
     } catch (VMOutOfMemoryException _) {
       // The heap is full.
@@ -94,7 +94,7 @@ public final class Debugger implements AutoCloseable {
     return (long) taken.size() * CHUNK_BYTES;
   }
 
-  private void takeOne(ArrayType type) {
+  private void allocateChunk(ArrayType type) {
     try {
       ArrayReference chunk = type.newInstance(CHUNK_BYTES);
       chunk.disableCollection();

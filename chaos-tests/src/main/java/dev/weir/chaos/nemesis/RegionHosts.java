@@ -2,9 +2,9 @@ package dev.weir.chaos.nemesis;
 
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.network.Link;
-import dev.weir.chaos.network.Mishap;
-import dev.weir.chaos.network.Network;
+import dev.weir.chaos.network.LinkConditions;
+import dev.weir.chaos.network.PacketFault;
+import dev.weir.chaos.network.VirtualNetwork;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.CassandraMember;
@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
  */
 public final class RegionHosts implements AutoCloseable {
 
-  private final Network network;
+  private final VirtualNetwork network;
   private final int nodes;
   private final List<RegionPlan> plans;
 
-  private RegionHosts(Network network, List<String> names, int nodes) {
+  private RegionHosts(VirtualNetwork network, List<String> names, int nodes) {
     this.network = network;
     this.nodes = nodes;
     this.plans = IntStream.range(0, names.size()).mapToObj(i -> plan(names.get(i), i)).toList();
@@ -37,7 +37,8 @@ public final class RegionHosts implements AutoCloseable {
    * @throws WeirException {@code UNAVAILABLE} without the permission to create networks
    */
   public static RegionHosts create(List<String> names, int nodes, long seed, Ticker ticker) {
-    return new RegionHosts(Network.create(names.size() * (nodes + 1), seed, ticker), names, nodes);
+    return new RegionHosts(
+        VirtualNetwork.create(names.size() * (nodes + 1), seed, ticker), names, nodes);
   }
 
   private RegionPlan plan(String name, int number) {
@@ -87,17 +88,17 @@ public final class RegionHosts implements AutoCloseable {
   }
 
   /** Changes the links from one group of hosts to another. */
-  public void change(List<Integer> from, List<Integer> to, UnaryOperator<Link> change) {
+  public void change(List<Integer> from, List<Integer> to, UnaryOperator<LinkConditions> change) {
     network.change(from, to, change);
   }
 
   /** Counts the packets from one group of hosts to another that this fault has affected. */
-  public long harmed(List<Integer> from, List<Integer> to, Mishap mishap) {
+  public long affectedPackets(List<Integer> from, List<Integer> to, PacketFault packetFault) {
     return from.stream()
         .flatMapToLong(one ->
             to.stream()
                 .filter(other -> !other.equals(one))
-                .mapToLong(other -> network.traffic(one, other).of(mishap)))
+                .mapToLong(other -> network.traffic(one, other).of(packetFault)))
         .sum();
   }
 

@@ -18,16 +18,16 @@ final class ScyllaError {
   private ScyllaError() {}
 
   @FunctionalInterface
-  private interface More {
+  private interface ExtraFieldsWriter {
     void write(DataOutputStream to) throws IOException;
   }
 
-  private static byte[] of(int code, String message, More more) {
+  private static byte[] of(int code, String message, ExtraFieldsWriter extraFields) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream body = new DataOutputStream(bytes)) {
       body.writeInt(code);
       body.writeUTF(message);
-      more.write(body);
+      extraFields.write(body);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

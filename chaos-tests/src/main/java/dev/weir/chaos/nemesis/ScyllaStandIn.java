@@ -42,7 +42,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   private final AtomicInteger readsToFail = new AtomicInteger();
   private final AtomicLong connections = new AtomicLong();
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition goesOn = lock.newCondition();
+  private final Condition resumed = lock.newCondition();
   private boolean paused;
   private volatile boolean conditionsOnTablets = true;
   private volatile boolean limited;
@@ -50,7 +50,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   private volatile int shards;
 
   private ScyllaStandIn(InetSocketAddress database) {
-    this.proxy = CqlProxy.start(database, Conversation::new);
+    this.proxy = CqlProxy.start(database, ConnectionFilter::new);
   }
 
   /** Starts a stand-in with no faults enabled. */
@@ -89,12 +89,12 @@ public final class ScyllaStandIn implements AutoCloseable {
     prepared.clear();
   }
 
-  /** Holds back all responses until {@link #goOn}. */
+  /** Holds back all responses until {@link #resume}. */
   public void pause() {
     set(true);
   }
 
-  public void goOn() {
+  public void resume() {
     set(false);
   }
 
@@ -102,17 +102,17 @@ public final class ScyllaStandIn implements AutoCloseable {
     lock.lock();
     try {
       paused = pause;
-      goesOn.signalAll();
+      resumed.signalAll();
     } finally {
       lock.unlock();
     }
   }
 
-  private void awaitGoingOn() {
+  private void awaitResume() {
     lock.lock();
     try {
       while (paused) {
-        goesOn.awaitUninterruptibly();
+        resumed.awaitUninterruptibly();
       }
     } finally {
       lock.unlock();
@@ -139,7 +139,7 @@ public final class ScyllaStandIn implements AutoCloseable {
   }
 
   /** Imitates ScyllaDB on one connection. */
-  private final class Conversation implements CqlFilter {
+  private final class ConnectionFilter implements CqlFilter {
 
     private static final String EMPTY = "empty page ";
     private static final int PREPARED = 4;
@@ -153,34 +153,35 @@ public final class ScyllaStandIn implements AutoCloseable {
     private volatile String keyspace = "";
 
     @Override
-    public void asked(CqlFrame question, CqlLine line) throws IOException {
-      if (question.version() > 4) {
-        refuse(question, ScyllaError.version(question.version()), line);
+    public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
+      if (request.version() > 4) {
+        refuse(request, ScyllaError.version(request.version()), line);
         return;
       }
-      switch (question.opcode()) {
-        case CqlFrame.QUERY -> query(question, line);
+      switch (request.opcode()) {
+        case CqlFrame.QUERY -> query(request, line);
         case CqlFrame.PREPARE -> {
-          preparing.put(question.stream(), text(question));
-          line.ask(question);
+          preparing.put(request.stream(), text(request));
+          line.sendToDatabase(request);
         }
-        case CqlFrame.EXECUTE -> execute(question, Execution.of(question), line);
-        default -> line.ask(question);
+        case CqlFrame.EXECUTE -> execute(request, CqlExecuteRequest.of(request), line);
+        default -> line.sendToDatabase(request);
       }
     }
 
-    private void refuse(CqlFrame question, byte[] error, CqlLine line) throws IOException {
-      line.answer(question.answeredBy(CqlFrame.ERROR, error));
+    private void refuse(CqlFrame request, byte[] error, ProxiedCqlConnection line)
+        throws IOException {
+      line.answer(request.answeredBy(CqlFrame.ERROR, error));
     }
 
-    private static String text(CqlFrame question) {
-      ByteBuffer body = ByteBuffer.wrap(question.body());
+    private static String text(CqlFrame request) {
+      ByteBuffer body = ByteBuffer.wrap(request.body());
       int length = body.getInt();
-      return new String(question.body(), Integer.BYTES, length, StandardCharsets.UTF_8);
+      return new String(request.body(), Integer.BYTES, length, StandardCharsets.UTF_8);
     }
 
-    private void query(CqlFrame question, CqlLine line) throws IOException {
-      String cql = text(question);
+    private void query(CqlFrame request, ProxiedCqlConnection line) throws IOException {
+      String cql = text(request);
       Matcher use = USE.matcher(cql);
       if (use.matches()) {
         keyspace = use.group(1);
@@ -191,25 +192,25 @@ public final class ScyllaStandIn implements AutoCloseable {
         if (tablets.group(1).equalsIgnoreCase("false")) {
           withoutTablets.add(create.group(1));
         }
-        line.ask(question.with(withText(question, tablets.replaceAll(""))));
+        line.sendToDatabase(request.with(withText(request, tablets.replaceAll(""))));
       } else if (isRefused(cql)) {
-        refuse(question, ScyllaError.conditionOnTablets(), line);
+        refuse(request, ScyllaError.conditionOnTablets(), line);
       } else {
         Matcher timeout = TIMEOUT.matcher(cql);
-        line.ask(
-            timeout.find() ? question.with(withText(question, timeout.replaceAll(""))) : question);
+        line.sendToDatabase(
+            timeout.find() ? request.with(withText(request, timeout.replaceAll(""))) : request);
       }
     }
 
     /** Replaces the query text and keeps the parameters that follow it. */
-    private static byte[] withText(CqlFrame question, String cql) {
+    private static byte[] withText(CqlFrame request, String cql) {
       byte[] text = cql.getBytes(StandardCharsets.UTF_8);
-      int end = Integer.BYTES + ByteBuffer.wrap(question.body()).getInt();
-      int rest = question.body().length - end;
+      int end = Integer.BYTES + ByteBuffer.wrap(request.body()).getInt();
+      int rest = request.body().length - end;
       return ByteBuffer.allocate(Integer.BYTES + text.length + rest)
           .putInt(text.length)
           .put(text)
-          .put(question.body(), end, rest)
+          .put(request.body(), end, rest)
           .array();
     }
 
@@ -219,24 +220,26 @@ public final class ScyllaStandIn implements AutoCloseable {
           && CONDITIONAL.matcher(cql).matches();
     }
 
-    private void execute(CqlFrame question, Execution call, CqlLine line) throws IOException {
+    private void execute(CqlFrame request, CqlExecuteRequest call, ProxiedCqlConnection line)
+        throws IOException {
       String cql = prepared.get(call.id());
       if (cql == null) {
-        refuse(question, ScyllaError.unprepared(call.id().array()), line);
+        refuse(request, ScyllaError.unprepared(call.id().array()), line);
       } else if (limited) {
-        refuse(question, ScyllaError.hotPartition(), line);
+        refuse(request, ScyllaError.hotPartition(), line);
       } else if (isRefused(cql)) {
-        refuse(question, ScyllaError.conditionOnTablets(), line);
+        refuse(request, ScyllaError.conditionOnTablets(), line);
       } else if (!READ.matcher(cql).matches()) {
-        line.ask(question);
+        line.sendToDatabase(request);
       } else if (readsToFail.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-        refuse(question, ScyllaError.busyReplica(), line);
+        refuse(request, ScyllaError.busyReplica(), line);
       } else {
-        read(question, call, line);
+        read(request, call, line);
       }
     }
 
-    private void read(CqlFrame question, Execution call, CqlLine line) throws IOException {
+    private void read(CqlFrame request, CqlExecuteRequest call, ProxiedCqlConnection line)
+        throws IOException {
       Optional<Integer> emptyBefore =
           call.pagingState()
               .map(state -> new String(state, StandardCharsets.UTF_8))
@@ -247,16 +250,16 @@ public final class ScyllaStandIn implements AutoCloseable {
               ? 0
               : emptyPages - emptyBefore.orElse(0);
       if (further > 0) {
-        emptied.put(question.stream(), emptyBefore.orElse(0) + 1);
+        emptied.put(request.stream(), emptyBefore.orElse(0) + 1);
       }
-      line.ask(emptyBefore.isPresent() ? question.with(call.fromTheStart()) : question);
+      line.sendToDatabase(emptyBefore.isPresent() ? request.with(call.fromTheStart()) : request);
     }
 
     @Override
-    public void answered(CqlFrame answer, CqlLine line) throws IOException {
-      awaitGoingOn();
+    public void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException {
+      awaitResume();
       if (answer.opcode() == CqlFrame.SUPPORTED && shards > 0) {
-        line.answer(answer.with(ScyllaShards.added(answer.body(), number % shards, shards)));
+        line.answer(answer.with(ScyllaShardOptions.added(answer.body(), number % shards, shards)));
         return;
       }
       String cql = preparing.remove(answer.stream());
@@ -294,7 +297,7 @@ public final class ScyllaStandIn implements AutoCloseable {
 
   @Override
   public void close() {
-    goOn();
+    resume();
     proxy.close();
   }
 }

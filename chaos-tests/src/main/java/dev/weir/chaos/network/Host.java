@@ -1,4 +1,4 @@
 package dev.weir.chaos.network;
 
 /** A virtual host: its network namespace and IP address. */
-record Host(Namespace place, String address) {}
+record Host(NetworkNamespace place, String address) {}

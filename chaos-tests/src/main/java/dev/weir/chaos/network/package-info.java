@@ -2,9 +2,9 @@
  * Virtual hosts whose links can delay, drop, throttle or corrupt packets, per direction and at run
  * time.
  *
- * <p>Start at {@link dev.weir.chaos.network.Network}. A healthy link stays in the kernel. A faulty
- * link is routed through TUN devices and this process, which applies {@link
- * dev.weir.chaos.network.Link}:
+ * <p>Start at {@link dev.weir.chaos.network.VirtualNetwork}. A healthy link stays in the kernel. A
+ * faulty link is routed through TUN devices and this process, which applies {@link
+ * dev.weir.chaos.network.LinkConditions}:
  *
  * <pre>
  *   healthy:  host 1 ── eth0 ──────── bridge ─────────── eth0 ── host 2

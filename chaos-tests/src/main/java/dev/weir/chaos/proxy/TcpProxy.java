@@ -1,7 +1,7 @@
 package dev.weir.chaos.proxy;
 
-import dev.weir.chaos.network.Interception;
-import dev.weir.chaos.network.Network;
+import dev.weir.chaos.network.ConnectionInterceptor;
+import dev.weir.chaos.network.VirtualNetwork;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -26,15 +26,16 @@ public final class TcpProxy implements AutoCloseable {
   /** Further connections are reset immediately. */
   private static final int MOST_CONNECTIONS = 10_000;
 
-  private static final Duration BREATH = Duration.ofMillis(10);
+  private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(10);
 
   private final ServerSocketChannel listener;
   private final InetSocketAddress target;
   private final Runnable release;
   private final SplittableRandom random;
   private final Ticker ticker;
-  private final Both<Flow> flows = new Both<>(new Flow(), new Flow());
-  private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+  private final PerDirection<DirectionState> flows =
+      new PerDirection<>(new DirectionState(), new DirectionState());
+  private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
   private final LongAdder accepted = new LongAdder();
 
   private TcpProxy(
@@ -71,13 +72,13 @@ public final class TcpProxy implements AutoCloseable {
   /**
    * Starts a transparent proxy from one host to a port of another. Starting or closing it resets
    * existing connections on their next packet. The server sees connections from {@link
-   * Network#HUB}.
+   * VirtualNetwork#HUB}.
    *
-   * @param from any host but {@link Network#HUB}
+   * @param from any host but {@link VirtualNetwork#HUB}
    */
   public static TcpProxy between(
-      Network network, int from, int to, int port, long seed, Ticker ticker) {
-    Interception way = network.intercept(from, to, port);
+      VirtualNetwork network, int from, int to, int port, long seed, Ticker ticker) {
+    ConnectionInterceptor way = network.intercept(from, to, port);
     InetSocketAddress target = new InetSocketAddress(network.address(to), port);
     return new TcpProxy(way.listener(), target, way::close, seed, ticker);
   }
@@ -90,15 +91,15 @@ public final class TcpProxy implements AutoCloseable {
         SplittableRandom own = random.split();
         Thread.ofVirtual().start(() -> connect(client, own));
       } catch (IOException _) {
-        rest();
+        backOff();
       }
     }
   }
 
   /** Pauses after a failed accept, in case file descriptors ran out. */
-  private static void rest() {
+  private static void backOff() {
     try {
-      Thread.sleep(BREATH);
+      Thread.sleep(ACCEPT_BACKOFF);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -112,8 +113,8 @@ public final class TcpProxy implements AutoCloseable {
       SocketChannel server = SocketChannel.open(target);
       client.setOption(StandardSocketOptions.TCP_NODELAY, true);
       server.setOption(StandardSocketOptions.TCP_NODELAY, true);
-      Connection connection =
-          new Connection(client, server, flows, own, ticker, connections::remove);
+      ProxiedConnection connection =
+          new ProxiedConnection(client, server, flows, own, ticker, connections::remove);
       connections.add(connection);
       connection.start();
       if (!listener.isOpen()) {
@@ -142,8 +143,8 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Replaces a direction's toxics, which apply in the given order. */
   public void set(Direction direction, Toxic... toxics) {
-    flows.of(direction).become(List.of(toxics));
-    connections.forEach(connection -> connection.settle(direction));
+    flows.of(direction).setToxics(List.of(toxics));
+    connections.forEach(connection -> connection.applyToxics(direction));
   }
 
   /** Removes all toxics. */
@@ -154,7 +155,7 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Resets all open connections. */
   public void resetAll() {
-    connections.forEach(Connection::reset);
+    connections.forEach(ProxiedConnection::reset);
   }
 
   /** Returns the number of connections accepted so far. */
@@ -163,7 +164,7 @@ public final class TcpProxy implements AutoCloseable {
   }
 
   /** Returns a direction's statistics. */
-  public Effects effects(Direction direction) {
+  public ToxicStats effects(Direction direction) {
     return flows.of(direction).effects();
   }
 

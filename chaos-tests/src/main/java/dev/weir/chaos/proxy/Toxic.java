@@ -80,7 +80,7 @@ public sealed interface Toxic {
     }
   }
 
-  default boolean swallows() {
+  default boolean dropsData() {
     return this instanceof HalfOpen || this instanceof Timeout;
   }
 

@@ -3,25 +3,25 @@ package dev.weir.chaos.runs;
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Verdict;
-import dev.weir.chaos.cluster.Patience;
-import dev.weir.chaos.evidence.Breach;
-import dev.weir.chaos.evidence.Evidence;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.evidence.HotChannelStorm;
+import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.Recovery;
-import dev.weir.chaos.evidence.Storm;
+import dev.weir.chaos.evidence.RecoveryObservation;
 import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.history.OperationStats;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.nemesis.TwoRegions;
-import dev.weir.chaos.nemesis.faults.Harm;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.chaos.nemesis.faults.FaultContext;
 import dev.weir.chaos.nemesis.faults.Nemesis;
-import dev.weir.chaos.nemesis.faults.Scene;
-import dev.weir.chaos.workload.Crowd;
-import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.nemesis.faults.RealFault;
 import dev.weir.chaos.workload.Pacing;
+import dev.weir.chaos.workload.RegionalClient;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
+import dev.weir.chaos.workload.UnrecordedReaders;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Ticker;
 import java.time.Duration;
@@ -50,7 +50,7 @@ final class ChaosRun implements AutoCloseable {
   private static final Duration RECOVERY = Duration.ofSeconds(30);
 
   private static final Duration WELL = Duration.ofSeconds(4);
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** Share of the baseline throughput that counts as recovered. */
   private static final double AS_MUCH = 0.9;
@@ -64,18 +64,18 @@ final class ChaosRun implements AutoCloseable {
   private static final int LEAST_SAMPLES = 300;
 
   private final Testbed testbed;
-  private final Schedule schedule;
-  private final TwoRegions regions;
+  private final FaultSchedule schedule;
+  private final TwoRegionCluster regions;
   private final Ticker ticker;
   private final WeirClient eu;
   private final WeirClient us;
   private final SessionLoad load;
-  private final Lookout lookout;
-  private final Standstills standstills;
+  private final MetricsSampler metricsSampler;
+  private final StallMeter stallMeter;
   private final long firstChannel;
   private final Observations observations = new Observations();
   private final List<String> invalid = new ArrayList<>();
-  private final List<Breach> breaches = new ArrayList<>();
+  private final List<InvariantBreach> breaches = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private long faultNanos;
   private boolean stopped;
@@ -85,7 +85,7 @@ final class ChaosRun implements AutoCloseable {
    *
    * @param number unique within the testbed
    */
-  ChaosRun(Testbed testbed, Schedule schedule, int number) {
+  ChaosRun(Testbed testbed, FaultSchedule schedule, int number) {
     this.testbed = testbed;
     this.schedule = schedule;
     this.regions = testbed.regions();
@@ -95,55 +95,59 @@ final class ChaosRun implements AutoCloseable {
     this.us = regions.client(regions.us());
     this.load =
         new SessionLoad(
-            List.of(new Home(regions.eu().number(), eu), new Home(regions.us().number(), us)),
+            List.of(
+                new RegionalClient(regions.eu().number(), eu),
+                new RegionalClient(regions.us().number(), us)),
             new SessionLoadConfig(
                 SESSIONS,
                 OPERATIONS,
                 firstChannel,
                 schedule.workload().channels(),
                 schedule.seed(),
-                schedule.workload().habits()),
+                schedule.workload().behaviour()),
             ticker,
-            new Spells(schedule.seed(), Pacing.on(ForkJoinPool.commonPool())));
-    this.lookout = new Lookout(regions.nodes(), ticker);
-    this.standstills = new Standstills(ticker);
+            new BurstyPacing(schedule.seed(), Pacing.on(ForkJoinPool.commonPool())));
+    this.metricsSampler = new MetricsSampler(regions.nodes(), ticker);
+    this.stallMeter = new StallMeter(ticker);
   }
 
-  Finding run() throws InterruptedException {
+  ChaosRunResult run() throws InterruptedException {
     load.start();
-    Stretch calm = awaitCalm();
+    OperationStats calm = awaitCalm();
     long calmUntil = ticker.nanos();
     faultNanos = calmUntil;
     Period before = new Period(calmUntil - CALM.toNanos(), calmUntil);
-    Crowd crowd = new Crowd(firstChannel, schedule.workload().channels(), ticker, (_, _) -> {});
+    UnrecordedReaders crowd =
+        new UnrecordedReaders(firstChannel, schedule.workload().channels(), ticker, (_, _) -> {});
     Nemesis nemesis =
         new Nemesis(
-            schedule.faults(), new Scene(regions, testbed.instruments(), eu, crowd, ticker));
+            schedule.faults(), new FaultContext(regions, testbed.tools(), eu, crowd, ticker));
     nemesis.run();
     long healed = ticker.nanos();
-    notes.addAll(new Agreements(regions, ticker).await(observations));
-    awaitWell(healed, calm);
+    notes.addAll(new TableConvergence(regions, ticker).await(observations));
+    awaitRecovery(healed, calm);
     long well = ticker.nanos();
-    Patience.pass(WELL, ticker);
+    Eventually.sleep(WELL, ticker);
     long ended = ticker.nanos();
     stopped = true;
     RecordedHistory history = load.stop();
-    Aftermath aftermath = new Aftermath(regions, ticker, firstChannel);
+    FinalState finalState = new FinalState(regions, ticker, firstChannel);
     observations.recovered(
-        new Recovery(
+        new RecoveryObservation(
             before,
             healed,
             Duration.ofNanos(well - healed),
             ended,
-            Spells.TOGETHER,
-            aftermath.queues()));
-    breaches.addAll(aftermath.sweep(schedule.workload().channels(), history, observations));
-    lookout.tell(observations, storms(nemesis));
-    tellOfStorms(nemesis, before);
-    notes.add("callers stood still for %d ms at most".formatted(standstills.longestMillis()));
-    new EpochLog(regions.cluster(), regions.nodes()).tell(observations);
-    if (nemesis.harms().size() == 1) {
-      Spared.tell(nemesis.harms().getFirst(), schedule.workload().channels(), observations);
+            BurstyPacing.TOGETHER,
+            finalState.queues()));
+    breaches.addAll(finalState.sweep(schedule.workload().channels(), history, observations));
+    metricsSampler.report(observations, storms(nemesis));
+    reportStorms(nemesis, before);
+    notes.add("callers stood still for %d ms at most".formatted(stallMeter.longestMillis()));
+    new EpochLog(regions.cluster(), regions.nodes()).report(observations);
+    if (nemesis.faults().size() == 1) {
+      UnaffectedCallers.report(
+          nemesis.faults().getFirst(), schedule.workload().channels(), observations);
     }
     notes.add(
         "%.1f s of faults, well again after %.1f s, %.1f s in all"
@@ -151,26 +155,26 @@ final class ChaosRun implements AutoCloseable {
                 (healed - calmUntil) / 1e9,
                 (well - healed) / 1e9,
                 (ticker.nanos() - calmUntil) / 1e9));
-    notes.add("meanwhile: " + Stretch.of(history, calmUntil, healed, _ -> true));
+    notes.add("meanwhile: " + OperationStats.of(history, calmUntil, healed, _ -> true));
     notes.add("crowd: %d asked, %d refused".formatted(crowd.asked(), crowd.refused()));
-    crowd.defects().forEach(each -> breaches.add(new Breach("I13", each)));
+    crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
     return conclude(nemesis, history);
   }
 
   /** Returns the period of a storm, if that is the run's only fault. */
   private static List<Period> storms(Nemesis nemesis) {
-    return nemesis.harms().size() == 1
-        ? nemesis.harms().stream()
-            .filter(harm -> harm.hotChannel().isPresent())
-            .flatMap(harm -> harm.period().stream())
+    return nemesis.faults().size() == 1
+        ? nemesis.faults().stream()
+            .filter(realFault -> realFault.hotChannel().isPresent())
+            .flatMap(realFault -> realFault.period().stream())
             .toList()
         : List.of();
   }
 
-  private void tellOfStorms(Nemesis nemesis, Period before) {
+  private void reportStorms(Nemesis nemesis, Period before) {
     for (Period storm : storms(nemesis)) {
-      long hot = nemesis.harms().getFirst().hotChannel().orElseThrow().value() - firstChannel;
-      observations.stormed(new Storm((int) hot, before, storm));
+      long hot = nemesis.faults().getFirst().hotChannel().orElseThrow().value() - firstChannel;
+      observations.stormed(new HotChannelStorm((int) hot, before, storm));
     }
   }
 
@@ -184,18 +188,18 @@ final class ChaosRun implements AutoCloseable {
   }
 
   /** Waits for a baseline period without failures. A timeout makes the run invalid. */
-  private Stretch awaitCalm() {
+  private OperationStats awaitCalm() {
     long begun = ticker.nanos();
-    Patience.pass(CALM, ticker);
+    Eventually.sleep(CALM, ticker);
     boolean isCalm =
-        Patience.holdsWithin(
+        Eventually.holdsWithin(
             CALM_LIMIT,
             () -> {
-              Patience.pass(LOOK, ticker);
+              Eventually.sleep(POLL_INTERVAL, ticker);
               return lately(CALM).failed() == 0 && isHome();
             },
             ticker);
-    Stretch calm = lately(CALM);
+    OperationStats calm = lately(CALM);
     if (!isCalm) {
       invalid.add("never calm before the faults: " + calm);
     }
@@ -203,48 +207,49 @@ final class ChaosRun implements AutoCloseable {
     return calm;
   }
 
-  private Stretch lately(Duration time) {
+  private OperationStats lately(Duration time) {
     long now = ticker.nanos();
-    return Stretch.of(load.history(), now - time.toNanos(), now, _ -> true);
+    return OperationStats.of(load.history(), now - time.toNanos(), now, _ -> true);
   }
 
   /** Whether nearly all requests are served by their home region. */
   private boolean isHome() {
     long now = ticker.nanos();
-    return Stretch.of(load.history(), now - CALM.toNanos() / 2, now, Stretch::needsOneRegion)
+    return OperationStats.of(
+                load.history(), now - CALM.toNanos() / 2, now, OperationStats::needsOneRegion)
             .awayShare()
         <= MOST_AWAY;
   }
 
   /** Waits until failures stop and throughput is back. A timeout violates I12. */
-  private void awaitWell(long healed, Stretch calm) {
+  private void awaitRecovery(long healed, OperationStats calm) {
     Duration left = RECOVERY.minusNanos(ticker.nanos() - healed);
     double least = AS_MUCH * calm.answered() / CALM.toNanos() * WELL.toNanos() / 2;
     boolean isWell =
-        Patience.holdsWithin(
+        Eventually.holdsWithin(
             left,
             () -> {
-              Patience.pass(LOOK, ticker);
-              Stretch now = lately(WELL.dividedBy(2));
+              Eventually.sleep(POLL_INTERVAL, ticker);
+              OperationStats now = lately(WELL.dividedBy(2));
               return now.failed() == 0 && now.answered() >= least && isHome();
             },
             ticker);
     if (!isWell) {
       breaches.add(
-          new Breach(
+          new InvariantBreach(
               "I12",
               "not well %d s after all was healed: %s"
                   .formatted(RECOVERY.toSeconds(), lately(WELL))));
     }
   }
 
-  private Finding conclude(Nemesis nemesis, RecordedHistory history) {
-    Map<String, List<Evidence>> evidence = new LinkedHashMap<>();
-    for (Harm harm : nemesis.harms()) {
-      evidence.put(harm.fault().number(), harm.evidence());
-      breaches.addAll(harm.breaches());
-      if (!harm.hasFired()) {
-        invalid.add(harm.fault().number() + " did not fire as planned");
+  private ChaosRunResult conclude(Nemesis nemesis, RecordedHistory history) {
+    Map<String, List<FaultEvidence>> evidence = new LinkedHashMap<>();
+    for (RealFault realFault : nemesis.faults()) {
+      evidence.put(realFault.fault().number(), realFault.evidence());
+      breaches.addAll(realFault.breaches());
+      if (!realFault.hasFired()) {
+        invalid.add(realFault.fault().number() + " did not fire as planned");
       }
     }
     if (history.size() < LEAST_OPERATIONS) {
@@ -253,13 +258,14 @@ final class ChaosRun implements AutoCloseable {
     Verdict verdict = Checkers.all(history, observations, settings());
     verdict
         .violations()
-        .forEach(each -> breaches.add(new Breach(each.invariant().number(), each.toString())));
+        .forEach(
+            each -> breaches.add(new InvariantBreach(each.invariant().number(), each.toString())));
     load.examples().forEach((code, said) -> notes.add("the first %s: %s".formatted(code, said)));
     notes.add(
         "%d operations, failures %s; %s"
             .formatted(history.size(), load.failuresByCode(), verdict.seen()));
     notes.add("not judged: " + verdict.unjudged());
-    return new Finding(schedule, invalid, breaches, evidence, notes);
+    return new ChaosRunResult(schedule, invalid, breaches, evidence, notes);
   }
 
   private CheckerSettings settings() {
@@ -274,8 +280,8 @@ final class ChaosRun implements AutoCloseable {
     if (!stopped) {
       load.stop();
     }
-    lookout.close();
-    standstills.close();
+    metricsSampler.close();
+    stallMeter.close();
     eu.close();
     us.close();
   }

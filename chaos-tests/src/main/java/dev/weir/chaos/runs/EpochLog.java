@@ -1,9 +1,9 @@
 package dev.weir.chaos.runs;
 
-import dev.weir.chaos.cluster.Cluster;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.evidence.Adoption;
 import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.TableAdoption;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
@@ -19,26 +19,26 @@ final class EpochLog {
   private static final Pattern TABLE = Pattern.compile("serving by epoch (\\d+)@([^:]+): ");
   private static final long LIVES = 1_000;
 
-  private final Cluster cluster;
+  private final LocalCluster cluster;
   private final List<NodePlan> nodes;
 
-  EpochLog(Cluster cluster, List<NodePlan> nodes) {
+  EpochLog(LocalCluster cluster, List<NodePlan> nodes) {
     this.cluster = cluster;
     this.nodes = nodes;
   }
 
   /** Records every table that each node has adopted since its first start, in order. */
-  void tell(Observations observations) {
+  void report(Observations observations) {
     for (int place = 0; place < nodes.size(); place++) {
       long life = LIVES * place;
       long order = 0;
       for (String line : lines(nodes.get(place))) {
         Matcher table = TABLE.matcher(line);
-        if (line.equals(Cluster.STARTED_AGAIN)) {
+        if (line.equals(LocalCluster.STARTED_AGAIN)) {
           life++;
         } else if (table.find()) {
           Epoch epoch = new Epoch(Long.parseLong(table.group(1)), new NodeId(table.group(2)));
-          observations.adopted(new Adoption(life, epoch, order++));
+          observations.adopted(new TableAdoption(life, epoch, order++));
         }
       }
     }

@@ -3,12 +3,12 @@ package dev.weir.chaos.runs;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.history.HistoryFile;
-import dev.weir.chaos.hostfaults.WallClock;
-import dev.weir.chaos.nemesis.Certificates;
-import dev.weir.chaos.nemesis.DatabaseProxy;
-import dev.weir.chaos.nemesis.Instruments;
-import dev.weir.chaos.nemesis.TwoRegions;
-import dev.weir.chaos.nemesis.faults.Scene;
+import dev.weir.chaos.hostfaults.SkewableClock;
+import dev.weir.chaos.nemesis.DatabaseFaultProxy;
+import dev.weir.chaos.nemesis.FaultTools;
+import dev.weir.chaos.nemesis.TestCertificateAuthority;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.chaos.nemesis.faults.FaultContext;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeId;
@@ -36,15 +36,15 @@ public final class Testbed implements AutoCloseable {
   private static final int US_NODES = 2;
   private static final long PROXY_SEED = 1;
 
-  private final TwoRegions regions;
-  private final Instruments instruments;
+  private final TwoRegionCluster regions;
+  private final FaultTools tools;
   private final Path records;
   private final Ticker ticker;
   private int runs;
 
-  private Testbed(TwoRegions regions, Instruments instruments, Path records, Ticker ticker) {
+  private Testbed(TwoRegionCluster regions, FaultTools tools, Path records, Ticker ticker) {
     this.regions = regions;
-    this.instruments = instruments;
+    this.tools = tools;
     this.records = records;
     this.ticker = ticker;
   }
@@ -62,82 +62,84 @@ public final class Testbed implements AutoCloseable {
       Path records,
       Ticker ticker,
       Consumer<String> progress) {
-    Certificates certificates = Certificates.in(directory.resolve("certificates"));
+    TestCertificateAuthority certificates =
+        TestCertificateAuthority.in(directory.resolve("certificates"));
     Map<String, String> settings =
-        new HashMap<>(certificates.settings(certificates.sign(Scene.KEYS, "-1d", 3)));
+        new HashMap<>(certificates.settings(certificates.sign(FaultContext.KEYS, "-1d", 3)));
     settings.put("cluster.hold-down", "1s");
     settings.put("failover.retry-credit", Integer.toString(RETRY_CREDIT));
-    List<DatabaseProxy> proxies = new ArrayList<>();
-    Optional<WallClock> clock = clock(directory.resolve("clock"), progress);
+    List<DatabaseFaultProxy> proxies = new ArrayList<>();
+    Optional<SkewableClock> clock = clock(directory.resolve("clock"), progress);
     ClusterTuning tuning = tuning(clock);
     try {
-      TwoRegions regions =
-          TwoRegions.start(
-              new TwoRegions.Shape(
+      TwoRegionCluster regions =
+          TwoRegionCluster.start(
+              new TwoRegionCluster.Shape(
                   EU_NODES,
                   US_NODES,
-                  instead.map(tuning::instead).orElse(tuning),
+                  instead.map(tuning::patchedClasses).orElse(tuning),
                   plan -> plan.number() == 0 ? proxied(plan, settings, proxies) : settings),
               directory,
               ticker,
               progress);
       return new Testbed(
-          regions, new Instruments(proxies.getFirst(), certificates, clock), records, ticker);
+          regions, new FaultTools(proxies.getFirst(), certificates, clock), records, ticker);
     } catch (RuntimeException e) {
-      proxies.forEach(DatabaseProxy::close);
+      proxies.forEach(DatabaseFaultProxy::close);
       throw e;
     }
   }
 
   /** Starts a database proxy, adds it to the list and returns node settings that use it. */
   private static Map<String, String> proxied(
-      RegionPlan plan, Map<String, String> settings, List<DatabaseProxy> proxies) {
-    DatabaseProxy proxy = DatabaseProxy.before(plan, PROXY_SEED);
+      RegionPlan plan, Map<String, String> settings, List<DatabaseFaultProxy> proxies) {
+    DatabaseFaultProxy proxy = DatabaseFaultProxy.before(plan, PROXY_SEED);
     proxies.add(proxy);
     Map<String, String> all = new HashMap<>(settings);
     all.putAll(proxy.settings());
     return all;
   }
 
-  private static Optional<WallClock> clock(Path offset, Consumer<String> progress) {
+  private static Optional<SkewableClock> clock(Path offset, Consumer<String> progress) {
     try {
-      return Optional.of(WallClock.controlledBy(offset));
+      return Optional.of(SkewableClock.controlledBy(offset));
     } catch (WeirException e) {
       progress.accept(e.getMessage());
       return Optional.empty();
     }
   }
 
-  private static ClusterTuning tuning(Optional<WallClock> clock) {
+  private static ClusterTuning tuning(Optional<SkewableClock> clock) {
     List<String> flags = new ArrayList<>(ClusterTuning.SMALL.nodeJvm());
-    flags.add(DatabaseProxy.NODE_FLAG);
-    Map<NodeId, ClusterTuning.Special> special = new HashMap<>();
-    special.put(new NodeId("eu-1"), ClusterTuning.Special.DEBUGGABLE);
+    flags.add(DatabaseFaultProxy.NODE_FLAG);
+    Map<NodeId, ClusterTuning.NodeExtras> extras = new HashMap<>();
+    extras.put(new NodeId("eu-1"), ClusterTuning.NodeExtras.DEBUGGABLE);
     clock.ifPresent(own ->
-        special.put(Instruments.MISTIMED, new ClusterTuning.Special(List.of(), own.environment())));
-    return new ClusterTuning(ClusterTuning.SMALL.database(), flags, special, List.of());
+        extras.put(
+            FaultTools.MISTIMED, new ClusterTuning.NodeExtras(List.of(), own.environment())));
+    return new ClusterTuning(ClusterTuning.SMALL.database(), flags, extras, List.of());
   }
 
   /** Runs a schedule; blocks until all is healed and checked. */
-  public Finding run(Schedule schedule) throws InterruptedException {
+  public ChaosRunResult run(FaultSchedule schedule) throws InterruptedException {
     runs++;
     try (ChaosRun run = new ChaosRun(this, schedule, runs)) {
-      Finding finding = run.run();
+      ChaosRunResult result = run.run();
       String name = "%02d-%s".formatted(runs, schedule.name().replace(' ', '-'));
       HistoryFile.write(records.resolve(name + ".tsv.gz"), run.history(), run.faultNanos());
-      Files.writeString(records.resolve(name + ".txt"), finding.told() + "\n");
-      return finding;
+      Files.writeString(records.resolve(name + ".txt"), result.describe() + "\n");
+      return result;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  TwoRegions regions() {
+  TwoRegionCluster regions() {
     return regions;
   }
 
-  Instruments instruments() {
-    return instruments;
+  FaultTools tools() {
+    return tools;
   }
 
   Ticker ticker() {
@@ -149,7 +151,7 @@ public final class Testbed implements AutoCloseable {
     try {
       regions.close();
     } finally {
-      instruments.database().close();
+      tools.database().close();
     }
   }
 }

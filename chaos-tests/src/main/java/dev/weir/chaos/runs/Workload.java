@@ -1,26 +1,26 @@
 package dev.weir.chaos.runs;
 
-import dev.weir.chaos.workload.Habits;
-import dev.weir.chaos.workload.Quirks;
-import dev.weir.chaos.workload.Taste;
+import dev.weir.chaos.workload.OperationMix;
+import dev.weir.chaos.workload.RareBehaviour;
+import dev.weir.chaos.workload.SessionBehaviour;
 import java.time.Duration;
 
 /** The traffic pattern of a run. */
 public enum Workload {
   /** Most operations target one channel. */
-  HOT(new Taste(0.25, 0.8), 12),
+  HOT(new OperationMix(0.25, 0.8), 12),
   /** Operations are spread over all channels. */
-  UNIFORM(Taste.USUAL, 30),
+  UNIFORM(OperationMix.USUAL, 30),
   /** Most operations are writes. */
-  WRITE_HEAVY(new Taste(0.7, 0.1), 12);
+  WRITE_HEAVY(new OperationMix(0.7, 0.1), 12);
 
-  private static final Quirks QUIRKS = new Quirks(0.02, 0.1, 0.02, 0.1);
+  private static final RareBehaviour QUIRKS = new RareBehaviour(0.02, 0.1, 0.02, 0.1);
 
-  private final Taste taste;
+  private final OperationMix mix;
   private final int channels;
 
-  Workload(Taste taste, int channels) {
-    this.taste = taste;
+  Workload(OperationMix mix, int channels) {
+    this.mix = mix;
     this.channels = channels;
   }
 
@@ -28,7 +28,7 @@ public enum Workload {
     return channels;
   }
 
-  Habits habits() {
-    return new Habits(0.02, true, 0.03, 0.1, 0.02, Duration.ZERO, QUIRKS, taste);
+  SessionBehaviour behaviour() {
+    return new SessionBehaviour(0.02, true, 0.03, 0.1, 0.02, Duration.ZERO, QUIRKS, mix);
   }
 }

@@ -3,7 +3,7 @@
  * and check the history.
  *
  * <p>Start at {@link dev.weir.chaos.runs.Testbed}, then {@link dev.weir.chaos.runs.ChaosRun};
- * {@link dev.weir.chaos.runs.Schedules} lists the runs. Methods block and are not thread-safe.
+ * {@link dev.weir.chaos.runs.FaultSchedules} lists the runs. Methods block and are not thread-safe.
  */
 @NullMarked
 package dev.weir.chaos.runs;

@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim;
 
-import dev.weir.chaos.workload.Habits;
+import dev.weir.chaos.workload.SessionBehaviour;
 import java.time.Duration;
 
 /**
@@ -8,21 +8,26 @@ import java.time.Duration;
  *
  * @param sessions concurrent sessions
  * @param channels channels that the sessions share
- * @param gangs groups of sessions; the sessions of a group start their bursts together
+ * @param groups groups of sessions; the sessions of a group start their bursts together
  * @param every the interval between a group's bursts
- * @param goesOn the probability that a session continues its burst
+ * @param continueChance the probability that a session continues its burst
  */
 public record LoadPlan(
-    int sessions, int channels, int gangs, Duration every, double goesOn, Habits habits) {
+    int sessions,
+    int channels,
+    int groups,
+    Duration every,
+    double continueChance,
+    SessionBehaviour behaviour) {
 
-  LoadPlan with(Habits others) {
-    return new LoadPlan(sessions, channels, gangs, every, goesOn, others);
+  LoadPlan with(SessionBehaviour others) {
+    return new LoadPlan(sessions, channels, groups, every, continueChance, others);
   }
 
   /**
    * The factor by which bursts raise the variance of operation counts. Burst lengths are geometric.
    */
   double together() {
-    return (1 + goesOn) / (1 - goesOn);
+    return (1 + continueChance) / (1 - continueChance);
   }
 }

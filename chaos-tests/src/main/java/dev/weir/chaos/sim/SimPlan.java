@@ -2,7 +2,7 @@ package dev.weir.chaos.sim;
 
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.sim.cluster.StagePlan;
+import dev.weir.chaos.sim.cluster.ClusterPlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ public record SimPlan(
     long seed,
     Duration length,
     long operations,
-    StagePlan stage,
+    ClusterPlan cluster,
     LoadPlan load,
     List<PlannedFault> faults) {
 
@@ -43,23 +43,23 @@ public record SimPlan(
   }
 
   public static SimPlan draw(long seed, Duration length, Set<Fault> allowed) {
-    StagePlan stage = Plans.stage(seed);
+    ClusterPlan cluster = PlanGenerator.cluster(seed);
     return new SimPlan(
         seed,
         length,
         ALL,
-        stage,
-        Plans.load(seed, length, stage.regions()),
-        FaultPlans.draw(seed, stage, length.minus(CALM), allowed));
+        cluster,
+        PlanGenerator.load(seed, length, cluster.regions()),
+        FaultPlanGenerator.draw(seed, cluster, length.minus(CALM), allowed));
   }
 
   public SimPlan withoutFault(int index) {
     List<PlannedFault> left = new ArrayList<>(faults);
     left.remove(index);
-    return new SimPlan(seed, length, operations, stage, load, left);
+    return new SimPlan(seed, length, operations, cluster, load, left);
   }
 
   public SimPlan withOperations(long most) {
-    return new SimPlan(seed, length, most, stage, load, faults);
+    return new SimPlan(seed, length, most, cluster, load, faults);
   }
 }

@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.checker.Share;
-import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.history.RecordedHistory;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * @param simulated the virtual time that passed
  * @param fired how often each fault had an observable effect
  * @param invalid why the run proves nothing: too little traffic, or a fault without effect
- * @param shares failure rates by invariant
+ * @param failureRates failure rates by invariant
  * @param judged checked cases by invariant
  * @param breaches violations; any of them fails the run, even an invalid run
  */
@@ -31,16 +31,16 @@ public record SimResult(
     Duration simulated,
     Map<Fault, Integer> fired,
     Optional<String> invalid,
-    Map<Invariant, Share> shares,
+    Map<Invariant, FailureRate> failureRates,
     Map<Invariant, Long> judged,
-    List<Breach> breaches,
+    List<InvariantBreach> breaches,
     RecordedHistory history) {
 
   public SimResult {
     Map<Fault, Integer> sorted = new EnumMap<>(Fault.class);
     sorted.putAll(fired);
     fired = Collections.unmodifiableMap(sorted);
-    shares = Map.copyOf(shares);
+    failureRates = Map.copyOf(failureRates);
     judged = Map.copyOf(judged);
     breaches = List.copyOf(breaches);
   }

@@ -3,27 +3,27 @@ package dev.weir.chaos.sim;
 import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Verdict;
-import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.evidence.Queries;
-import dev.weir.chaos.evidence.Recovery;
+import dev.weir.chaos.evidence.QueryUsage;
+import dev.weir.chaos.evidence.RecoveryObservation;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.sim.cluster.SimClient;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
-import dev.weir.chaos.sim.cluster.Stage;
-import dev.weir.chaos.sim.faults.Leads;
-import dev.weir.chaos.sim.faults.Trouble;
-import dev.weir.chaos.sim.kernel.Agenda;
-import dev.weir.chaos.sim.kernel.Chance;
-import dev.weir.chaos.sim.kernel.Network;
+import dev.weir.chaos.sim.faults.FlightStartRecorder;
+import dev.weir.chaos.sim.faults.SimFault;
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.chaos.sim.kernel.SimNetwork;
 import dev.weir.chaos.sim.probe.Probes;
-import dev.weir.chaos.workload.Crowd;
-import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.workload.RegionalClient;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
+import dev.weir.chaos.workload.UnrecordedReaders;
 import dev.weir.messages.Durability;
 import dev.weir.node.NodeConfig;
 import dev.weir.topology.ChannelId;
@@ -66,13 +66,13 @@ public final class Simulation {
   private static final int FLIGHTS_OF_REGIONS = 3;
 
   /** Smaller flights cannot be expected to halve the number of queries. */
-  private static final int COMPANY = 4;
+  private static final int MIN_WAITERS_PER_FLIGHT = 4;
 
   /** Maximum replication lag without faults. */
   private static final Duration REPLICATED = Duration.ofSeconds(1);
 
   /** Bursts per group that a baseline for goodput needs. */
-  private static final int GANGS = 3;
+  private static final int MIN_BURSTS = 3;
 
   /** Two round trips between regions: one to read and one to repair. */
   private static final int FAR_TRIPS = 4;
@@ -83,7 +83,7 @@ public final class Simulation {
   private static final Duration PROMISED_SKEW = Duration.ofMinutes(1);
 
   private static final Duration MOST_SKEW = Duration.ofHours(2);
-  private static final int MOST_TOLD = 5;
+  private static final int MAX_REPORTED = 5;
 
   /** Minimum for a valid run of five minutes; proportionally fewer for a shorter run. */
   private static final int LEAST_OPERATIONS = 1_000;
@@ -92,64 +92,66 @@ public final class Simulation {
   private static final int LEAST_SAMPLES = 100;
 
   private final SimPlan plan;
-  private final Stage stage;
-  private final Agenda agenda;
-  private final List<Breach> breaches = new ArrayList<>();
+  private final SimCluster cluster;
+  private final EventQueue events;
+  private final List<InvariantBreach> breaches = new ArrayList<>();
   private final Observations observations = new Observations();
-  private final Breakers breakers;
-  private final Lookout lookout;
-  private final Leads leads;
-  private final Company company;
-  private final Crowd crowd;
+  private final CircuitBreakerMonitor breakers;
+  private final NodeSampler sampler;
+  private final FlightStartRecorder flightStarts;
+  private final CoalescingCounter coalescing;
+  private final UnrecordedReaders crowd;
   private final SessionLoad load;
   private final Probes probes;
-  private final Map<PlannedFault, Trouble> troubles = new LinkedHashMap<>();
+  private final Map<PlannedFault, SimFault> simFaults = new LinkedHashMap<>();
 
   private Simulation(SimPlan plan) {
     this.plan = plan;
-    this.stage = new Stage(plan.stage(), this::failed);
-    this.agenda = stage.agenda();
-    this.breakers = new Breakers(stage, breaches);
-    this.lookout = new Lookout(stage, observations, breakers);
-    this.leads = new Leads(stage);
-    this.company = new Company();
+    this.cluster = new SimCluster(plan.cluster(), this::failed);
+    this.events = cluster.events();
+    this.breakers = new CircuitBreakerMonitor(cluster, breaches);
+    this.sampler = new NodeSampler(cluster, observations, breakers);
+    this.flightStarts = new FlightStartRecorder(cluster);
+    this.coalescing = new CoalescingCounter();
     this.crowd =
-        new Crowd(
+        new UnrecordedReaders(
             FIRST_CHANNEL,
             plan.load().channels(),
-            agenda.ticker(),
+            events.ticker(),
             (how, askedNanos) -> {
-              leads.accept(how, askedNanos);
-              company.answered(how, askedNanos);
+              flightStarts.accept(how, askedNanos);
+              coalescing.answered(how, askedNanos);
             });
     form();
     this.load = load();
     this.probes =
         new Probes(
-            stage, plan.faults().stream().map(PlannedFault::fault).collect(Collectors.toSet()));
+            cluster, plan.faults().stream().map(PlannedFault::fault).collect(Collectors.toSet()));
     Durability usual = config().store().durability();
-    Keepers keepers =
-        new Keepers(stage.database(), usual, plan.stage().regions(), FIRST_CHANNEL, breaches);
-    load.onRecorded(keepers::recorded);
+    DurabilityCheck durabilityCheck =
+        new DurabilityCheck(
+            cluster.database(), usual, plan.cluster().regions(), FIRST_CHANNEL, breaches);
+    load.onRecorded(durabilityCheck::recorded);
   }
 
   /** Runs and checks a plan on the calling thread. */
   public static SimResult run(SimPlan plan) {
-    List<Breach> logged = new ArrayList<>();
-    try (ErrorLog log = ErrorLog.listen(error -> logged.add(new Breach("crash", error)))) {
+    List<InvariantBreach> logged = new ArrayList<>();
+    try (ErrorLogCapture log =
+        ErrorLogCapture.listen(error -> logged.add(new InvariantBreach("crash", error)))) {
       return new Simulation(plan).run(logged);
     }
   }
 
   /** For the settings that all nodes share. */
   private NodeConfig config() {
-    return stage.nodes().getFirst().config();
+    return cluster.nodes().getFirst().config();
   }
 
   private void failed(Throwable thrown) {
     StringWriter text = new StringWriter();
     thrown.printStackTrace(new PrintWriter(text));
-    breaches.add(new Breach("crash", text.toString()));
+    breaches.add(new InvariantBreach("crash", text.toString()));
   }
 
   /**
@@ -157,25 +159,25 @@ public final class Simulation {
    * connect.
    */
   private void form() {
-    RandomGenerator random = Chance.of(plan.seed(), "forming");
-    for (SimNode node : stage.nodes()) {
-      agenda.after(random.nextLong(1_000_000_000), node::start);
+    RandomGenerator random = SeededRandom.of(plan.seed(), "forming");
+    for (SimNode node : cluster.nodes()) {
+      events.after(random.nextLong(1_000_000_000), node::start);
     }
-    if (!agenda.runUntil(stage::agrees, FORMING.toNanos())) {
-      breaches.add(new Breach("I18", "the regions did not form within " + FORMING));
+    if (!events.runUntil(cluster::agrees, FORMING.toNanos())) {
+      breaches.add(new InvariantBreach("I18", "the regions did not form within " + FORMING));
     }
-    for (int region = 0; region < plan.stage().regions(); region++) {
-      for (int i = 0; i < plan.stage().clients().perRegion(); i++) {
-        stage.client(region);
+    for (int region = 0; region < plan.cluster().regions(); region++) {
+      for (int i = 0; i < plan.cluster().clients().perRegion(); i++) {
+        cluster.client(region);
       }
     }
-    agenda.runUntil(agenda.nanos() + CONNECTING.toNanos());
+    events.runUntil(events.nanos() + CONNECTING.toNanos());
   }
 
   private SessionLoad load() {
-    List<Home> homes = new ArrayList<>();
-    for (SimClient client : stage.clients()) {
-      homes.add(new Home(client.region(), client.client()));
+    List<RegionalClient> homes = new ArrayList<>();
+    for (SimClient client : cluster.clients()) {
+      homes.add(new RegionalClient(client.region(), client.client()));
     }
     return new SessionLoad(
         homes,
@@ -185,90 +187,96 @@ public final class Simulation {
             FIRST_CHANNEL,
             plan.load().channels(),
             plan.seed(),
-            plan.load().habits()),
-        agenda.ticker(),
-        new Bursts(agenda, Chance.of(plan.seed(), "bursts"), plan.load()));
+            plan.load().behaviour()),
+        events.ticker(),
+        new BurstPacing(events, SeededRandom.of(plan.seed(), "bursts"), plan.load()));
   }
 
-  private SimResult run(List<Breach> logged) {
-    long begun = agenda.nanos();
-    lookout.start();
+  private SimResult run(List<InvariantBreach> logged) {
+    long begun = events.nanos();
+    sampler.start();
     for (PlannedFault planned : plan.faults()) {
-      Trouble trouble = Trouble.of(planned, stage, crowd);
-      troubles.put(planned, trouble);
-      agenda.after(planned.begins().toNanos(), trouble::begin);
-      agenda.after(planned.begins().plus(planned.lasts()).toNanos(), trouble::heal);
+      SimFault simFault = SimFault.of(planned, cluster, crowd);
+      simFaults.put(planned, simFault);
+      events.after(planned.begins().toNanos(), simFault::begin);
+      events.after(planned.begins().plus(planned.lasts()).toNanos(), simFault::heal);
     }
     load.start();
     probes.start(quietTime(begun + plan.length().toNanos()));
-    agenda.runUntil(begun + plan.length().minus(SimPlan.CALM).toNanos());
-    troubles.values().forEach(Trouble::heal);
-    long healed = agenda.nanos();
-    agenda.runUntil(begun + plan.length().toNanos());
-    long ended = agenda.nanos();
+    events.runUntil(begun + plan.length().minus(SimPlan.CALM).toNanos());
+    simFaults.values().forEach(SimFault::heal);
+    long healed = events.nanos();
+    events.runUntil(begun + plan.length().toNanos());
+    long ended = events.nanos();
     end();
-    new LastReads(stage, plan.load().channels(), observations, breaches)
+    new FinalContentsReader(cluster, plan.load().channels(), observations, breaches)
         .begin(new ChannelId(FIRST_CHANNEL), ENDING);
-    agenda.runUntil(agenda.nanos() + RECOVERY.toNanos());
-    lookout.finish();
-    Alone alone = new Alone(troubles, lookout.unsettled(), begun, healed, ended);
-    tellOfStorms(alone);
+    events.runUntil(events.nanos() + RECOVERY.toNanos());
+    sampler.finish();
+    FaultPeriods faultPeriods =
+        new FaultPeriods(simFaults, sampler.unsettled(), begun, healed, ended);
+    reportStorms(faultPeriods);
     if (isWithinPromise()) {
-      probes.tell(observations);
-      tellWhoIsSpared(alone);
-      tellOfRecovery(begun, healed, ended);
+      probes.report(observations);
+      reportSingleFaults(faultPeriods);
+      reportRecovery(begun, healed, ended);
     }
-    leads.all().forEach(observations::led);
+    flightStarts.all().forEach(observations::led);
     breaches.addAll(logged);
-    crowd.defects().forEach(each -> breaches.add(new Breach("I13", each)));
-    for (int region = 0; region < plan.stage().regions(); region++) {
-      stage.group(region).usurpations().forEach(each -> breaches.add(new Breach("I10", each)));
+    crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
+    for (int region = 0; region < plan.cluster().regions(); region++) {
+      cluster
+          .group(region)
+          .usurpations()
+          .forEach(each -> breaches.add(new InvariantBreach("I10", each)));
     }
-    stage.database().sharedNumbers().stream()
-        .limit(MOST_TOLD)
-        .forEach(each -> breaches.add(new Breach("I8", each)));
+    cluster.database().sharedNumbers().stream()
+        .limit(MAX_REPORTED)
+        .forEach(each -> breaches.add(new InvariantBreach("I8", each)));
     if (isWithinPromise()) {
-      load.misnamed().stream()
-          .limit(MOST_TOLD)
-          .forEach(each -> breaches.add(new Breach("I4", each)));
+      load.orderingDefects().stream()
+          .limit(MAX_REPORTED)
+          .forEach(each -> breaches.add(new InvariantBreach("I4", each)));
     }
-    RecordedHistory history = load.closeBooks();
+    RecordedHistory history = load.closeHistory();
     if (isWithinPromise() && config().store().durability() == Durability.REGION) {
-      new SlowRegions(alone, history, config().failover().slowCall())
-          .tell(plan.faults(), observations);
+      new SlowRegionsObserver(faultPeriods, history, config().failover().slowCall())
+          .report(plan.faults(), observations);
     }
-    Verdict verdict = check(history, isWithinPromise() && areNear() ? alone.calm() : List.of());
+    Verdict verdict =
+        check(history, isWithinPromise() && areNear() ? faultPeriods.calm() : List.of());
     return new SimResult(
         plan.seed(),
-        stage.trace().hash(),
+        cluster.trace().hash(),
         history.size(),
-        Duration.ofNanos(agenda.nanos()),
+        Duration.ofNanos(events.nanos()),
         fired(),
         invalid(history),
-        verdict.shares(),
+        verdict.failureRates(),
         verdict.judged(),
         breaches,
         history);
   }
 
-  private void tellOfStorms(Alone alone) {
-    if (config().flights().waitersPerFlight() >= COMPANY) {
-      alone
+  private void reportStorms(FaultPeriods faultPeriods) {
+    if (config().flights().waitersPerFlight() >= MIN_WAITERS_PER_FLIGHT) {
+      faultPeriods
           .storms()
           .forEach(storm ->
-              observations.queried(new Queries("readers in a storm", true, company.in(storm))));
+              observations.queried(
+                  new QueryUsage("readers in a storm", true, coalescing.in(storm))));
     }
   }
 
-  private void tellOfRecovery(long begun, long healed, long ended) {
+  private void reportRecovery(long begun, long healed, long ended) {
     observations.recovered(
-        new Recovery(
+        new RecoveryObservation(
             calmBefore(begun, healed),
             healed,
             RECOVERY,
-            healed + RECOVERY.toNanos() + wholeTimes(ended - healed - RECOVERY.toNanos()),
+            healed + RECOVERY.toNanos() + wholeBurstIntervals(ended - healed - RECOVERY.toNanos()),
             plan.load().together(),
-            lookout.queues()));
+            sampler.queues()));
   }
 
   /** The period from the recovery deadline to the end of the load. */
@@ -278,20 +286,23 @@ public final class Simulation {
 
   /** Whether Weir promises to recover from all of this run's faults without an operator. */
   private boolean isWithinPromise() {
-    return troubles.values().stream().noneMatch(Trouble::isBeyondPromise);
+    return simFaults.values().stream().noneMatch(SimFault::isBeyondPromise);
   }
 
   /** Whether a read of all regions, including its repair, ends well before a node's timeout. */
   private boolean areNear() {
-    Network.Distances distances = plan.stage().distances();
-    return FAR_TRIPS * distances.farNanos() * (1 + distances.jitter()) < FAR_LIMIT.toNanos();
+    SimNetwork.Latencies latencies = plan.cluster().latencies();
+    return FAR_TRIPS * latencies.farNanos() * (1 + latencies.jitter()) < FAR_LIMIT.toNanos();
   }
 
   /** Skipped if writes wait for every region, because each fault then affects all regions. */
-  private void tellWhoIsSpared(Alone alone) {
+  private void reportSingleFaults(FaultPeriods faultPeriods) {
     if (config().store().durability() == Durability.REGION) {
-      alone.tell(
-          observations, plan.stage().nodes(), new ChannelId(FIRST_CHANNEL), plan.load().channels());
+      faultPeriods.report(
+          observations,
+          plan.cluster().nodes(),
+          new ChannelId(FIRST_CHANNEL),
+          plan.load().channels());
     }
   }
 
@@ -303,12 +314,12 @@ public final class Simulation {
             .min()
             .orElse(healed);
     long from = Math.min(begun + WARM.toNanos(), first);
-    boolean isLong = first - from >= GANGS * plan.load().every().toNanos();
-    return new Period(isLong ? first - wholeTimes(first - from) : first, first);
+    boolean isLong = first - from >= MIN_BURSTS * plan.load().every().toNanos();
+    return new Period(isLong ? first - wholeBurstIntervals(first - from) : first, first);
   }
 
   /** Rounds down to whole burst intervals, so that rates of different periods are comparable. */
-  private long wholeTimes(long nanos) {
+  private long wholeBurstIntervals(long nanos) {
     long every = plan.load().every().toNanos();
     return nanos / every * every;
   }
@@ -317,24 +328,24 @@ public final class Simulation {
   private void end() {
     load.finish();
     probes.finish();
-    long latest = agenda.nanos() + ENDING.toNanos();
-    if (!agenda.runUntil(() -> load.isOver() && crowd.underWay() == 0 && probes.isOver(), latest)) {
-      breaches.add(new Breach("I13", "some requests never end"));
+    long latest = events.nanos() + ENDING.toNanos();
+    if (!events.runUntil(() -> load.isOver() && crowd.pending() == 0 && probes.isOver(), latest)) {
+      breaches.add(new InvariantBreach("I13", "some requests never end"));
     }
-    if (!agenda.runUntil(stage.database()::isSettled, latest)) {
-      breaches.add(new Breach("model", "the database does not settle"));
+    if (!events.runUntil(cluster.database()::isSettled, latest)) {
+      breaches.add(new InvariantBreach("model", "the database does not settle"));
     }
-    stage.database().repair();
-    agenda.runUntil(agenda.nanos() + RECOVERY.toNanos());
-    if (!agenda.runUntil(breakers::areClosed, latest)) {
-      breaches.add(new Breach("I12", "a database that is well is not taken back"));
+    cluster.database().repair();
+    events.runUntil(events.nanos() + RECOVERY.toNanos());
+    if (!events.runUntil(breakers::areClosed, latest)) {
+      breaches.add(new InvariantBreach("I12", "a database that is well is not taken back"));
     }
   }
 
   private Verdict check(RecordedHistory history, List<Period> calm) {
     Duration cutOff = config().flights().joinCutOff();
     CheckerSettings settings =
-        plan.stage().regions() == 1
+        plan.cluster().regions() == 1
             ? CheckerSettings.ofOneRegion(cutOff.multipliedBy(FLIGHTS))
             : CheckerSettings.ofSeveralRegions();
     if (plan.faults().stream().anyMatch(planned -> planned.fault() == Fault.CLOCKS)) {
@@ -346,14 +357,15 @@ public final class Simulation {
             history, observations, settings.withLeastSamples(LEAST_SAMPLES).calm(calm, replicated));
     verdict
         .violations()
-        .forEach(each -> breaches.add(new Breach(each.invariant().number(), each.toString())));
+        .forEach(
+            each -> breaches.add(new InvariantBreach(each.invariant().number(), each.toString())));
     return verdict;
   }
 
   private Map<Fault, Integer> fired() {
     Map<Fault, Integer> fired = new EnumMap<>(Fault.class);
-    troubles.forEach((planned, trouble) -> {
-      if (trouble.fired() > 0) {
+    simFaults.forEach((planned, simFault) -> {
+      if (simFault.fired() > 0) {
         fired.merge(planned.fault(), 1, Integer::sum);
       }
     });
@@ -362,7 +374,7 @@ public final class Simulation {
 
   private Optional<String> invalid(RecordedHistory history) {
     List<String> idle =
-        troubles.entrySet().stream()
+        simFaults.entrySet().stream()
             .filter(each -> each.getValue().fired() <= 0)
             .map(each -> each.getKey().fault().number())
             .toList();

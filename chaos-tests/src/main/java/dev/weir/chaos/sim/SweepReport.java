@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.checker.Share;
 import dev.weir.chaos.fault.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 final class SweepReport {
 
   /** Maximum failing seeds listed. */
-  static final int MAX_TOLD = 100;
+  static final int MAX_REPORTED = 100;
 
   private static final Pattern NUMBER = Pattern.compile("(?<![A-Z\\d])-?\\d[\\d,.]*");
 
@@ -38,7 +38,7 @@ final class SweepReport {
   private static final int SLOW_PER_MILLE = 10;
 
   private static final int LEAST_FOR_A_SHARE = 10_000;
-  private static final Share NOTHING = new Share(0, 0);
+  private static final FailureRate NOTHING = new FailureRate(0, 0);
 
   /** With this many long runs, every kind of fault occurs alone at least once. */
   private static final int MANY = 150;
@@ -54,10 +54,10 @@ final class SweepReport {
 
   private final Map<Fault, Long> fired = new EnumMap<>(Fault.class);
   private final Map<String, Long> invalidReasons = new TreeMap<>();
-  private final Map<Invariant, Share> shares = new EnumMap<>(Invariant.class);
+  private final Map<Invariant, FailureRate> failureRates = new EnumMap<>(Invariant.class);
   private final Map<Invariant, Long> judged = new EnumMap<>(Invariant.class);
   private final Map<String, Long> broken = new TreeMap<>();
-  private final List<Run> failures = new ArrayList<>();
+  private final List<RunSummary> failures = new ArrayList<>();
   private long seeds;
   private long failed;
   private long invalid;
@@ -71,11 +71,13 @@ final class SweepReport {
     }
   }
 
-  void add(Run run) {
+  void add(RunSummary run) {
     seeds++;
     operations += run.operations();
     simulated = simulated.plus(run.simulated());
-    run.shares().forEach((invariant, share) -> shares.merge(invariant, share, Share::and));
+    run.failureRates()
+        .forEach((invariant, failureRate) ->
+            failureRates.merge(invariant, failureRate, FailureRate::and));
     run.judged().forEach((invariant, times) -> judged.merge(invariant, times, Long::sum));
     run.fired().forEach((fault, times) -> fired.merge(fault, (long) times, Long::sum));
     run.invalid()
@@ -87,7 +89,7 @@ final class SweepReport {
     run.broken().forEach(invariant -> broken.merge(invariant, 1L, Long::sum));
     if (run.isFailure()) {
       failed++;
-      if (failures.size() < MAX_TOLD) {
+      if (failures.size() < MAX_REPORTED) {
         failures.add(run);
       }
     }
@@ -106,8 +108,8 @@ final class SweepReport {
     return violations;
   }
 
-  /** The first failing seeds, {@value #MAX_TOLD} at most. */
-  List<Run> failures() {
+  /** The first failing seeds, {@value #MAX_REPORTED} at most. */
+  List<RunSummary> failures() {
     return List.copyOf(failures);
   }
 
@@ -118,7 +120,7 @@ final class SweepReport {
   boolean isGood() {
     long part = seeds / (areLong() ? INVALID_OF : INVALID_OF_SHORT);
     boolean enoughValid = invalid < seeds && invalid <= Math.max(FEW_INVALID, part);
-    return violations == 0 && enoughValid && passed().isEmpty() && unjudged().isEmpty();
+    return violations == 0 && enoughValid && overLimit().isEmpty() && unjudged().isEmpty();
   }
 
   private boolean areLong() {
@@ -126,15 +128,15 @@ final class SweepReport {
   }
 
   /** Invariants whose failure rate over all runs is too high. */
-  private Set<Invariant> passed() {
-    Set<Invariant> passed = EnumSet.noneOf(Invariant.class);
-    shares.forEach((invariant, share) -> {
+  private Set<Invariant> overLimit() {
+    Set<Invariant> overLimit = EnumSet.noneOf(Invariant.class);
+    failureRates.forEach((invariant, failureRate) -> {
       int most = invariant == Invariant.STORM_SLOWS ? SLOW_PER_MILLE : PER_MILLE;
-      if (share.operations() >= LEAST_FOR_A_SHARE && share.isMoreThan(most)) {
-        passed.add(invariant);
+      if (failureRate.operations() >= LEAST_FOR_A_SHARE && failureRate.isMoreThan(most)) {
+        overLimit.add(invariant);
       }
     });
-    return passed;
+    return overLimit;
   }
 
   /** Invariants that were never checked, despite many long runs with every fault. */
@@ -143,7 +145,7 @@ final class SweepReport {
     if (seeds >= MANY && areLong() && fired.values().stream().allMatch(times -> times > 0)) {
       unjudged.addAll(EnumSet.allOf(Invariant.class));
       unjudged.removeAll(judged.keySet());
-      unjudged.removeIf(each -> shares.getOrDefault(each, NOTHING).operations() > 0);
+      unjudged.removeIf(each -> failureRates.getOrDefault(each, NOTHING).operations() > 0);
     }
     return unjudged;
   }
@@ -153,7 +155,7 @@ final class SweepReport {
         .formatted(seeds, of, rate(elapsedNanos), hours(), invalid, violations);
   }
 
-  Map<String, Object> json(Sweep.Scope scope, Spent spent, Replay replays) {
+  Map<String, Object> json(SeedSweep.Scope scope, TimeSpent spent, ReplayCommand replays) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("seeds", seeds);
     json.put("first_seed", scope.first());
@@ -176,7 +178,7 @@ final class SweepReport {
     return json;
   }
 
-  private static Map<String, Object> json(Run run, Replay replays) {
+  private static Map<String, Object> json(RunSummary run, ReplayCommand replays) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("seed", run.seed());
     json.put("replay", replays.of(run.seed()));
@@ -186,24 +188,24 @@ final class SweepReport {
     return json;
   }
 
-  List<String> lines(Sweep.Scope scope, Spent spent) {
+  List<String> lines(SeedSweep.Scope scope, TimeSpent spent) {
     List<String> lines = new ArrayList<>();
     lines.add(
         "%d seeds from %d, %s simulated minutes each: %.1f s, %.1f/s, %.1f CPU seconds"
             .formatted(
                 seeds,
                 scope.first(),
-                Replay.minutes(scope.length()),
+                ReplayCommand.minutes(scope.length()),
                 spent.elapsedNanos() / NANOS_PER_SECOND,
                 rate(spent.elapsedNanos()),
                 spent.cpuNanos() / NANOS_PER_SECOND));
     lines.add("simulated   %.1f h, %d operations".formatted(hours(), operations));
-    lines.add("faults      " + told(faults()));
-    lines.add("invalid     " + invalid + (invalid == 0 ? "" : ": " + told(invalidReasons)));
-    lines.add("judged      " + told(judged()));
+    lines.add("faults      " + formatted(faults()));
+    lines.add("invalid     " + invalid + (invalid == 0 ? "" : ": " + formatted(invalidReasons)));
+    lines.add("judged      " + formatted(judged()));
     meanings(unjudged()).forEach(each -> lines.add("not judged  " + each));
-    lines.add("failed of   " + told(failedOf()));
-    lines.add("violations  " + violations + (violations == 0 ? "" : ": " + told(broken)));
+    lines.add("failed of   " + formatted(failedOf()));
+    lines.add("violations  " + violations + (violations == 0 ? "" : ": " + formatted(broken)));
     return lines;
   }
 
@@ -218,20 +220,20 @@ final class SweepReport {
   }
 
   private Map<String, String> failedOf() {
-    Map<String, String> told = new TreeMap<>(BY_NUMBER);
-    Set<Invariant> passed = passed();
-    shares.forEach((invariant, share) ->
-        told.put(
+    Map<String, String> formatted = new TreeMap<>(BY_NUMBER);
+    Set<Invariant> overLimit = overLimit();
+    failureRates.forEach((invariant, failureRate) ->
+        formatted.put(
             invariant.number() + (invariant == Invariant.STORM_SLOWS ? " slow" : ""),
             "%d of %d%s"
                 .formatted(
-                    share.failed(),
-                    share.operations(),
-                    passed.contains(invariant) ? ", too many" : "")));
-    return told;
+                    failureRate.failed(),
+                    failureRate.operations(),
+                    overLimit.contains(invariant) ? ", too many" : "")));
+    return formatted;
   }
 
-  private static String told(Map<String, ?> counts) {
+  private static String formatted(Map<String, ?> counts) {
     List<String> parts = new ArrayList<>();
     counts.forEach((name, count) -> parts.add("%s %s".formatted(name, count)));
     return String.join(", ", parts);
@@ -256,5 +258,5 @@ final class SweepReport {
   }
 
   /** Elapsed and CPU time of a sweep. */
-  record Spent(long elapsedNanos, long cpuNanos) {}
+  record TimeSpent(long elapsedNanos, long cpuNanos) {}
 }

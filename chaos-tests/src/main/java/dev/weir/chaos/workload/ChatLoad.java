@@ -43,10 +43,10 @@ public final class ChatLoad implements AutoCloseable {
   private final ChannelId hot;
   private final long firstChannel;
   private final RandomGenerator random;
-  private final SmallTalk smallTalk;
+  private final SentenceGenerator sentences;
   private final Ticker ticker;
-  private final Tally total = new Tally();
-  private volatile Tally interval = new Tally();
+  private final LoadStats total = new LoadStats();
+  private volatile LoadStats interval = new LoadStats();
   private final AtomicLong inFlight = new AtomicLong();
   private volatile Consumer<Append> acknowledged = append -> {};
   private long begunNanos;
@@ -75,7 +75,7 @@ public final class ChatLoad implements AutoCloseable {
     this.hot = hot;
     this.firstChannel = firstChannel;
     this.random = random;
-    this.smallTalk = new SmallTalk(random);
+    this.sentences = new SentenceGenerator(random);
     this.ticker = ticker;
   }
 
@@ -100,14 +100,14 @@ public final class ChatLoad implements AutoCloseable {
     }
   }
 
-  public Tally total() {
+  public LoadStats total() {
     return total;
   }
 
   /** Returns the statistics since the last call. They may miss concurrent completions. */
-  public Tally interval() {
-    Tally before = interval;
-    interval = new Tally();
+  public LoadStats interval() {
+    LoadStats before = interval;
+    interval = new LoadStats();
     return before;
   }
 
@@ -128,15 +128,15 @@ public final class ChatLoad implements AutoCloseable {
   private void send(long dueNanos) {
     if (random.nextDouble() < config.appendShare()) {
       long author = 1 + random.nextInt(AUTHORS);
-      Body body = Body.of(smallTalk.sentence());
+      Body body = Body.of(sentences.sentence());
       ChannelId channel = channel();
       count(
           client.nameMessage().thenCompose(id -> append(new Append(channel, id, author, body))),
           dueNanos,
-          Tally::appended);
+          LoadStats::appended);
     } else {
       History history = new History(channel(), Slice.newest(), config.pageLimit());
-      count(client.pass(history, call()), dueNanos, Tally::read);
+      count(client.pass(history, call()), dueNanos, LoadStats::read);
     }
   }
 
@@ -150,15 +150,15 @@ public final class ChatLoad implements AutoCloseable {
   }
 
   private <A extends Answer> void count(
-      CompletionStage<Served<A>> stage, long dueNanos, ObjLongConsumer<Tally> record) {
+      CompletionStage<Served<A>> stage, long dueNanos, ObjLongConsumer<LoadStats> record) {
     inFlight.incrementAndGet();
     stage.whenComplete((answer, failure) -> {
-      for (Tally tally : new Tally[] {total, interval}) {
+      for (LoadStats stats : new LoadStats[] {total, interval}) {
         if (failure == null) {
-          record.accept(tally, (ticker.nanos() - dueNanos) / 1_000);
-          tally.answeredBy(answer.receipt());
+          record.accept(stats, (ticker.nanos() - dueNanos) / 1_000);
+          stats.answeredBy(answer.receipt());
         } else {
-          tally.failed(WeirException.of(failure).code());
+          stats.failed(WeirException.of(failure).code());
         }
       }
       inFlight.decrementAndGet();

@@ -20,25 +20,25 @@ final class LatestWrites {
    *
    * @param channel the channel's number in the load
    */
-  record Asked(
+  record SentWrite(
       int channel, Request<Acknowledged> request, Action.Write write, Durability durability) {}
 
-  private final Deque<Asked> all = new ArrayDeque<>(MAX);
+  private final Deque<SentWrite> all = new ArrayDeque<>(MAX);
   private final RandomGenerator random;
 
   LatestWrites(RandomGenerator random) {
     this.random = random;
   }
 
-  void add(Asked asked) {
+  void add(SentWrite sent) {
     if (all.size() == MAX) {
       all.removeFirst();
     }
-    all.addLast(asked);
+    all.addLast(sent);
   }
 
   /** Picks a random write without removing it. */
-  Optional<Asked> any() {
+  Optional<SentWrite> any() {
     return all.isEmpty()
         ? Optional.empty()
         : Optional.of(new ArrayList<>(all).get(random.nextInt(all.size())));

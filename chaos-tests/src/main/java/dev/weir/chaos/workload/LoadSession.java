@@ -1,15 +1,15 @@
 package dev.weir.chaos.workload;
 
 import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Coverage;
+import dev.weir.chaos.history.CoveredIdRange;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Sighting;
-import dev.weir.chaos.history.Span;
-import dev.weir.chaos.history.Terms;
-import dev.weir.chaos.history.Told;
-import dev.weir.chaos.history.Version;
-import dev.weir.chaos.workload.OwnMessages.Own;
+import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.history.VersionedContent;
+import dev.weir.chaos.workload.OwnMessages.OwnMessage;
 import dev.weir.client.Session;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Acknowledged;
@@ -59,7 +59,7 @@ final class LoadSession {
    * @param number its number in the history
    * @param home the index of its client
    */
-  private record Seat(int number, int home, Session session) {}
+  private record CurrentSession(int number, int home, Session session) {}
 
   private final SessionLoad load;
   private final SplittableRandom random;
@@ -67,13 +67,13 @@ final class LoadSession {
   private final LatestWrites latest;
 
   /** Null between operations. */
-  private final AtomicReference<@Nullable Underway> underway = new AtomicReference<>();
+  private final AtomicReference<@Nullable PendingOperation> pending = new AtomicReference<>();
 
-  private final Glance glance;
+  private final OverlappingRead overlappingRead;
   private final Map<Integer, List<Message>> lastSeen = new HashMap<>();
 
   /** Volatile because other sessions read it for a hand-over. */
-  private volatile Seat seat;
+  private volatile CurrentSession current;
 
   private int channel;
 
@@ -88,48 +88,51 @@ final class LoadSession {
   LoadSession(int number, int home, SessionLoad load, SplittableRandom random) {
     this.load = load;
     this.random = random;
-    this.own = new OwnMessages(random, load::misnamed);
+    this.own = new OwnMessages(random, load::orderingDefects);
     this.latest = new LatestWrites(random);
-    this.glance = new Glance(load);
-    this.seat = new Seat(number, home, load.homes().get(home).client().session());
+    this.overlappingRead = new OverlappingRead(load);
+    this.current = new CurrentSession(number, home, load.homes().get(home).client().session());
   }
 
   /** Starts the next operation, if any remain. Never blocks. */
   void next() {
     if (!load.claim()) {
-      if (glance.isUnderWay()) {
-        load.goOnLater(this);
+      if (overlappingRead.isPending()) {
+        load.scheduleAfterFailure(this);
       } else {
         load.sessionEnded();
       }
       return;
     }
-    if (!glance.isUnderWay() && random.nextDouble() < load.habits().switches()) {
-      sit(seat.number(), random.nextInt(load.homes().size()), seat.session());
+    if (!overlappingRead.isPending() && random.nextDouble() < load.behaviour().switches()) {
+      resumeFrom(current.number(), random.nextInt(load.homes().size()), current.session());
     }
-    Quirks quirks = load.habits().quirks();
+    RareBehaviour rare = load.behaviour().rare();
     if (random.nextDouble() < MOVES_ON) {
-      boolean follows = random.nextDouble() < quirks.follows();
-      channel = follows ? load.news() : load.habits().taste().channel(random, load.channels());
+      boolean follows = random.nextDouble() < rare.follows();
+      channel =
+          follows
+              ? load.lastWrittenChannel()
+              : load.behaviour().mix().channel(random, load.channels());
       lastWritten = null;
     }
-    if (!glance.isUnderWay() && random.nextDouble() < quirks.glances()) {
+    if (!overlappingRead.isPending() && random.nextDouble() < rare.overlappingReads()) {
       glance();
     }
     double dice = random.nextDouble();
-    Optional<LatestWrites.Asked> again =
-        random.nextDouble() < quirks.repeats() ? latest.any() : Optional.empty();
+    Optional<LatestWrites.SentWrite> again =
+        random.nextDouble() < rare.repeats() ? latest.any() : Optional.empty();
     if (random.nextDouble() < TAKES_OVER) {
-      takeOver(load.anySession(random, this));
+      adoptSession(load.anySession(random, this));
     } else if (again.isPresent()) {
       repeat(again.get());
-    } else if (dice < load.habits().taste().reads()) {
+    } else if (dice < load.behaviour().mix().reads()) {
       read();
-    } else if (dice < load.habits().taste().appends() || own.isEmpty()) {
+    } else if (dice < load.behaviour().mix().appends() || own.isEmpty()) {
       append();
-    } else if (dice < load.habits().taste().edits()) {
+    } else if (dice < load.behaviour().mix().edits()) {
       edit(own.edit(client().nextMicros()));
-    } else if (own.hasDeleted() && random.nextDouble() < quirks.revisits()) {
+    } else if (own.hasDeleted() && random.nextDouble() < rare.editsAfterDelete()) {
       edit(own.editDeleted(client().nextMicros()));
     } else {
       delete(own.delete(client().nextMicros()));
@@ -138,34 +141,35 @@ final class LoadSession {
 
   /** The index of the current client. */
   int home() {
-    return seat.home();
+    return current.home();
   }
 
-  private void takeOver(LoadSession other) {
+  private void adoptSession(LoadSession other) {
     long now = load.nanos();
-    Seat taken = other.seat;
-    sit(load.nextSession(), seat.home(), taken.session());
+    CurrentSession taken = other.current;
+    resumeFrom(load.nextSession(), current.home(), taken.session());
     load.record(
         new Operation(
-            seat.number(),
+            current.number(),
             Operation.EVERY_CHANNEL,
-            new Action.TakeOver(taken.number()),
+            new Action.SessionHandOver(taken.number()),
             Outcome.OK,
-            new Span(now, now),
+            new TimeSpan(now, now),
             terms(ReadLevel.SESSION, Durability.REGION),
-            Told.NOTHING));
-    load.goOn(this);
+            ResponseMetadata.NOTHING));
+    load.scheduleNext(this);
   }
 
-  private void sit(int number, int home, Session from) {
-    seat = new Seat(number, home, load.homes().get(home).client().session(from.token()));
+  private void resumeFrom(int number, int home, Session from) {
+    current =
+        new CurrentSession(number, home, load.homes().get(home).client().session(from.token()));
   }
 
   private void append() {
     long started = load.nanos();
-    int home = seat.home();
+    int home = current.home();
     long shown = load.newestShown(home);
-    Underway naming =
+    PendingOperation naming =
         begin(
             Action.Read.UNANSWERED,
             started,
@@ -177,7 +181,7 @@ final class LoadSession {
             .whenComplete((id, failure) -> {
               if (failure == null) {
                 if (id.value() <= shown) {
-                  load.misnamed(
+                  load.orderingDefects(
                       "client %d named %d after it had shown %d"
                           .formatted(home, id.value(), shown));
                 }
@@ -189,9 +193,9 @@ final class LoadSession {
   }
 
   private void appendAs(MessageId id, long started) {
-    Body body = Version.body(id, Version.APPENDED, id.unixMicros());
-    Action.Write write = new Action.Write(id.value(), Version.APPENDED);
-    Append append = new Append(load.channel(channel), id, Version.author(id), body);
+    Body body = VersionedContent.body(id, VersionedContent.APPENDED, id.unixMicros());
+    Action.Write write = new Action.Write(id.value(), VersionedContent.APPENDED);
+    Append append = new Append(load.channel(channel), id, VersionedContent.author(id), body);
     write(
         append,
         started,
@@ -203,22 +207,22 @@ final class LoadSession {
         });
   }
 
-  private void edit(Own next) {
-    Body body = Version.body(next.id(), next.version(), next.atMicros());
+  private void edit(OwnMessage next) {
+    Body body = VersionedContent.body(next.id(), next.version(), next.atMicros());
     change(
         next,
         next.version(),
         new Edit(load.channel(next.channel()), next.id(), body, next.atMicros()));
   }
 
-  private void delete(Own next) {
+  private void delete(OwnMessage next) {
     change(
         next,
-        Version.DELETED,
+        VersionedContent.DELETED,
         new Delete(load.channel(next.channel()), next.id(), next.atMicros()));
   }
 
-  private void change(Own message, int version, Request<Acknowledged> request) {
+  private void change(OwnMessage message, int version, Request<Acknowledged> request) {
     channel = message.channel();
     lastWritten = message.id();
     Action.Write write = new Action.Write(message.id().value(), version);
@@ -231,24 +235,24 @@ final class LoadSession {
       Action.Write write,
       Function<Acknowledged, Action> answered) {
     Durability durability =
-        random.nextDouble() < load.habits().everyRegion()
+        random.nextDouble() < load.behaviour().everyRegion()
             ? Durability.EVERY_REGION
             : Durability.REGION;
-    latest.add(new LatestWrites.Asked(channel, request, write, durability));
-    load.news(channel);
-    ask(request, startedNanos, write, terms(ReadLevel.SESSION, durability), answered);
+    latest.add(new LatestWrites.SentWrite(channel, request, write, durability));
+    load.lastWrittenChannel(channel);
+    send(request, startedNanos, write, terms(ReadLevel.SESSION, durability), answered);
   }
 
   /** Resends an earlier write, like a client that missed the acknowledgement. */
-  private void repeat(LatestWrites.Asked asked) {
-    channel = asked.channel();
-    lastWritten = new MessageId(asked.write().message());
-    ask(
-        asked.request(),
+  private void repeat(LatestWrites.SentWrite sent) {
+    channel = sent.channel();
+    lastWritten = new MessageId(sent.write().message());
+    send(
+        sent.request(),
         load.nanos(),
-        asked.write(),
-        terms(ReadLevel.SESSION, asked.durability()),
-        _ -> asked.write());
+        sent.write(),
+        terms(ReadLevel.SESSION, sent.durability()),
+        _ -> sent.write());
   }
 
   private void read() {
@@ -261,24 +265,25 @@ final class LoadSession {
     MessageId any = seen.get(random.nextInt(seen.size())).id();
     MessageId id = lastWritten != null && random.nextBoolean() ? lastWritten : any;
     if (kind < 7) {
-      page(load.habits().quirks().from(id, random));
+      page(load.behaviour().rare().from(id, random));
     } else if (kind < 8) {
       page(Slice.before(new MessageId(id.value() + 1)));
     } else {
       Get get = new Get(load.channel(channel), id);
-      ask(get, load.nanos(), Action.Read.UNANSWERED, readTerms(), found -> seen(get, found));
+      send(get, load.nanos(), Action.Read.UNANSWERED, readTerms(), found -> seen(get, found));
     }
   }
 
   private void glance() {
-    Terms terms = readTerms();
+    RequestOptions terms = readTerms();
     Call call = client().call().at(terms.level());
-    glance.begin(seat.number(), seat.session(), channel, pageOf(Slice.newest()), call, terms);
+    overlappingRead.begin(
+        current.number(), current.session(), channel, pageOf(Slice.newest()), call, terms);
   }
 
   private void page(Slice slice) {
     History history = pageOf(slice);
-    ask(history, load.nanos(), Action.Read.UNANSWERED, readTerms(), page -> seen(history, page));
+    send(history, load.nanos(), Action.Read.UNANSWERED, readTerms(), page -> seen(history, page));
   }
 
   private History pageOf(Slice slice) {
@@ -288,23 +293,24 @@ final class LoadSession {
   private Action seen(History asked, Page page) {
     if (!page.messages().isEmpty()) {
       lastSeen.put(channel, page.messages());
-      load.shown(seat.home(), page.messages().getFirst().id());
+      load.shown(current.home(), page.messages().getFirst().id());
     }
     return read(asked, page);
   }
 
   /** Converts a page to its recorded form. */
   static Action read(History asked, Page page) {
-    return new Action.Read(Coverage.of(asked, page), sightings(page.messages()));
+    return new Action.Read(CoveredIdRange.of(asked, page), seenMessages(page.messages()));
   }
 
   private static Action seen(Get asked, Found found) {
-    return new Action.Read(Coverage.of(asked.id()), sightings(found.message().stream().toList()));
+    return new Action.Read(
+        CoveredIdRange.of(asked.id()), seenMessages(found.message().stream().toList()));
   }
 
-  private static List<Sighting> sightings(List<Message> messages) {
+  private static List<SeenMessage> seenMessages(List<Message> messages) {
     return messages.stream()
-        .map(message -> new Sighting(message.id().value(), Version.of(message)))
+        .map(message -> new SeenMessage(message.id().value(), VersionedContent.of(message)))
         .toList();
   }
 
@@ -313,15 +319,16 @@ final class LoadSession {
    *
    * @param unanswered the action to record on failure
    */
-  private <A extends Answer> void ask(
+  private <A extends Answer> void send(
       Request<A> request,
       long startedNanos,
       Action unanswered,
-      Terms terms,
+      RequestOptions terms,
       Function<A, Action> answered) {
     Call call = client().call().at(terms.level());
-    Underway begun = begin(unanswered, startedNanos, terms, call);
-    seat.session()
+    PendingOperation begun = begin(unanswered, startedNanos, terms, call);
+    current
+        .session()
         .pass(
             request,
             terms.durability() == Durability.EVERY_REGION
@@ -329,7 +336,7 @@ final class LoadSession {
                 : call)
         .whenComplete((served, failure) -> {
           if (failure == null) {
-            answered(begun, answered.apply(served.answer()), Told.of(served.receipt()));
+            answered(begun, answered.apply(served.answer()), ResponseMetadata.of(served.receipt()));
           } else {
             WeirException reason = WeirException.of(failure);
             failed(begun, SessionLoad.outcome(reason.code()), reason);
@@ -337,53 +344,57 @@ final class LoadSession {
         });
   }
 
-  private Underway begin(Action unanswered, long startedNanos, Terms terms, Call call) {
-    Terms within = terms.within(call.deadline().atNanos() - startedNanos);
-    Underway begun = new Underway(seat.number(), channel, unanswered, startedNanos, within);
-    underway.set(begun);
+  private PendingOperation begin(
+      Action unanswered, long startedNanos, RequestOptions terms, Call call) {
+    RequestOptions within = terms.within(call.deadline().atNanos() - startedNanos);
+    PendingOperation begun =
+        new PendingOperation(current.number(), channel, unanswered, startedNanos, within);
+    pending.set(begun);
     return begun;
   }
 
-  private void answered(Underway begun, Action action, Told told) {
-    if (underway.compareAndSet(begun, null)) {
-      load.record(begun.answered(action, load.nanos(), told));
-      load.goOn(this);
+  private void answered(PendingOperation begun, Action action, ResponseMetadata metadata) {
+    if (pending.compareAndSet(begun, null)) {
+      load.record(begun.answered(action, load.nanos(), metadata));
+      load.scheduleNext(this);
     }
   }
 
-  private void failed(Underway begun, Outcome outcome, WeirException reason) {
-    if (underway.compareAndSet(begun, null)) {
+  private void failed(PendingOperation begun, Outcome outcome, WeirException reason) {
+    if (pending.compareAndSet(begun, null)) {
       load.failed(reason);
-      load.record(begun.unanswered(outcome, load.nanos(), Told.failed(reason.code())));
-      load.goOnLater(this);
+      load.record(begun.unanswered(outcome, load.nanos(), ResponseMetadata.failed(reason.code())));
+      load.scheduleAfterFailure(this);
     }
   }
 
   /** Records pending operations as having no outcome, and ignores their results. Thread-safe. */
-  void breakOff() {
-    glance.breakOff();
-    Underway begun = underway.getAndSet(null);
+  void abandon() {
+    overlappingRead.abandon();
+    PendingOperation begun = pending.getAndSet(null);
     if (begun != null) {
-      load.record(begun.unanswered(Outcome.NONE, load.nanos(), Told.NOTHING));
+      load.record(begun.unanswered(Outcome.NONE, load.nanos(), ResponseMetadata.NOTHING));
       load.sessionEnded();
     }
   }
 
-  private Terms readTerms() {
-    Habits habits = load.habits();
+  private RequestOptions readTerms() {
+    SessionBehaviour behaviour = load.behaviour();
     double dice = random.nextDouble();
     ReadLevel level =
-        dice < habits.strong()
+        dice < behaviour.strong()
             ? ReadLevel.STRONG
-            : dice < habits.strong() + habits.eventual() ? ReadLevel.EVENTUAL : ReadLevel.SESSION;
+            : dice < behaviour.strong() + behaviour.eventual()
+                ? ReadLevel.EVENTUAL
+                : ReadLevel.SESSION;
     return terms(level, Durability.REGION);
   }
 
-  private Terms terms(ReadLevel level, Durability durability) {
-    return new Terms(load.homes().get(seat.home()).region(), level, durability);
+  private RequestOptions terms(ReadLevel level, Durability durability) {
+    return new RequestOptions(load.homes().get(current.home()).region(), level, durability);
   }
 
   private WeirClient client() {
-    return load.homes().get(seat.home()).client();
+    return load.homes().get(current.home()).client();
   }
 }

@@ -1,6 +1,6 @@
 package dev.weir.chaos.workload;
 
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.MessageId;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,12 +22,12 @@ final class OwnMessages {
    * @param channel the channel's number in the load
    * @param atMicros the version's timestamp
    */
-  record Own(int channel, MessageId id, int version, long atMicros) {}
+  record OwnMessage(int channel, MessageId id, int version, long atMicros) {}
 
-  private final List<Own> all = new ArrayList<>();
+  private final List<OwnMessage> all = new ArrayList<>();
   private final RandomGenerator random;
   private final Consumer<String> defects;
-  private Optional<Own> deleted = Optional.empty();
+  private Optional<OwnMessage> deleted = Optional.empty();
 
   /**
    * Creates an empty set.
@@ -48,19 +48,19 @@ final class OwnMessages {
     if (all.size() == MAX) {
       takeAny();
     }
-    all.add(new Own(channel, id, Version.APPENDED, id.unixMicros()));
+    all.add(new OwnMessage(channel, id, VersionedContent.APPENDED, id.unixMicros()));
   }
 
   /** Advances a random message to its next version. */
-  Own edit(long nowMicros) {
-    Own next = next(takeAny(), nowMicros);
+  OwnMessage edit(long nowMicros) {
+    OwnMessage next = next(takeAny(), nowMicros);
     all.add(next);
     return next;
   }
 
   /** Removes a random message and returns it with the deletion's timestamp. */
-  Own delete(long nowMicros) {
-    Own last = next(takeAny(), nowMicros);
+  OwnMessage delete(long nowMicros) {
+    OwnMessage last = next(takeAny(), nowMicros);
     deleted = Optional.of(last);
     return last;
   }
@@ -70,24 +70,24 @@ final class OwnMessages {
   }
 
   /** Advances the last deleted message, like an editor that missed the deletion. */
-  Own editDeleted(long nowMicros) {
-    Own next = next(deleted.orElseThrow(), nowMicros);
+  OwnMessage editDeleted(long nowMicros) {
+    OwnMessage next = next(deleted.orElseThrow(), nowMicros);
     deleted = Optional.of(next);
     return next;
   }
 
   /** The next version, later than the last one even if the clock is wrong. */
-  private Own next(Own last, long nowMicros) {
-    if (nowMicros <= last.atMicros() && last.version() > Version.APPENDED) {
+  private OwnMessage next(OwnMessage last, long nowMicros) {
+    if (nowMicros <= last.atMicros() && last.version() > VersionedContent.APPENDED) {
       defects.accept(
           "version %d of message %d would be dated %d µs before the last one, and lost"
               .formatted(last.version() + 1, last.id().value(), last.atMicros() - nowMicros));
     }
     long atMicros = Math.max(nowMicros, last.atMicros() + 1);
-    return new Own(last.channel(), last.id(), last.version() + 1, atMicros);
+    return new OwnMessage(last.channel(), last.id(), last.version() + 1, atMicros);
   }
 
-  private Own takeAny() {
+  private OwnMessage takeAny() {
     return all.remove(random.nextInt(all.size()));
   }
 }

@@ -34,23 +34,23 @@ public final class SessionLoad {
 
   private static final Duration AFTER_FAILURE = Duration.ofMillis(20);
 
-  private final List<Home> homes;
+  private final List<RegionalClient> homes;
   private final SessionLoadConfig config;
   private final Ticker ticker;
   private final Pacing pacing;
-  private final Duration thinks;
+  private final Duration thinkTime;
   private final Duration thinksAfterFailure;
   private final RecordedHistory history = new RecordedHistory();
   private final Map<ErrorCode, LongAdder> failures = new ConcurrentSkipListMap<>();
   private final Map<ErrorCode, String> examples = new ConcurrentSkipListMap<>();
   private volatile Consumer<Operation> listener = operation -> {};
   private final AtomicLongArray newestShown;
-  private final Queue<String> misnamed = new ConcurrentLinkedQueue<>();
+  private final Queue<String> orderingDefects = new ConcurrentLinkedQueue<>();
   private final AtomicLong claimed = new AtomicLong();
   private final AtomicInteger sessionsBegun;
   private final CountDownLatch running;
 
-  private volatile int news;
+  private volatile int lastWrittenChannel;
 
   private final List<LoadSession> sessions;
 
@@ -60,18 +60,20 @@ public final class SessionLoad {
    * @param homes assigned to the sessions round robin
    * @param executor runs the sessions, which never block
    */
-  public SessionLoad(List<Home> homes, SessionLoadConfig config, Ticker ticker, Executor executor) {
+  public SessionLoad(
+      List<RegionalClient> homes, SessionLoadConfig config, Ticker ticker, Executor executor) {
     this(homes, config, ticker, Pacing.on(executor));
   }
 
-  public SessionLoad(List<Home> homes, SessionLoadConfig config, Ticker ticker, Pacing pacing) {
+  public SessionLoad(
+      List<RegionalClient> homes, SessionLoadConfig config, Ticker ticker, Pacing pacing) {
     this.homes = List.copyOf(homes);
     this.config = config;
     this.ticker = ticker;
     this.pacing = pacing;
     this.newestShown = new AtomicLongArray(homes.size());
-    this.thinks = config.habits().thinks();
-    this.thinksAfterFailure = thinks.compareTo(AFTER_FAILURE) > 0 ? thinks : AFTER_FAILURE;
+    this.thinkTime = config.behaviour().thinkTime();
+    this.thinksAfterFailure = thinkTime.compareTo(AFTER_FAILURE) > 0 ? thinkTime : AFTER_FAILURE;
     this.sessionsBegun = new AtomicInteger(config.sessions());
     this.running = new CountDownLatch(config.sessions());
     SplittableRandom random = new SplittableRandom(config.seed());
@@ -97,7 +99,7 @@ public final class SessionLoad {
 
   /** Starts the sessions without blocking. */
   public void start() {
-    sessions.forEach(this::goOn);
+    sessions.forEach(this::scheduleNext);
   }
 
   /** Stops the load and waits for pending operations. */
@@ -113,9 +115,9 @@ public final class SessionLoad {
   }
 
   /** Stops the load without waiting, and records pending operations as having no outcome. */
-  public RecordedHistory closeBooks() {
+  public RecordedHistory closeHistory() {
     finish();
-    sessions.forEach(LoadSession::breakOff);
+    sessions.forEach(LoadSession::abandon);
     return history;
   }
 
@@ -155,8 +157,8 @@ public final class SessionLoad {
    * Also describes changes dated before an earlier edit, which would be lost. Empty while clocks
    * stay within bounds.
    */
-  public List<String> misnamed() {
-    return List.copyOf(misnamed);
+  public List<String> orderingDefects() {
+    return List.copyOf(orderingDefects);
   }
 
   /** The highest message id that the client has returned. */
@@ -168,8 +170,8 @@ public final class SessionLoad {
     newestShown.accumulateAndGet(home, newest.value(), Math::max);
   }
 
-  void misnamed(String told) {
-    misnamed.add(told);
+  void orderingDefects(String told) {
+    orderingDefects.add(told);
   }
 
   boolean claim() {
@@ -180,11 +182,11 @@ public final class SessionLoad {
     running.countDown();
   }
 
-  void goOn(LoadSession session) {
-    pacing.after(thinks, session::next);
+  void scheduleNext(LoadSession session) {
+    pacing.after(thinkTime, session::next);
   }
 
-  void goOnLater(LoadSession session) {
+  void scheduleAfterFailure(LoadSession session) {
     pacing.after(thinksAfterFailure, session::next);
   }
 
@@ -211,23 +213,23 @@ public final class SessionLoad {
     return config.channels();
   }
 
-  int news() {
-    return news;
+  int lastWrittenChannel() {
+    return lastWrittenChannel;
   }
 
-  void news(int channel) {
-    news = channel;
+  void lastWrittenChannel(int channel) {
+    lastWrittenChannel = channel;
   }
 
   ChannelId channel(int number) {
     return new ChannelId(config.firstChannel() + number);
   }
 
-  Habits habits() {
-    return config.habits();
+  SessionBehaviour behaviour() {
+    return config.behaviour();
   }
 
-  List<Home> homes() {
+  List<RegionalClient> homes() {
     return homes;
   }
 
@@ -242,7 +244,7 @@ public final class SessionLoad {
    */
   LoadSession anySession(RandomGenerator random, LoadSession asking) {
     int any = random.nextInt(sessions.size());
-    if (config.habits().handsAbroad()) {
+    if (config.behaviour().handsOverAcrossRegions()) {
       return sessions.get(any);
     }
     int home = asking.home();

@@ -10,7 +10,12 @@ package dev.weir.chaos.workload;
  * @param seed seeds the sessions' choices; results also depend on timing
  */
 public record SessionLoadConfig(
-    int sessions, long operations, long firstChannel, int channels, long seed, Habits habits) {
+    int sessions,
+    long operations,
+    long firstChannel,
+    int channels,
+    long seed,
+    SessionBehaviour behaviour) {
 
   public SessionLoadConfig {
     requireWithin("sessions", sessions, 100_000);
@@ -21,7 +26,7 @@ public record SessionLoadConfig(
   /** Uses sessions that switch clients. */
   public SessionLoadConfig(
       int sessions, long operations, long firstChannel, int channels, long seed) {
-    this(sessions, operations, firstChannel, channels, seed, Habits.WANDERING);
+    this(sessions, operations, firstChannel, channels, seed, SessionBehaviour.SWITCHING_CLIENTS);
   }
 
   private static void requireWithin(String what, long value, long max) {

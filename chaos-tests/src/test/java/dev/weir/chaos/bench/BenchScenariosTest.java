@@ -25,7 +25,7 @@ class BenchScenariosTest {
 
   @Test
   void zipf_drawsInProportion() {
-    Zipf zipf = new Zipf(3); // 6/11, 3/11, 2/11
+    ZipfDistribution zipf = new ZipfDistribution(3); // 6/11, 3/11, 2/11
     assertThat(zipf.at(0)).isZero();
     assertThat(zipf.at(0.54)).isZero();
     assertThat(zipf.at(0.55)).isEqualTo(1);

@@ -2,8 +2,8 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.bench.BurstTrial.Bursts;
-import dev.weir.chaos.checker.Verdict.Seen;
+import dev.weir.chaos.bench.ReadBurstTrial.Bursts;
+import dev.weir.chaos.checker.Verdict.ReadCoverage;
 import dev.weir.messages.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The pass criteria of the flights benchmark. */
 class FlightsBarsTest {
 
-  private static final Seen ENOUGH = new Seen(700, 700, 10, 10, 10, 0, 0);
+  private static final ReadCoverage ENOUGH = new ReadCoverage(700, 700, 10, 10, 10, 0, 0);
 
   @Test
   void burst_mustBeWhole_andCheap() {
@@ -34,21 +34,22 @@ class FlightsBarsTest {
     assertThat(sessions(0, 0, ENOUGH).isMet()).isTrue();
     assertThat(sessions(1, 0, ENOUGH).isMet()).isFalse();
     assertThat(sessions(0, 2, ENOUGH).isMet()).isFalse();
-    assertThat(sessions(0, 0, new Seen(700, 700, 0, 10, 10, 0, 0)).isMet()).isFalse();
-    assertThat(sessions(0, 0, new Seen(700, 700, 10, 0, 10, 0, 0)).isMet()).isFalse();
-    assertThat(sessions(0, 0, new Seen(700, 700, 10, 10, 0, 0, 0)).isMet()).isFalse();
+    assertThat(sessions(0, 0, new ReadCoverage(700, 700, 0, 10, 10, 0, 0)).isMet()).isFalse();
+    assertThat(sessions(0, 0, new ReadCoverage(700, 700, 10, 0, 10, 0, 0)).isMet()).isFalse();
+    assertThat(sessions(0, 0, new ReadCoverage(700, 700, 10, 10, 0, 0, 0)).isMet()).isFalse();
   }
 
   private static Bursts burst(long cameIn, Map<ErrorCode, Integer> failed, long queries) {
-    return new Bursts(List.of(new Burst.Cost("some", 10, cameIn, failed, queries, 0)), 3);
+    return new Bursts(List.of(new ReadBurst.Cost("some", 10, cameIn, failed, queries, 0)), 3);
   }
 
-  private static StormTrial.Result storm(
+  private static HotChannelIsolationTrial.Result storm(
       double before, double during, double after, double errors) {
-    return new StormTrial.Result(before, during, after, errors, 1, 1);
+    return new HotChannelIsolationTrial.Result(before, during, after, errors, 1, 1);
   }
 
-  private static SessionTrial.Result sessions(long violated, long failed, Seen seen) {
-    return new SessionTrial.Result(1_000, 1, failed, violated, seen, Map.of());
+  private static SessionGuaranteesTrial.Result sessions(
+      long violated, long failed, ReadCoverage seen) {
+    return new SessionGuaranteesTrial.Result(1_000, 1, failed, violated, seen, Map.of());
   }
 }

@@ -2,8 +2,8 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.Channel;
@@ -85,11 +85,11 @@ class PagersBesideFollowersIT {
   @Test
   void followersWaitNoLonger_whereOthersPageForward(@TempDir Path directory, TestReporter reporter)
       throws Exception {
-    RegionPlan region = RegionTrial.plan(1, BASE_PORT, DATABASE);
+    RegionPlan region = RegionUnderLoad.plan(1, BASE_PORT, DATABASE);
     Times paged = new Times();
     Times quiet = new Times();
-    try (Cluster cluster =
-            Cluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
+    try (LocalCluster cluster =
+            LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
         Clients clients = Clients.of(region.nodes().getFirst());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (long channel : new long[] {PAGED, QUIET}) {

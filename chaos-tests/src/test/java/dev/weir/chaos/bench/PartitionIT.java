@@ -2,13 +2,13 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.network.Network;
+import dev.weir.chaos.network.VirtualNetwork;
 import dev.weir.topology.Region;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,7 @@ class PartitionIT {
 
   @Test
   void bothSidesServe_andAgreeAfterwards(@TempDir Path directory) throws Exception {
-    try (Network network = Network.create(3, 0, System::nanoTime)) {
+    try (VirtualNetwork network = VirtualNetwork.create(3, 0, System::nanoTime)) {
       RegionPlan region =
           new RegionPlan(
                   new Region("eu"),
@@ -46,12 +46,12 @@ class PartitionIT {
                           i -> NodePlan.in(network.namespace(i), "eu-" + i, network.address(i)))
                       .toList())
               .with(Map.of("cluster.hold-down", "1s"));
-      try (Cluster cluster =
-          Cluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {})) {
+      try (LocalCluster cluster =
+          LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {})) {
         List<NodePlan> nodes = region.nodes();
-        RegionTrial.awaitOneTable(nodes, 0, System::nanoTime);
-        try (SideOfASplit majority = new SideOfASplit(nodes.get(0));
-            SideOfASplit minority = new SideOfASplit(nodes.get(2))) {
+        RegionUnderLoad.awaitOneTable(nodes, 0, System::nanoTime);
+        try (PartitionWriter majority = new PartitionWriter(nodes.get(0));
+            PartitionWriter minority = new PartitionWriter(nodes.get(2))) {
           trial(
               network,
               nodes,
@@ -96,22 +96,22 @@ class PartitionIT {
   }
 
   private void trial(
-      Network network,
+      VirtualNetwork network,
       List<NodePlan> nodes,
       String what,
-      SideOfASplit majority,
-      SideOfASplit minority,
+      PartitionWriter majority,
+      PartitionWriter minority,
       Runnable cut) {
-    Patience.await(
+    Eventually.await(
         "each node to own its share",
         () -> nodes.stream().allMatch(node -> NodeMetrics.of(node).owned() >= 1_365),
         System::nanoTime);
     long epoch = NodeMetrics.of(nodes.getFirst()).epoch();
     long begun = System.nanoTime();
     cut.run();
-    RegionTrial.awaitOneTable(nodes.subList(0, 2), epoch, System::nanoTime);
+    RegionUnderLoad.awaitOneTable(nodes.subList(0, 2), epoch, System::nanoTime);
     double apart = millisSince(begun);
-    Patience.await(
+    Eventually.await(
         "node 3 to say that it is cut off",
         () -> NodeMetrics.of(nodes.get(2)).value("weir_ownership_degraded") == 1,
         System::nanoTime);
@@ -125,12 +125,12 @@ class PartitionIT {
     long split = NodeMetrics.of(nodes.getFirst()).epoch();
     begun = System.nanoTime();
     network.heal();
-    Patience.await(
+    Eventually.await(
         "one view",
         () -> nodes.stream().allMatch(node -> NodeMetrics.of(node).members() == 3),
         System::nanoTime);
     double merged = millisSince(begun);
-    RegionTrial.awaitOneTable(nodes, split, System::nanoTime);
+    RegionUnderLoad.awaitOneTable(nodes, split, System::nanoTime);
     story.append(
         "%-14s apart after %.0f ms, served %d | %d, merged %.0f ms after the heal, one table %.0f ms after that%n"
             .formatted(what, apart, served, servedThere, merged, millisSince(begun) - merged));

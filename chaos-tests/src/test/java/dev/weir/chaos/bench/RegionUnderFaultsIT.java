@@ -2,10 +2,10 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.bench.RegionTrial.Figures;
+import dev.weir.chaos.bench.RegionUnderLoad.FaultImpact;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.client.ClientConfig;
@@ -46,20 +46,20 @@ class RegionUnderFaultsIT {
   private static final String DATABASE = "127.6.0." + (1 + ProcessHandle.current().pid() % 250);
 
   @TempDir private static Path directory;
-  private static RegionTrial trial;
+  private static RegionUnderLoad trial;
 
   @BeforeAll
   static void start() {
     RegionPlan region =
-        RegionTrial.plan(3, BASE_PORT, DATABASE)
+        RegionUnderLoad.plan(3, BASE_PORT, DATABASE)
             .with(Map.of("cluster.hold-down", "1s", "hot.reads-per-second", "100"));
-    trial = RegionTrial.start(region, PER_SECOND, directory, System::nanoTime, step -> {});
+    trial = RegionUnderLoad.start(region, PER_SECOND, directory, System::nanoTime, step -> {});
   }
 
   @AfterAll
   static void stop() {
     try {
-      trial.settle();
+      trial.stopLoad();
       assertThat(trial.acknowledged()).isPositive();
       assertThat(trial.missing()).isEmpty();
     } finally {
@@ -105,13 +105,13 @@ class RegionUnderFaultsIT {
             "drain",
             () -> {
               post(drained, "/drain");
-              Patience.await(
+              Eventually.await(
                   "no ranges left", () -> NodeMetrics.of(drained).owned() == 0, System::nanoTime);
             },
             List.of()));
     assertUnnoticed(
         trial.disturb("undo", () -> post(drained, "/drain?undo"), trial.region().nodes()));
-    Patience.await("its share", () -> NodeMetrics.of(drained).owned() >= 1_365, System::nanoTime);
+    Eventually.await("its share", () -> NodeMetrics.of(drained).owned() >= 1_365, System::nanoTime);
   }
 
   private static void post(NodePlan node, String path) {
@@ -132,7 +132,7 @@ class RegionUnderFaultsIT {
     try (WeirClient writer = reader()) {
       writer.channel(ChatLoad.HOT).append(1, "all eyes here");
     }
-    Patience.await(
+    Eventually.await(
         "a client that reads the hot channel at another node than its owner",
         () -> {
           Map<NodePlan, Double> before = new HashMap<>();
@@ -160,10 +160,10 @@ class RegionUnderFaultsIT {
         ClientConfig.of(trial.region().nodes().stream().map(NodePlan::listen).toList()));
   }
 
-  private static void assertUnnoticed(Figures figures) {
-    assertThat(figures.failed()).as(figures + " " + trial.errors()).isZero();
-    assertThat(figures.calls()).as("calls of " + figures).isGreaterThan(PER_SECOND);
-    assertThat(figures.slowestMillis()).as(figures.toString()).isLessThan(HANGING_MILLIS);
+  private static void assertUnnoticed(FaultImpact impact) {
+    assertThat(impact.failed()).as(impact + " " + trial.errors()).isZero();
+    assertThat(impact.calls()).as("calls of " + impact).isGreaterThan(PER_SECOND);
+    assertThat(impact.slowestMillis()).as(impact.toString()).isLessThan(HANGING_MILLIS);
   }
 
   private static Stream<String> tables(NodeId node) throws IOException {

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.checker.SessionChecker;
 import dev.weir.chaos.checker.Verdict;
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.workload.RegionalClient;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
 import dev.weir.client.ClientConfig;
@@ -42,21 +42,21 @@ class SessionGuaranteesIT {
   @Test
   void sessions_readTheirWrites_andNeverBackwards(@TempDir Path directory) throws Exception {
     RegionPlan region =
-        RegionTrial.plan(2, BASE_PORT, DATABASE)
+        RegionUnderLoad.plan(2, BASE_PORT, DATABASE)
             .with(Map.of("cluster.discovery", "none", "cluster.members", ""));
-    try (Cluster cluster =
-            Cluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
+    try (LocalCluster cluster =
+            LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
         WeirClient one = clientOf(region.nodes().get(0));
         WeirClient other = clientOf(region.nodes().get(1))) {
       for (NodePlan node : region.nodes()) {
-        Patience.await(
+        Eventually.await(
             node.id() + " to own everything",
             () -> NodeMetrics.of(node).owned() == 4_096,
             System::nanoTime);
       }
       SessionLoad load =
           new SessionLoad(
-              List.of(new Home(0, one), new Home(0, other)),
+              List.of(new RegionalClient(0, one), new RegionalClient(0, other)),
               LOAD,
               System::nanoTime,
               ForkJoinPool.commonPool());
@@ -65,7 +65,7 @@ class SessionGuaranteesIT {
       System.out.printf(
           "seed %d: %d operations, %d bytes, failures %s: %s%n",
           LOAD.seed(), history.size(), history.bytes(), load.failuresByCode(), verdict.seen());
-      assertThat(verdict.told()).isEmpty();
+      assertThat(verdict.describe()).isEmpty();
       assertThat(verdict.violated()).isZero();
       assertSeenEnough(verdict.seen());
       assertThat(load.failed()).isZero();
@@ -73,7 +73,7 @@ class SessionGuaranteesIT {
   }
 
   /** The load must be dense enough to reveal a violation. */
-  private static void assertSeenEnough(Verdict.Seen seen) {
+  private static void assertSeenEnough(Verdict.ReadCoverage seen) {
     assertThat(seen.reads()).isGreaterThan(LOAD.operations() / 2);
     assertThat(seen.closeReads()).isGreaterThan(500);
     assertThat(seen.edits()).isGreaterThan(100);

@@ -2,11 +2,11 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.Session;
@@ -59,15 +59,15 @@ class SessionThroughRestartsIT {
           "flights.join-cut-off", "5s",
           "database.request-timeout", "20s");
 
-  private final RegionPlan region = RegionTrial.plan(1, BASE_PORT, DATABASE).with(SETTINGS);
+  private final RegionPlan region = RegionUnderLoad.plan(1, BASE_PORT, DATABASE).with(SETTINGS);
   private final NodePlan node = region.nodes().getFirst();
   private final SplittableRandom random = new SplittableRandom(1);
 
   @Test
   void sessionCarriedThrough400Restarts_sharesItsReads(
       @TempDir Path directory, TestReporter reporter) {
-    try (Cluster cluster =
-            Cluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
+    try (LocalCluster cluster =
+            LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
         WeirClient client = WeirClient.connect(ClientConfig.of(List.of(node.listen())))) {
       client.channel(CHANNEL).append(1, "hello");
       String carried = carriedFor(client, DAYS);
@@ -120,7 +120,7 @@ class SessionThroughRestartsIT {
   }
 
   /** Counts the queries of concurrent reads. The database is frozen until all have arrived. */
-  private long queries(Cluster cluster, Supplier<Session> sessions) {
+  private long queries(LocalCluster cluster, Supplier<Session> sessions) {
     for (int i = 0; i < READS / 10; i++) {
       sessions.get().channel(CHANNEL).latest(10);
     }
@@ -133,7 +133,7 @@ class SessionThroughRestartsIT {
         pages.add(sessions.get().channel(CHANNEL).latestAsync(10).toCompletableFuture());
       }
       boolean areIn =
-          Patience.holdsWithin(MOST_HELD, () -> value(CAME_IN) >= all, System::nanoTime);
+          Eventually.holdsWithin(MOST_HELD, () -> value(CAME_IN) >= all, System::nanoTime);
       assertThat(areIn).as("all reads came in while the database was held").isTrue();
     } finally {
       cluster.resumeDatabase(region);

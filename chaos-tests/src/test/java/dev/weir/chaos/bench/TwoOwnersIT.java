@@ -2,11 +2,11 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.Patience;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
@@ -49,14 +49,14 @@ class TwoOwnersIT {
   @Test
   void everyWrite_isSeenThroughBoth_atOnce(@TempDir Path directory) throws Exception {
     RegionPlan region =
-        RegionTrial.plan(2, BASE_PORT, DATABASE)
+        RegionUnderLoad.plan(2, BASE_PORT, DATABASE)
             .with(Map.of("cluster.discovery", "none", "cluster.members", ""));
-    try (Cluster cluster =
-            Cluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
-        DirectClient one = new DirectClient(region.nodes().get(0).listen());
-        DirectClient other = new DirectClient(region.nodes().get(1).listen())) {
+    try (LocalCluster cluster =
+            LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
+        SingleNodeClient one = new SingleNodeClient(region.nodes().get(0).listen());
+        SingleNodeClient other = new SingleNodeClient(region.nodes().get(1).listen())) {
       for (NodePlan node : region.nodes()) {
-        Patience.await(
+        Eventually.await(
             node.id() + " to own everything",
             () -> NodeMetrics.of(node).owned() == 4_096,
             System::nanoTime);
@@ -69,7 +69,7 @@ class TwoOwnersIT {
   }
 
   /** Writes through either node and reads through both. Returns the number of reads. */
-  private long writeAndCompare(List<DirectClient> nodes) throws Exception {
+  private long writeAndCompare(List<SingleNodeClient> nodes) throws Exception {
     SplittableRandom random = new SplittableRandom(1);
     Map<MessageId, Message> expected = new TreeMap<>();
     long reads = 0;
@@ -77,7 +77,7 @@ class TwoOwnersIT {
       reads += write(nodes.get(random.nextInt(2)), random, step, expected);
       List<Message> newest = new ArrayList<>(expected.values()).reversed();
       List<Message> page = newest.subList(0, Math.min(20, newest.size()));
-      for (DirectClient node : nodes) {
+      for (SingleNodeClient node : nodes) {
         assertThat(node.ask(new History(CHANNEL, Slice.newest(), 20)).messages()).isEqualTo(page);
         reads++;
       }
@@ -91,7 +91,7 @@ class TwoOwnersIT {
 
   /** Returns the number of reads. */
   private long write(
-      DirectClient node, SplittableRandom random, int step, Map<MessageId, Message> expected)
+      SingleNodeClient node, SplittableRandom random, int step, Map<MessageId, Message> expected)
       throws Exception {
     int kind = random.nextInt(4);
     Optional<Message> some =

@@ -1,12 +1,12 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Agreement;
-import dev.weir.chaos.evidence.Amplification;
-import dev.weir.chaos.evidence.Crossings;
-import dev.weir.chaos.evidence.Maximum;
-import dev.weir.chaos.evidence.Queries;
+import dev.weir.chaos.evidence.CrossRegionCounts;
+import dev.weir.chaos.evidence.LimitUsage;
+import dev.weir.chaos.evidence.QueryUsage;
 import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.Refuge;
+import dev.weir.chaos.evidence.RemoteAnswerCounts;
+import dev.weir.chaos.evidence.RetryCounts;
+import dev.weir.chaos.evidence.TableAgreement;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 /** I11, I17, I18: counters against their bounds. */
 class BoundsCheckTest {
 
-  private final Ops ops = new Ops();
+  private final RunBuilder ops = new RunBuilder();
 
   @Test
   void maximum_mayBeReached_notPassed() {
-    ops.seen.limited(new Maximum("flights.waiters", "eu-1", 100, 100));
+    ops.seen.limited(new LimitUsage("flights.waiters", "eu-1", 100, 100));
     ops.assertClean(Invariant.MAXIMUM);
-    ops.seen.limited(new Maximum("flights.waiters", "eu-2", 100, 101));
+    ops.seen.limited(new LimitUsage("flights.waiters", "eu-2", 100, 101));
     ops.assertViolates(Invariant.MAXIMUM);
   }
 
@@ -55,30 +55,30 @@ class BoundsCheckTest {
   }
 
   private void reads(boolean alike, long asked, long flights, long database) {
-    ops.seen.queried(new Queries("eu", alike, new ReadCounts(asked, flights, database)));
+    ops.seen.queried(new QueryUsage("eu", alike, new ReadCounts(asked, flights, database)));
   }
 
   @Test
   void retries_areATenth_andWhatIsOnCredit() {
-    ops.seen.amplified(new Amplification("eu", 110, 100, 100));
+    ops.seen.amplified(new RetryCounts("eu", 110, 100, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.amplified(new Amplification("us", 111, 100, 100));
+    ops.seen.amplified(new RetryCounts("us", 111, 100, 100));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
   @Test
   void regionThatIsAskedByAnother_isToAskNoThird() {
-    ops.seen.crossed(new Crossings("eu-1", 10, 0));
+    ops.seen.crossed(new CrossRegionCounts("eu-1", 10, 0));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.crossed(new Crossings("us-1", 10, 1));
+    ops.seen.crossed(new CrossRegionCounts("us-1", 10, 1));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
   @Test
   void regionsThatAreAsSlow_answerTheirOwnCallers() {
-    ops.seen.soughtRefuge(new Refuge("eu", 1_000, 100));
+    ops.seen.soughtRefuge(new RemoteAnswerCounts("eu", 1_000, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.soughtRefuge(new Refuge("us", 1_000, 101));
+    ops.seen.soughtRefuge(new RemoteAnswerCounts("us", 1_000, 101));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
@@ -105,6 +105,6 @@ class BoundsCheckTest {
         agreed.isPresent()
             ? OptionalLong.of(view + agreed.getAsLong() * 1_000_000)
             : OptionalLong.empty();
-    ops.seen.agreed(new Agreement("eu", view, at, view + until * 1_000_000));
+    ops.seen.agreed(new TableAgreement("eu", view, at, view + until * 1_000_000));
   }
 }

@@ -1,11 +1,11 @@
 package dev.weir.chaos.checker;
 
-import static dev.weir.chaos.checker.Histories.at;
-import static dev.weir.chaos.checker.Histories.span;
+import static dev.weir.chaos.checker.HistoryBuilder.at;
+import static dev.weir.chaos.checker.HistoryBuilder.span;
 
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;
@@ -18,37 +18,38 @@ class CalmTimesTest {
   private static final Period CALM =
       new Period(span(2, 2).startedNanos(), span(5_000, 5_000).startedNanos());
 
-  private final Ops ops =
-      new Ops().with(CheckerSettings.ofSeveralRegions().calm(List.of(CALM), Duration.ofSeconds(1)));
+  private final RunBuilder ops =
+      new RunBuilder()
+          .with(CheckerSettings.ofSeveralRegions().calm(List.of(CALM), Duration.ofSeconds(1)));
 
   @Test
   void message_isThereForEverybody_afterASecond() {
-    kept(Version.APPENDED);
-    ops.read(2, span(1_001, 1_002), ReadLevel.SESSION, Ops.by(1, 50));
+    kept(VersionedContent.APPENDED);
+    ops.read(2, span(1_001, 1_002), ReadLevel.SESSION, RunBuilder.by(1, 50));
     ops.assertClean(Invariant.WHOLE_PAGE);
-    ops.read(2, span(1_002, 1_003), ReadLevel.SESSION, Ops.by(1, 60));
+    ops.read(2, span(1_002, 1_003), ReadLevel.SESSION, RunBuilder.by(1, 60));
     ops.assertViolates(Invariant.WHOLE_PAGE);
   }
 
   @Test
   void editAndDeletion_areSeenByEverybody_afterASecond() {
-    kept(Version.APPENDED);
+    kept(VersionedContent.APPENDED);
     kept(1);
-    ops.read(2, span(1_002, 1_003), ReadLevel.SESSION, Ops.by(1, 60), at(10, 0));
+    ops.read(2, span(1_002, 1_003), ReadLevel.SESSION, RunBuilder.by(1, 60), at(10, 0));
     ops.assertViolates(Invariant.LOST_WRITE);
-    kept(Version.DELETED);
-    ops.read(2, span(1_004, 1_005), ReadLevel.SESSION, Ops.by(1, 70), at(10, 1));
+    kept(VersionedContent.DELETED);
+    ops.read(2, span(1_004, 1_005), ReadLevel.SESSION, RunBuilder.by(1, 70), at(10, 1));
     ops.assertViolates(Invariant.RESURRECTED);
   }
 
   @Test
   void disturbedTimes_promiseNothing() {
-    kept(Version.APPENDED);
-    ops.read(2, span(5_000, 5_001), ReadLevel.SESSION, Ops.by(1, 50));
+    kept(VersionedContent.APPENDED);
+    ops.read(2, span(5_000, 5_001), ReadLevel.SESSION, RunBuilder.by(1, 50));
     ops.assertClean(Invariant.WHOLE_PAGE);
   }
 
   private void kept(int version) {
-    ops.kept(new Action.Write(10, version), span(0, 1), Durability.REGION, Ops.by(0, 10));
+    ops.kept(new Action.Write(10, version), span(0, 1), Durability.REGION, RunBuilder.by(0, 10));
   }
 }

@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import static dev.weir.chaos.checker.Histories.at;
-import static dev.weir.chaos.checker.Histories.span;
+import static dev.weir.chaos.checker.HistoryBuilder.at;
+import static dev.weir.chaos.checker.HistoryBuilder.span;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.evidence.Period;
@@ -21,7 +21,7 @@ class DegradedCheckTest {
 
   @Test
   void whatTheNamedRegionKeptBefore_mayBeMissing() {
-    Ops ops = lacking(0, 100, 0, 101);
+    RunBuilder ops = lacking(0, 100, 0, 101);
     ops.assertClean(UNDECLARED);
     assertThat(ops.verdict().degraded()).isEqualTo(Map.of("OTHER_REGION 0", 1L));
   }
@@ -47,12 +47,12 @@ class DegradedCheckTest {
    * Region 0 stores the write and region 1 answers. Adds pairs of degraded reads, 2 s apart, in a
    * calm period.
    */
-  private static Ops calm(int times) {
+  private static RunBuilder calm(int times) {
     Period calm = new Period(span(2, 2).startedNanos(), span(60_000, 60_000).startedNanos());
-    Ops ops =
-        new Ops()
+    RunBuilder ops =
+        new RunBuilder()
             .with(CheckerSettings.ofSeveralRegions().calm(List.of(calm), Duration.ofSeconds(1)))
-            .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(0, 100));
+            .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(0, 100));
     for (int i = 0; i < times; i++) {
       long from = 10 + 2_000L * i;
       for (int reader = 0; reader < 2; reader++) {
@@ -60,7 +60,7 @@ class DegradedCheckTest {
             1,
             span(from + 2 * reader, from + 2 * reader + 1),
             ReadLevel.SESSION,
-            Ops.lacking(1, 0, 101),
+            RunBuilder.lacking(1, 0, 101),
             at(10, 0));
       }
     }
@@ -81,10 +81,10 @@ class DegradedCheckTest {
 
   @Test
   void eventualRead_mayLackIt_asWhoeverItIsThatAnswers() {
-    new Ops()
-        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(1, 100))
-        .read(1, span(2, 3), ReadLevel.EVENTUAL, Ops.lacking(1, 0, 200))
-        .read(1, span(4, 5), ReadLevel.SESSION, Ops.lacking(1, 0, 200), at(10, 0))
+    new RunBuilder()
+        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(1, 100))
+        .read(1, span(2, 3), ReadLevel.EVENTUAL, RunBuilder.lacking(1, 0, 200))
+        .read(1, span(4, 5), ReadLevel.SESSION, RunBuilder.lacking(1, 0, 200), at(10, 0))
         .assertClean(UNDECLARED);
   }
 
@@ -97,54 +97,54 @@ class DegradedCheckTest {
 
   @Test
   void whatAReadShowedThere_mayBeMissing_whoeverHadWrittenIt() {
-    new Ops()
+    new RunBuilder()
         .write(1, 10, 0, 0, 1)
-        .read(2, span(2, 3), ReadLevel.SESSION, Ops.by(1, 50), at(10, 0))
-        .read(2, span(4, 5), ReadLevel.SESSION, Ops.lacking(0, 1, 51))
+        .read(2, span(2, 3), ReadLevel.SESSION, RunBuilder.by(1, 50), at(10, 0))
+        .read(2, span(4, 5), ReadLevel.SESSION, RunBuilder.lacking(0, 1, 51))
         .assertClean(UNDECLARED);
   }
 
   @Test
   void whatTheSameRegionShowedBefore_mayNotBeMissing_evenIfAnotherOneHadShownItToo() {
-    new Ops()
+    new RunBuilder()
         .write(1, 10, 0, 0, 1)
-        .read(2, span(2, 3), ReadLevel.SESSION, Ops.by(1, 50), at(10, 0))
-        .read(2, span(4, 5), ReadLevel.SESSION, Ops.by(0, 60), at(10, 0))
-        .read(2, span(6, 7), ReadLevel.SESSION, Ops.lacking(0, 1, 51))
+        .read(2, span(2, 3), ReadLevel.SESSION, RunBuilder.by(1, 50), at(10, 0))
+        .read(2, span(4, 5), ReadLevel.SESSION, RunBuilder.by(0, 60), at(10, 0))
+        .read(2, span(6, 7), ReadLevel.SESSION, RunBuilder.lacking(0, 1, 51))
         .assertViolates(UNDECLARED);
   }
 
   /** A later retry of the append does not bind an earlier read. */
   @Test
   void editOfAMessageThatIsMissing_mayBeMissingToo_whoeverRepeatsTheMessageLater() {
-    new Ops()
-        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(0, 100))
-        .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, Ops.by(1, 120))
-        .read(1, span(4, 5), ReadLevel.SESSION, Ops.lacking(1, 0, 110))
-        .kept(new Action.Write(10, 0), span(6, 7), Durability.REGION, Ops.by(1, 130))
+    new RunBuilder()
+        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(0, 100))
+        .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, RunBuilder.by(1, 120))
+        .read(1, span(4, 5), ReadLevel.SESSION, RunBuilder.lacking(1, 0, 110))
+        .kept(new Action.Write(10, 0), span(6, 7), Durability.REGION, RunBuilder.by(1, 130))
         .assertClean(UNDECLARED);
-    new Ops()
-        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(1, 100))
-        .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, Ops.by(1, 120))
-        .read(1, span(4, 5), ReadLevel.SESSION, Ops.lacking(1, 0, 110))
+    new RunBuilder()
+        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(1, 100))
+        .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, RunBuilder.by(1, 120))
+        .read(1, span(4, 5), ReadLevel.SESSION, RunBuilder.lacking(1, 0, 110))
         .assertViolates(UNDECLARED);
   }
 
   @Test
   void undeclared_nothingMayBeMissing_whicheverRegionAnswers() {
-    new Ops()
-        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(0, 100))
-        .read(1, span(2, 3), ReadLevel.SESSION, Ops.by(1, 50))
+    new RunBuilder()
+        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(0, 100))
+        .read(1, span(2, 3), ReadLevel.SESSION, RunBuilder.by(1, 50))
         .assertViolates(Invariant.READ_YOUR_WRITES);
   }
 
   @Test
   void olderVersion_isMissingToo() {
-    new Ops()
+    new RunBuilder()
         .with(CheckerSettings.ofSeveralRegions().skewed(Duration.ZERO))
-        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(0, 100))
-        .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, Ops.by(0, 300))
-        .read(1, span(4, 5), ReadLevel.SESSION, Ops.lacking(1, 0, 200), at(10, 0))
+        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(0, 100))
+        .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, RunBuilder.by(0, 300))
+        .read(1, span(4, 5), ReadLevel.SESSION, RunBuilder.lacking(1, 0, 200), at(10, 0))
         .assertViolates(UNDECLARED);
   }
 
@@ -152,10 +152,11 @@ class DegradedCheckTest {
    * Region {@code keeper} stores a message of session 1. Region 1 then gives a degraded answer
    * without it.
    */
-  private static Ops lacking(int keeper, long atMicros, int named, long beforeMicros) {
-    return new Ops()
+  private static RunBuilder lacking(int keeper, long atMicros, int named, long beforeMicros) {
+    return new RunBuilder()
         .with(CheckerSettings.ofSeveralRegions().skewed(Duration.ZERO))
-        .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, Ops.by(keeper, atMicros))
-        .read(1, span(2, 3), ReadLevel.SESSION, Ops.lacking(1, named, beforeMicros));
+        .kept(
+            new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(keeper, atMicros))
+        .read(1, span(2, 3), ReadLevel.SESSION, RunBuilder.lacking(1, named, beforeMicros));
   }
 }

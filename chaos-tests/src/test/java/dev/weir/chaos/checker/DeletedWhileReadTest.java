@@ -1,11 +1,11 @@
 package dev.weir.chaos.checker;
 
-import static dev.weir.chaos.checker.Histories.at;
-import static dev.weir.chaos.checker.Histories.span;
+import static dev.weir.chaos.checker.HistoryBuilder.at;
+import static dev.weir.chaos.checker.HistoryBuilder.span;
 
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Told;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.ReadLevel;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,13 +23,16 @@ import org.junit.jupiter.api.Test;
  */
 class DeletedWhileReadTest {
 
-  private static final Told BY_REGION_0 = Ops.by(0, Told.NEVER);
+  private static final ResponseMetadata BY_REGION_0 =
+      RunBuilder.by(0, ResponseMetadata.UNKNOWN_TIME);
 
-  private final Ops ops = new Ops();
+  private final RunBuilder ops = new RunBuilder();
 
   @BeforeEach
   void deletedThenEdited() {
-    ops.write(1, 10, 0, 0, 1).write(1, 10, Version.DELETED, 10, 20).write(1, 10, 1, 21, 22);
+    ops.write(1, 10, 0, 0, 1)
+        .write(1, 10, VersionedContent.DELETED, 10, 20)
+        .write(1, 10, 1, 21, 22);
   }
 
   @Test
@@ -72,10 +75,10 @@ class DeletedWhileReadTest {
 
   @Test
   void olderText_doesNotComeBack_evenIfNobodyKnowsOfTheDeletion() {
-    Ops unknown =
-        new Ops()
+    RunBuilder unknown =
+        new RunBuilder()
             .write(1, 10, 0, 0, 1)
-            .write(1, 10, Version.DELETED, span(2, 3), Outcome.UNKNOWN)
+            .write(1, 10, VersionedContent.DELETED, span(2, 3), Outcome.UNKNOWN)
             .write(1, 10, 1, 4, 5)
             .strong(2, 6, 7, at(10, 1));
     unknown.assertClean(Invariant.STRONG_ORDER);

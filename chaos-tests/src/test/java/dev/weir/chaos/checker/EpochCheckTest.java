@@ -1,7 +1,7 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Adoption;
-import dev.weir.chaos.evidence.Lead;
+import dev.weir.chaos.evidence.FlightStart;
+import dev.weir.chaos.evidence.TableAdoption;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ class EpochCheckTest {
 
   private static final Invariant EPOCHS = Invariant.EPOCHS;
 
-  private final Ops ops = new Ops();
+  private final RunBuilder ops = new RunBuilder();
 
   @Test
   void growing_isFine_andSoIsTheSameAgain() {
@@ -48,11 +48,11 @@ class EpochCheckTest {
   void leadingByAnOlderEpoch_isWrong_afterTheNewerWasSeen() {
     adopted(1, epoch(1, "a"), 10);
     adopted(1, epoch(2, "a"), 20);
-    ops.seen.led(new Lead(1, epoch(1, "a"), 15));
-    ops.seen.led(new Lead(1, epoch(1, "a"), 20));
-    ops.seen.led(new Lead(1, epoch(2, "a"), 25));
+    ops.seen.led(new FlightStart(1, epoch(1, "a"), 15));
+    ops.seen.led(new FlightStart(1, epoch(1, "a"), 20));
+    ops.seen.led(new FlightStart(1, epoch(2, "a"), 25));
     ops.assertClean(EPOCHS);
-    ops.seen.led(new Lead(1, epoch(1, "a"), 21));
+    ops.seen.led(new FlightStart(1, epoch(1, "a"), 21));
     ops.assertViolates(EPOCHS);
   }
 
@@ -60,7 +60,7 @@ class EpochCheckTest {
   void leadingByAnOlderEpoch_isFine_whereNobodySawTheNewer() {
     adopted(1, epoch(1, "a"), 10);
     adopted(2, epoch(2, "a"), 10);
-    ops.seen.led(new Lead(1, epoch(1, "a"), 30));
+    ops.seen.led(new FlightStart(1, epoch(1, "a"), 30));
     ops.assertClean(EPOCHS);
   }
 
@@ -71,7 +71,7 @@ class EpochCheckTest {
   }
 
   private void adopted(long incarnation, Epoch epoch, long nanos) {
-    ops.seen.adopted(new Adoption(incarnation, epoch, nanos));
+    ops.seen.adopted(new TableAdoption(incarnation, epoch, nanos));
   }
 
   private static Epoch epoch(long number, String coordinator) {

@@ -1,13 +1,13 @@
 package dev.weir.chaos.checker;
 
 import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Coverage;
+import dev.weir.chaos.history.CoveredIdRange;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.Sighting;
-import dev.weir.chaos.history.Span;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.history.VersionedContent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -64,28 +64,28 @@ final class ModelHistory {
       now = ended;
       int kind = random.nextInt(10);
       if (kind < 2 || kind < 4 && !own.isEmpty()) {
-        write(session, own, new Span(started, ended));
+        write(session, own, new TimeSpan(started, ended));
       } else if (kind < 9) {
-        add(session, Action.Read.UNANSWERED, Outcome.OK, new Span(started, ended), 0);
+        add(session, Action.Read.UNANSWERED, Outcome.OK, new TimeSpan(started, ended), 0);
       } else {
         int from = random.nextInt(SESSIONS);
-        add(session, new Action.TakeOver(from), Outcome.OK, new Span(ended, ended), 0);
+        add(session, new Action.SessionHandOver(from), Outcome.OK, new TimeSpan(ended, ended), 0);
       }
     }
   }
 
-  private void write(int session, Map<Long, Integer> own, Span span) {
+  private void write(int session, Map<Long, Integer> own, TimeSpan span) {
     long message;
     int version;
     if (own.isEmpty() || random.nextBoolean()) {
       message = span.startedNanos() * SESSIONS + session;
-      version = Version.APPENDED;
+      version = VersionedContent.APPENDED;
       own.put(message, version);
     } else {
       message = own.keySet().stream().skip(random.nextInt(own.size())).findFirst().orElseThrow();
       version = own.merge(message, 1, Integer::sum);
       if (random.nextInt(3) == 0) {
-        version = Version.DELETED;
+        version = VersionedContent.DELETED;
         own.remove(message);
       }
     }
@@ -100,8 +100,8 @@ final class ModelHistory {
     add(session, new Action.Write(message, version), outcome, span, effect);
   }
 
-  private void add(int session, Action action, Outcome outcome, Span span, long effect) {
-    int channel = action instanceof Action.TakeOver ? Operation.EVERY_CHANNEL : 0;
+  private void add(int session, Action action, Outcome outcome, TimeSpan span, long effect) {
+    int channel = action instanceof Action.SessionHandOver ? Operation.EVERY_CHANNEL : 0;
     planned.add(new Planned(new Operation(session, channel, action, outcome, span), effect));
   }
 
@@ -120,12 +120,12 @@ final class ModelHistory {
         }
         yield operation;
       }
-      case Action.TakeOver takeOver -> {
-        points[session] = Math.max(points[session], points[takeOver.from()]);
+      case Action.SessionHandOver handOver -> {
+        points[session] = Math.max(points[session], points[handOver.from()]);
         yield operation;
       }
       case Action.Read _ -> {
-        Span span = operation.span();
+        TimeSpan span = operation.span();
         long stalest = Math.max(points[session], span.startedNanos() - STALEST_NANOS);
         points[session] =
             random.nextLong(Math.min(stalest, span.endedNanos()), span.endedNanos() + 1);
@@ -141,18 +141,18 @@ final class ModelHistory {
         versions.merge(effect.message(), effect.version(), Math::max);
       }
     }
-    List<Sighting> newestFirst =
+    List<SeenMessage> newestFirst =
         versions.entrySet().stream()
-            .filter(entry -> entry.getValue() != Version.DELETED)
-            .map(entry -> new Sighting(entry.getKey(), entry.getValue()))
-            .sorted(Comparator.comparingLong(Sighting::message).reversed())
+            .filter(entry -> entry.getValue() != VersionedContent.DELETED)
+            .map(entry -> new SeenMessage(entry.getKey(), entry.getValue()))
+            .sorted(Comparator.comparingLong(SeenMessage::message).reversed())
             .toList();
     int limit = 1 + random.nextInt(10);
     if (newestFirst.size() <= limit) {
-      return new Action.Read(Histories.ALL, newestFirst);
+      return new Action.Read(HistoryBuilder.ALL, newestFirst);
     }
-    List<Sighting> page = newestFirst.subList(0, limit);
-    return new Action.Read(new Coverage(page.getLast().message(), Long.MAX_VALUE), page);
+    List<SeenMessage> page = newestFirst.subList(0, limit);
+    return new Action.Read(new CoveredIdRange(page.getLast().message(), Long.MAX_VALUE), page);
   }
 
   static RecordedHistory of(List<Operation> operations) {

@@ -2,12 +2,12 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.Replies;
+import dev.weir.chaos.evidence.ReplyCounts;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Terms;
-import dev.weir.chaos.history.Told;
+import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.history.ResponseMetadata;
 import org.junit.jupiter.api.Test;
 
 /** I13: each request has one outcome, at most 50 ms after its deadline. */
@@ -30,45 +30,45 @@ class OutcomeCheckTest {
   @Test
   void neverEnded_isLate_onceItsTimeIsOver() {
     asked(1_000, 5_000, Outcome.NONE).assertViolates(ONE_OUTCOME);
-    Ops closedBefore = asked(1_000, 900, Outcome.NONE);
+    RunBuilder closedBefore = asked(1_000, 900, Outcome.NONE);
     closedBefore.assertUnjudged(ONE_OUTCOME);
     assertThat(closedBefore.verdict().isClean()).isTrue();
   }
 
   @Test
   void withoutADeadline_nothingIsJudged() {
-    new Ops().write(1, 10, 0, 0, 100_000).assertUnjudged(ONE_OUTCOME);
+    new RunBuilder().write(1, 10, 0, 0, 100_000).assertUnjudged(ONE_OUTCOME);
   }
 
   @Test
   void connections_thatSawTwoAnswers_orNone_tell() {
-    replied(new Replies("eu-1", 10, 0, 0, 0)).assertClean(ONE_OUTCOME);
-    replied(new Replies("eu-1", 10, 1, 0, 0)).assertViolates(ONE_OUTCOME);
-    replied(new Replies("eu-1", 10, 0, 1, 0)).assertViolates(ONE_OUTCOME);
+    replied(new ReplyCounts("eu-1", 10, 0, 0, 0)).assertClean(ONE_OUTCOME);
+    replied(new ReplyCounts("eu-1", 10, 1, 0, 0)).assertViolates(ONE_OUTCOME);
+    replied(new ReplyCounts("eu-1", 10, 0, 1, 0)).assertViolates(ONE_OUTCOME);
   }
 
   @Test
   void connections_thatSawAnAnswerAfterItsDeadline_tell() {
-    replied(new Replies("eu-1", 10, 0, 0, 50_000_000)).assertClean(ONE_OUTCOME);
-    replied(new Replies("eu-1", 10, 0, 0, 50_000_001)).assertViolates(ONE_OUTCOME);
+    replied(new ReplyCounts("eu-1", 10, 0, 0, 50_000_000)).assertClean(ONE_OUTCOME);
+    replied(new ReplyCounts("eu-1", 10, 0, 0, 50_000_001)).assertViolates(ONE_OUTCOME);
   }
 
-  private static Ops replied(Replies replies) {
-    Ops ops = new Ops();
+  private static RunBuilder replied(ReplyCounts replies) {
+    RunBuilder ops = new RunBuilder();
     ops.seen.replied(replies);
     return ops;
   }
 
-  private static Ops asked(long timeoutMillis, long tookMillis, Outcome outcome) {
-    return new Ops()
+  private static RunBuilder asked(long timeoutMillis, long tookMillis, Outcome outcome) {
+    return new RunBuilder()
         .add(
             new Operation(
                 1,
                 0,
                 new Action.Write(10, 0),
                 outcome,
-                Histories.span(7, 7 + tookMillis),
-                Terms.DEFAULT.within(timeoutMillis * 1_000_000),
-                Told.NOTHING));
+                HistoryBuilder.span(7, 7 + tookMillis),
+                RequestOptions.DEFAULT.within(timeoutMillis * 1_000_000),
+                ResponseMetadata.NOTHING));
   }
 }

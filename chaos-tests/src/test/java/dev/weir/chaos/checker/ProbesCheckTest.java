@@ -1,64 +1,64 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Dates;
-import dev.weir.chaos.evidence.Inventory;
-import dev.weir.chaos.evidence.Service;
-import dev.weir.chaos.evidence.Sharing;
+import dev.weir.chaos.evidence.CoalescedReads;
+import dev.weir.chaos.evidence.IdTimestampDrift;
+import dev.weir.chaos.evidence.PageExpectation;
+import dev.weir.chaos.evidence.RequestOutcomes;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** I21 to I23, and I1 and I2 as the only writer of a channel sees them. */
 class ProbesCheckTest {
 
-  private final Ops ops = new Ops();
+  private final RunBuilder ops = new RunBuilder();
 
   @Test
   void dates_areTenMillisecondsAheadAtMost() {
-    ops.seen.dated(new Dates("a writer", 500, 10));
+    ops.seen.dated(new IdTimestampDrift("a writer", 500, 10));
     ops.assertClean(Invariant.DATED_AHEAD);
-    ops.seen.dated(new Dates("a writer", 500, 11));
+    ops.seen.dated(new IdTimestampDrift("a writer", 500, 11));
     ops.assertViolates(Invariant.DATED_AHEAD);
   }
 
   @Test
   void readsThatAskTheSame_shareSomething() {
-    ops.seen.shared(new Sharing("readers", 60, 1));
+    ops.seen.shared(new CoalescedReads("readers", 60, 1));
     ops.assertClean(Invariant.NOT_SHARED);
-    ops.seen.shared(new Sharing("readers", 60, 0));
+    ops.seen.shared(new CoalescedReads("readers", 60, 0));
     ops.assertViolates(Invariant.NOT_SHARED);
   }
 
   @Test
   void fewReads_proveNothing() {
-    ops.seen.shared(new Sharing("readers", 19, 0));
+    ops.seen.shared(new CoalescedReads("readers", 19, 0));
     ops.assertUnjudged(Invariant.NOT_SHARED);
   }
 
   @Test
   void oneRequestInTen_mayFail() {
-    ops.seen.served(new Service("followers", 20, 2, "OVERLOADED"));
+    ops.seen.served(new RequestOutcomes("followers", 20, 2, "OVERLOADED"));
     ops.assertClean(Invariant.NOT_SERVED);
-    ops.seen.served(new Service("followers", 20, 3, "OVERLOADED"));
+    ops.seen.served(new RequestOutcomes("followers", 20, 3, "OVERLOADED"));
     ops.assertViolates(Invariant.NOT_SERVED);
   }
 
   @Test
   void fewRequests_proveNothing() {
-    ops.seen.served(new Service("followers", 9, 9, "OVERLOADED"));
+    ops.seen.served(new RequestOutcomes("followers", 9, 9, "OVERLOADED"));
     ops.assertUnjudged(Invariant.NOT_SERVED);
   }
 
   @Test
   void onlyWriter_findsWhatWasKept() {
-    ops.seen.listed(new Inventory("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L, 2L, 4L)));
+    ops.seen.listed(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L, 2L, 4L)));
     ops.assertClean(Invariant.LOST_WRITE);
-    ops.seen.listed(new Inventory("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L)));
+    ops.seen.listed(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L)));
     ops.assertViolates(Invariant.LOST_WRITE);
   }
 
   @Test
   void onlyWriter_findsNothingThatWasDeleted() {
-    ops.seen.listed(new Inventory("a page", Set.of(), Set.of(3L), Set.of(3L)));
+    ops.seen.listed(new PageExpectation("a page", Set.of(), Set.of(3L), Set.of(3L)));
     ops.assertViolates(Invariant.RESURRECTED);
   }
 }

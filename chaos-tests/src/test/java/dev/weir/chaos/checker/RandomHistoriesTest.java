@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
-import dev.weir.chaos.history.Sighting;
+import dev.weir.chaos.history.SeenMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,9 @@ class RandomHistoriesTest {
   void validOnes_pass() {
     for (long seed = 0; seed < SEEDS; seed++) {
       List<Operation> operations = new ModelHistory(seed).operations(PER_SESSION);
-      assertThat(CHECKER.check(ModelHistory.of(operations)).told()).as("seed " + seed).isEmpty();
+      assertThat(CHECKER.check(ModelHistory.of(operations)).describe())
+          .as("seed " + seed)
+          .isEmpty();
     }
   }
 
@@ -52,41 +54,42 @@ class RandomHistoriesTest {
       if (operation.action() instanceof Action.Read read) {
         Map<Long, Integer> before =
             seen.computeIfAbsent(operation.session(), ignored -> new HashMap<>());
-        for (Sighting sighting : read.sightings()) {
-          boolean known = before.getOrDefault(sighting.message(), -1) == sighting.version();
-          if (known && (older ? sighting.version() > 0 : neverDeleted(operations, sighting))) {
+        for (SeenMessage seenMessage : read.messages()) {
+          boolean known = before.getOrDefault(seenMessage.message(), -1) == seenMessage.version();
+          if (known
+              && (older ? seenMessage.version() > 0 : neverDeleted(operations, seenMessage))) {
             List<Operation> stale = new ArrayList<>(operations);
-            stale.set(i, without(operation, read, sighting, older));
+            stale.set(i, without(operation, read, seenMessage, older));
             return Optional.of(stale);
           }
-          before.put(sighting.message(), sighting.version());
+          before.put(seenMessage.message(), seenMessage.version());
         }
       }
     }
     return Optional.empty();
   }
 
-  private static boolean neverDeleted(List<Operation> operations, Sighting sighting) {
+  private static boolean neverDeleted(List<Operation> operations, SeenMessage seenMessage) {
     return operations.stream()
         .noneMatch(operation ->
             operation.action() instanceof Action.Write write
-                && write.message() == sighting.message()
-                && write.version() > sighting.version());
+                && write.message() == seenMessage.message()
+                && write.version() > seenMessage.version());
   }
 
   private static Operation without(
-      Operation operation, Action.Read read, Sighting sighting, boolean older) {
-    List<Sighting> sightings = new ArrayList<>(read.sightings());
-    int at = sightings.indexOf(sighting);
+      Operation operation, Action.Read read, SeenMessage seenMessage, boolean older) {
+    List<SeenMessage> seenMessages = new ArrayList<>(read.messages());
+    int at = seenMessages.indexOf(seenMessage);
     if (older) {
-      sightings.set(at, new Sighting(sighting.message(), sighting.version() - 1));
+      seenMessages.set(at, new SeenMessage(seenMessage.message(), seenMessage.version() - 1));
     } else {
-      sightings.remove(at);
+      seenMessages.remove(at);
     }
     return new Operation(
         operation.session(),
         operation.channel(),
-        new Action.Read(read.coverage(), sightings),
+        new Action.Read(read.coverage(), seenMessages),
         operation.outcome(),
         operation.span());
   }

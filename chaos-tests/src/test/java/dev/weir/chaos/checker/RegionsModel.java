@@ -1,15 +1,15 @@
 package dev.weir.chaos.checker;
 
-import dev.weir.chaos.evidence.Sweep;
+import dev.weir.chaos.evidence.FinalContents;
 import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Coverage;
+import dev.weir.chaos.history.CoveredIdRange;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Sighting;
-import dev.weir.chaos.history.Span;
-import dev.weir.chaos.history.Terms;
-import dev.weir.chaos.history.Told;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.history.TimeSpan;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
@@ -91,18 +91,18 @@ final class RegionsModel {
   }
 
   /** The contents of each region after replication. */
-  List<Sweep> sweeps() {
+  List<FinalContents> finalContents() {
     late.forEach(this::deliver);
     late.clear();
-    List<Sweep> sweeps = new ArrayList<>();
+    List<FinalContents> finalContents = new ArrayList<>();
     for (int region = 0; region < regions; region++) {
       for (int channel = 0; channel < CHANNELS; channel++) {
         Map<Long, Integer> there = new HashMap<>(views.get(region).get(channel));
-        there.values().removeIf(version -> version == Version.DELETED);
-        sweeps.add(new Sweep(channel, region, there));
+        there.values().removeIf(version -> version == VersionedContent.DELETED);
+        finalContents.add(new FinalContents(channel, region, there));
       }
     }
-    return sweeps;
+    return finalContents;
   }
 
   private void step(Reader reader) {
@@ -113,10 +113,10 @@ final class RegionsModel {
       repeat(reader);
     } else if (dice < 5 || reader.own.isEmpty() && dice < 9) {
       int channel = random.nextInt(CHANNELS);
-      write(reader, new Own(channel, ++messages, Version.APPENDED), durability());
+      write(reader, new Own(channel, ++messages, VersionedContent.APPENDED), durability());
     } else if (dice < 9) {
       Own own = reader.own.remove(random.nextInt(reader.own.size()));
-      int version = random.nextInt(4) == 0 ? Version.DELETED : own.version() + 1;
+      int version = random.nextInt(4) == 0 ? VersionedContent.DELETED : own.version() + 1;
       write(reader, new Own(own.channel(), own.message(), version), durability());
     } else {
       read(reader);
@@ -142,9 +142,9 @@ final class RegionsModel {
         new Operation(
             reader.number,
             Operation.EVERY_CHANNEL,
-            new Action.TakeOver(taken),
+            new Action.SessionHandOver(taken),
             Outcome.OK,
-            new Span(at, at)));
+            new TimeSpan(at, at)));
     reader.freeNanos = at + 1;
   }
 
@@ -158,15 +158,17 @@ final class RegionsModel {
 
   private void write(Reader reader, Own own, Durability durability) {
     Outcome outcome = carryOut(reader, own, durability);
-    boolean lives = own.version() != Version.DELETED && outcome != Outcome.FAILED;
-    if (lives || own.version() != Version.APPENDED && own.version() != Version.DELETED) {
+    boolean lives = own.version() != VersionedContent.DELETED && outcome != Outcome.FAILED;
+    if (lives
+        || own.version() != VersionedContent.APPENDED
+            && own.version() != VersionedContent.DELETED) {
       reader.own.add(own);
     }
   }
 
   private Outcome carryOut(Reader reader, Own own, Durability durability) {
     int region = random.nextInt(regions);
-    Span span = span(reader);
+    TimeSpan span = span(reader);
     Outcome outcome =
         switch (random.nextInt(12)) {
           case 0, 1 -> Outcome.UNKNOWN;
@@ -191,12 +193,12 @@ final class RegionsModel {
     if (ok) {
       reader.seen(own.channel()).merge(region, micros, Math::max);
     }
-    Told told =
+    ResponseMetadata metadata =
         switch (outcome) {
-          case OK -> new Told(region, Optional.empty(), Optional.empty(), micros);
-          case FAILED -> Told.failed(ErrorCode.UNAVAILABLE);
-          case UNKNOWN -> Told.failed(ErrorCode.OUTCOME_UNKNOWN);
-          case NONE -> Told.NOTHING;
+          case OK -> new ResponseMetadata(region, Optional.empty(), Optional.empty(), micros);
+          case FAILED -> ResponseMetadata.failed(ErrorCode.UNAVAILABLE);
+          case UNKNOWN -> ResponseMetadata.failed(ErrorCode.OUTCOME_UNKNOWN);
+          case NONE -> ResponseMetadata.NOTHING;
         };
     Operation operation =
         new Operation(
@@ -206,7 +208,7 @@ final class RegionsModel {
             outcome,
             span,
             terms(ReadLevel.SESSION, durability),
-            told);
+            metadata);
     operations.add(operation);
     writes.add(operation);
     return outcome;
@@ -215,7 +217,7 @@ final class RegionsModel {
   private void read(Reader reader) {
     int channel = random.nextInt(CHANNELS);
     int region = random.nextInt(regions);
-    Span span = span(reader);
+    TimeSpan span = span(reader);
     ReadLevel level =
         switch (random.nextInt(6)) {
           case 0 -> ReadLevel.EVENTUAL;
@@ -245,8 +247,11 @@ final class RegionsModel {
             Outcome.OK,
             span,
             terms(level, Durability.REGION),
-            new Told(
-                shown, degraded, Optional.empty(), degraded.isPresent() ? Told.NEVER : micros)));
+            new ResponseMetadata(
+                shown,
+                degraded,
+                Optional.empty(),
+                degraded.isPresent() ? ResponseMetadata.UNKNOWN_TIME : micros)));
   }
 
   private static Degraded lacking(Map<Integer, Long> elsewhere) {
@@ -256,31 +261,31 @@ final class RegionsModel {
     return new Degraded(Degraded.Reason.OTHER_REGION, which, latest + 1);
   }
 
-  private static Terms terms(ReadLevel level, Durability durability) {
-    return new Terms(0, level, durability).within(TIMEOUT_MILLIS * MILLI);
+  private static RequestOptions terms(ReadLevel level, Durability durability) {
+    return new RequestOptions(0, level, durability).within(TIMEOUT_MILLIS * MILLI);
   }
 
   /** A span that contains the current time and follows the session's previous operation. */
-  private Span span(Reader reader) {
+  private TimeSpan span(Reader reader) {
     nowNanos = Math.max(nowNanos, reader.freeNanos + 1);
     long from = Math.max(reader.freeNanos, nowNanos - random.nextLong(10 * MILLI));
     long to = nowNanos + 1 + random.nextLong(10 * MILLI);
     reader.freeNanos = to + 1;
-    return new Span(from, to);
+    return new TimeSpan(from, to);
   }
 
   private Action.Read page(Map<Long, Integer> there) {
-    List<Sighting> newestFirst = new ArrayList<>();
+    List<SeenMessage> newestFirst = new ArrayList<>();
     there.forEach((message, version) -> {
-      if (version != Version.DELETED) {
-        newestFirst.addFirst(new Sighting(message, version));
+      if (version != VersionedContent.DELETED) {
+        newestFirst.addFirst(new SeenMessage(message, version));
       }
     });
     if (newestFirst.size() <= PAGE) {
-      return new Action.Read(Histories.ALL, newestFirst);
+      return new Action.Read(HistoryBuilder.ALL, newestFirst);
     }
-    List<Sighting> page = newestFirst.subList(0, PAGE);
-    return new Action.Read(new Coverage(page.getLast().message(), Long.MAX_VALUE), page);
+    List<SeenMessage> page = newestFirst.subList(0, PAGE);
+    return new Action.Read(new CoveredIdRange(page.getLast().message(), Long.MAX_VALUE), page);
   }
 
   private void deliverSome() {

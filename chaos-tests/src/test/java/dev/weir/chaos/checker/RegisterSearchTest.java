@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Sighting;
-import dev.weir.chaos.history.Terms;
-import dev.weir.chaos.history.Told;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ class RegisterSearchTest {
       List<Operation> operations = random(new SplittableRandom(seed));
       boolean ordered =
           search(presence(operations), 0, NOT_YET) && search(text(operations), 0, NOT_YET);
-      Ops ops = new Ops();
+      RunBuilder ops = new RunBuilder();
       operations.forEach(ops::add);
       long violated = ops.verdict().tally(Invariant.STRONG_ORDER).violated();
       assertThat(violated == 0).as("seed %d: %s", seed, operations).isEqualTo(ordered);
@@ -73,7 +73,8 @@ class RegisterSearchTest {
             default -> Outcome.OK;
           };
       operations.add(
-          operation(random, new Action.Write(10, deletes ? Version.DELETED : version), outcome));
+          operation(
+              random, new Action.Write(10, deletes ? VersionedContent.DELETED : version), outcome));
     }
     int reads = 1 + random.nextInt(4);
     for (int i = 0; i < reads; i++) {
@@ -83,8 +84,8 @@ class RegisterSearchTest {
               .anyMatch(one ->
                   one.action().equals(new Action.Write(10, version))
                       && one.outcome() != Outcome.FAILED);
-      List<Sighting> page = written ? List.of(new Sighting(10, version)) : List.of();
-      operations.add(operation(random, new Action.Read(Histories.ALL, page), Outcome.OK));
+      List<SeenMessage> page = written ? List.of(new SeenMessage(10, version)) : List.of();
+      operations.add(operation(random, new Action.Read(HistoryBuilder.ALL, page), Outcome.OK));
     }
     return operations;
   }
@@ -97,9 +98,9 @@ class RegisterSearchTest {
         0,
         action,
         outcome,
-        Histories.span(from, from + random.nextLong(1, 600_000)),
-        new Terms(0, ReadLevel.STRONG, Durability.REGION),
-        Told.NOTHING);
+        HistoryBuilder.span(from, from + random.nextLong(1, 600_000)),
+        new RequestOptions(0, ReadLevel.STRONG, Durability.REGION),
+        ResponseMetadata.NOTHING);
   }
 
   /** The presence register: absent, present, deleted. */
@@ -107,10 +108,10 @@ class RegisterSearchTest {
     List<Step> steps = new ArrayList<>();
     for (Operation one : operations) {
       if (one.action() instanceof Action.Write write) {
-        int value = write.version() == Version.DELETED ? Version.DELETED : THERE;
+        int value = write.version() == VersionedContent.DELETED ? VersionedContent.DELETED : THERE;
         steps.add(new Step(one, true, _ -> true, value));
       } else {
-        boolean shown = !((Action.Read) one.action()).sightings().isEmpty();
+        boolean shown = !((Action.Read) one.action()).messages().isEmpty();
         steps.add(new Step(one, false, state -> (state == THERE) == shown, 0));
       }
     }
@@ -121,10 +122,11 @@ class RegisterSearchTest {
   private static List<Step> text(List<Operation> operations) {
     List<Step> steps = new ArrayList<>();
     for (Operation one : operations) {
-      if (one.action() instanceof Action.Write write && write.version() != Version.DELETED) {
+      if (one.action() instanceof Action.Write write
+          && write.version() != VersionedContent.DELETED) {
         steps.add(new Step(one, true, _ -> true, write.version()));
-      } else if (one.action() instanceof Action.Read read && !read.sightings().isEmpty()) {
-        int shown = read.sightings().getFirst().version();
+      } else if (one.action() instanceof Action.Read read && !read.messages().isEmpty()) {
+        int shown = read.messages().getFirst().version();
         steps.add(new Step(one, false, state -> state == shown, 0));
       }
     }

@@ -1,18 +1,18 @@
 package dev.weir.chaos.checker;
 
-import static dev.weir.chaos.checker.Histories.ALL;
-import static dev.weir.chaos.checker.Histories.at;
-import static dev.weir.chaos.checker.Histories.span;
+import static dev.weir.chaos.checker.HistoryBuilder.ALL;
+import static dev.weir.chaos.checker.HistoryBuilder.at;
+import static dev.weir.chaos.checker.HistoryBuilder.span;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Coverage;
+import dev.weir.chaos.history.CoveredIdRange;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
-import dev.weir.chaos.history.Sighting;
-import dev.weir.chaos.history.Terms;
-import dev.weir.chaos.history.Told;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.SeenMessage;
+import dev.weir.chaos.history.VersionedContent;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ReadLevel;
@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 class SessionCheckerTest {
 
   private static final SessionChecker CHECKER = new SessionChecker(Duration.ofSeconds(1));
-  private static final int DELETED = Version.DELETED;
+  private static final int DELETED = VersionedContent.DELETED;
 
-  private static final Told DEGRADED =
-      new Told(
+  private static final ResponseMetadata DEGRADED =
+      new ResponseMetadata(
           1, Optional.of(new Degraded(Degraded.Reason.OTHER_REGION, 0, 1_000)), Optional.empty());
 
-  private final Histories told = new Histories();
+  private final HistoryBuilder told = new HistoryBuilder();
 
   @Test
   void ownAppend_missing_isNotReadYourWrites() {
@@ -50,8 +50,8 @@ class SessionCheckerTest {
         Invariant.READ_YOUR_WRITES,
         told.write(1, 10, 0)
             .write(1, 10, DELETED)
-            .read(1, Coverage.NOTHING)
-            .read(1, new Coverage(10, 10), at(10, 0)));
+            .read(1, CoveredIdRange.NOTHING)
+            .read(1, new CoveredIdRange(10, 10), at(10, 0)));
   }
 
   @Test
@@ -66,7 +66,9 @@ class SessionCheckerTest {
   @Test
   void ownAppend_outsideOfThePage_provesNothing() {
     assertClean(
-        told.write(1, 10, 0).write(2, 20, 0).read(1, new Coverage(20, Long.MAX_VALUE), at(20, 0)));
+        told.write(1, 10, 0)
+            .write(2, 20, 0)
+            .read(1, new CoveredIdRange(20, Long.MAX_VALUE), at(20, 0)));
   }
 
   @Test
@@ -83,12 +85,12 @@ class SessionCheckerTest {
         told.write(1, 10, 0).write(1, 10, 1).read(2, ALL, at(10, 1)).read(2, ALL, at(10, 0)));
     assertViolates(
         Invariant.MONOTONIC_READS,
-        new Histories().write(1, 10, 0).read(2, ALL, at(10, 0)).read(2, ALL));
+        new HistoryBuilder().write(1, 10, 0).read(2, ALL, at(10, 0)).read(2, ALL));
   }
 
   @Test
   void seenDeleted_thenThere_isNotMonotonic() {
-    Histories seen =
+    HistoryBuilder seen =
         told.write(1, 10, 0).read(2, ALL, at(10, 0)).write(1, 10, DELETED).read(2, ALL);
     assertClean(seen);
     assertViolates(Invariant.MONOTONIC_READS, seen.read(2, ALL, at(10, 0)));
@@ -107,7 +109,7 @@ class SessionCheckerTest {
 
   @Test
   void whatWasHandedOver_isSeenByTheOther() {
-    Histories handed = told.write(1, 10, 0).read(2, ALL).takeOver(2, 1);
+    HistoryBuilder handed = told.write(1, 10, 0).read(2, ALL).takeOver(2, 1);
     assertClean(handed);
     assertViolates(Invariant.HANDED_OVER, handed.read(2, ALL));
   }
@@ -125,7 +127,7 @@ class SessionCheckerTest {
 
   @Test
   void deletedLongAgo_staysDeleted_forEverybody() {
-    Histories gone = told.write(1, 10, 0).write(1, 10, DELETED).read(2, ALL, at(10, 0));
+    HistoryBuilder gone = told.write(1, 10, 0).write(1, 10, DELETED).read(2, ALL, at(10, 0));
     assertClean(gone);
     assertViolates(Invariant.RESURRECTED, gone.pause(1_500).read(3, ALL, at(10, 0)));
   }
@@ -135,30 +137,31 @@ class SessionCheckerTest {
     assertViolates(Invariant.WHOLE_PAGE, told.write(1, 10, 0).pause(1_500).read(3, ALL));
     assertViolates(
         Invariant.LOST_WRITE,
-        new Histories().write(1, 10, 0).write(1, 10, 1).pause(1_500).read(3, ALL, at(10, 0)));
+        new HistoryBuilder().write(1, 10, 0).write(1, 10, 1).pause(1_500).read(3, ALL, at(10, 0)));
   }
 
   @Test
   void page_thatRepeats_orDisorders_orStrays_isNotWhole() {
-    Histories two = told.write(1, 10, 0).write(1, 20, 0);
+    HistoryBuilder two = told.write(1, 10, 0).write(1, 20, 0);
     assertClean(two.read(2, ALL, at(20, 0), at(10, 0)));
     assertViolates(Invariant.WHOLE_PAGE, two.read(2, ALL, at(20, 0), at(20, 0), at(10, 0)));
     assertViolates(
         Invariant.WHOLE_PAGE,
-        new Histories().write(1, 10, 0).write(1, 20, 0).read(2, ALL, at(10, 0), at(20, 0)));
+        new HistoryBuilder().write(1, 10, 0).write(1, 20, 0).read(2, ALL, at(10, 0), at(20, 0)));
     assertViolates(
         Invariant.WHOLE_PAGE,
-        new Histories().write(1, 10, 0).read(2, new Coverage(11, 99), at(10, 0)));
+        new HistoryBuilder().write(1, 10, 0).read(2, new CoveredIdRange(11, 99), at(10, 0)));
   }
 
   @Test
   void values_thatNobodyWrote_areSeen() {
     assertViolates(Invariant.OWN_VALUE, told.read(2, ALL, at(66, 0)));
     assertViolates(
-        Invariant.OWN_VALUE, new Histories().write(1, 10, 0).read(2, ALL, at(10, Version.FOREIGN)));
+        Invariant.OWN_VALUE,
+        new HistoryBuilder().write(1, 10, 0).read(2, ALL, at(10, VersionedContent.FOREIGN)));
     assertViolates(
         Invariant.OWN_VALUE,
-        new Histories().write(1, 10, 0).read(2, ALL, at(10, 1)).write(1, 10, 1));
+        new HistoryBuilder().write(1, 10, 0).read(2, ALL, at(10, 1)).write(1, 10, 1));
   }
 
   @Test
@@ -168,9 +171,9 @@ class SessionCheckerTest {
         told.write(1, 10, 0).write(1, 10, 1, Outcome.FAILED).read(2, ALL, at(10, 1)));
     assertViolates(
         Invariant.HONEST_OUTCOME,
-        new Histories()
+        new HistoryBuilder()
             .write(1, 10, 0)
-            .add(read(2, 2, ReadLevel.SESSION, Told.NOTHING, at(10, 1)))
+            .add(read(2, 2, ReadLevel.SESSION, ResponseMetadata.NOTHING, at(10, 1)))
             .pause(10)
             .write(1, 10, 1, Outcome.FAILED)
             .write(1, 10, 1));
@@ -191,7 +194,10 @@ class SessionCheckerTest {
         Invariant.EFFECT_OF_ONE,
         told.write(1, 10, 0, Outcome.UNKNOWN).write(1, 10, 0).read(2, ALL, at(10, 0), at(10, 0)));
     assertClean(
-        new Histories().write(1, 10, 0, Outcome.UNKNOWN).write(1, 10, 0).read(2, ALL, at(10, 0)));
+        new HistoryBuilder()
+            .write(1, 10, 0, Outcome.UNKNOWN)
+            .write(1, 10, 0)
+            .read(2, ALL, at(10, 0)));
   }
 
   @Test
@@ -213,12 +219,14 @@ class SessionCheckerTest {
 
   @Test
   void degradedAnswer_mayLackWhatItsSessionKnows_andIsCounted() {
-    Histories lacking = told.write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, DEGRADED));
+    HistoryBuilder lacking = told.write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, DEGRADED));
     assertClean(lacking);
     assertThat(CHECKER.check(lacking.done()).seen().degraded()).isEqualTo(1);
     assertViolates(
         Invariant.READ_YOUR_WRITES,
-        new Histories().write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, Told.NOTHING)));
+        new HistoryBuilder()
+            .write(1, 10, 0)
+            .add(read(1, 10, ReadLevel.SESSION, ResponseMetadata.NOTHING)));
   }
 
   @Test
@@ -228,7 +236,7 @@ class SessionCheckerTest {
         told.write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, DEGRADED, at(10, 7))));
     // Absence from a degraded answer is not a deletion, so the message may reappear.
     assertClean(
-        new Histories()
+        new HistoryBuilder()
             .write(1, 10, 0)
             .write(2, 10, DELETED, Outcome.UNKNOWN)
             .add(read(1, 10, ReadLevel.SESSION, DEGRADED))
@@ -238,7 +246,10 @@ class SessionCheckerTest {
 
   @Test
   void eventualRead_isPromisedNothing() {
-    assertClean(told.write(1, 10, 0).add(read(1, 10, ReadLevel.EVENTUAL, Told.NOTHING)).pause(20));
+    assertClean(
+        told.write(1, 10, 0)
+            .add(read(1, 10, ReadLevel.EVENTUAL, ResponseMetadata.NOTHING))
+            .pause(20));
   }
 
   /** One replica may hold a write that a quorum of the others lacks. */
@@ -247,7 +258,7 @@ class SessionCheckerTest {
     assertClean(
         told.write(1, 10, 0)
             .write(1, 10, 1, Outcome.UNKNOWN)
-            .add(read(2, 10, ReadLevel.EVENTUAL, Told.NOTHING, at(10, 1)))
+            .add(read(2, 10, ReadLevel.EVENTUAL, ResponseMetadata.NOTHING, at(10, 1)))
             .pause(20)
             .read(2, ALL, at(10, 0)));
   }
@@ -256,56 +267,57 @@ class SessionCheckerTest {
   void strongRead_showsWhatAnybodyWasAcknowledged() {
     assertViolates(
         Invariant.STALE_STRONG,
-        told.write(1, 10, 0).add(read(2, 10, ReadLevel.STRONG, Told.NOTHING)));
+        told.write(1, 10, 0).add(read(2, 10, ReadLevel.STRONG, ResponseMetadata.NOTHING)));
     assertViolates(
         Invariant.STALE_STRONG,
-        new Histories()
+        new HistoryBuilder()
             .write(1, 10, 0)
             .write(1, 10, 1)
-            .add(read(2, 10, ReadLevel.STRONG, Told.NOTHING, at(10, 0))));
+            .add(read(2, 10, ReadLevel.STRONG, ResponseMetadata.NOTHING, at(10, 0))));
     assertClean(
-        new Histories()
+        new HistoryBuilder()
             .write(1, 10, 0)
             .write(1, 10, 1, Outcome.UNKNOWN)
-            .add(read(2, 10, ReadLevel.STRONG, Told.NOTHING, at(10, 0))));
+            .add(read(2, 10, ReadLevel.STRONG, ResponseMetadata.NOTHING, at(10, 0))));
     assertClean(
-        new Histories()
+        new HistoryBuilder()
             .write(1, 10, 0)
             .write(3, 10, DELETED, Outcome.UNKNOWN)
-            .add(read(2, 10, ReadLevel.STRONG, Told.NOTHING)));
+            .add(read(2, 10, ReadLevel.STRONG, ResponseMetadata.NOTHING)));
   }
 
   @Test
   void whatIsLongAgo_saysNothingToAnotherRegion() {
-    Histories old = told.write(1, 10, 0).pause(2_000).read(2, ALL);
+    HistoryBuilder old = told.write(1, 10, 0).pause(2_000).read(2, ALL);
     assertViolates(Invariant.WHOLE_PAGE, old);
     assertThat(SessionChecker.ofSeveralRegions().check(old.done()).isClean()).isTrue();
   }
 
   @Test
   void editOfWhatIsOnItsWayHere_saysNothing_ofAMessageThatItsSessionNeverSaw() {
-    Histories blind = told.write(1, 10, 0).write(2, 10, 1).read(2, ALL);
+    HistoryBuilder blind = told.write(1, 10, 0).write(2, 10, 1).read(2, ALL);
     assertViolates(Invariant.READ_YOUR_WRITES, blind);
     assertThat(SessionChecker.ofSeveralRegions().check(blind.done()).isClean()).isTrue();
   }
 
   @Test
   void editOfWhatItsSessionSaw_isThere_inAnyRegion() {
-    Histories seeing = told.write(1, 10, 0).read(2, ALL, at(10, 0)).write(2, 10, 1).read(2, ALL);
+    HistoryBuilder seeing =
+        told.write(1, 10, 0).read(2, ALL, at(10, 0)).write(2, 10, 1).read(2, ALL);
     assertThat(SessionChecker.ofSeveralRegions().check(seeing.done()).violations())
         .extracting(Violation::invariant)
         .contains(Invariant.READ_YOUR_WRITES);
   }
 
   private static Operation read(
-      int session, int atMillis, ReadLevel level, Told receipt, Sighting... page) {
+      int session, int atMillis, ReadLevel level, ResponseMetadata receipt, SeenMessage... page) {
     return new Operation(
         session,
         0,
         new Action.Read(ALL, List.of(page)),
         Outcome.OK,
         span(atMillis, atMillis + 1),
-        new Terms(1, level, Durability.REGION),
+        new RequestOptions(1, level, Durability.REGION),
         receipt);
   }
 
@@ -322,21 +334,21 @@ class SessionCheckerTest {
                 .read(2, ALL)
                 .done());
     assertThat(verdict.isClean()).isTrue();
-    assertThat(verdict.seen()).isEqualTo(new Verdict.Seen(3, 2, 1, 1, 1, 0, 0));
+    assertThat(verdict.seen()).isEqualTo(new Verdict.ReadCoverage(3, 2, 1, 1, 1, 0, 0));
   }
 
-  private static Action.Read page(Sighting... sightings) {
-    return new Action.Read(ALL, List.of(sightings));
+  private static Action.Read page(SeenMessage... seenMessages) {
+    return new Action.Read(ALL, List.of(seenMessages));
   }
 
-  private static void assertViolates(Invariant invariant, Histories history) {
+  private static void assertViolates(Invariant invariant, HistoryBuilder history) {
     Verdict verdict = CHECKER.check(history.done());
     assertThat(verdict.violations()).extracting(Violation::invariant).contains(invariant);
   }
 
-  private static void assertClean(Histories history) {
+  private static void assertClean(HistoryBuilder history) {
     Verdict verdict = CHECKER.check(history.done());
-    assertThat(verdict.told()).isEmpty();
+    assertThat(verdict.describe()).isEmpty();
     assertThat(verdict.violated()).isZero();
   }
 }

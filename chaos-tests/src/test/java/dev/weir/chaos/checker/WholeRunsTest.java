@@ -2,8 +2,8 @@ package dev.weir.chaos.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.chaos.evidence.FinalContents;
 import dev.weir.chaos.evidence.Observations;
-import dev.weir.chaos.evidence.Sweep;
 import dev.weir.chaos.history.Operation;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -26,11 +26,11 @@ class WholeRunsTest {
     for (long seed = 0; seed < SEEDS; seed++) {
       RegionsModel model = new RegionsModel(seed);
       List<Operation> operations = model.run(OPERATIONS);
-      Verdict verdict = check(operations, model.sweeps());
-      assertThat(verdict.told()).as("seed " + seed).isEmpty();
+      Verdict verdict = check(operations, model.finalContents());
+      assertThat(verdict.describe()).as("seed " + seed).isEmpty();
       verdict
           .tallies()
-          .forEach((invariant, tally) -> judged.merge(invariant, tally.judged(), Long::sum));
+          .forEach((invariant, counts) -> judged.merge(invariant, counts.judged(), Long::sum));
     }
     assertThat(
             judged.entrySet().stream().filter(each -> each.getValue() == 0).map(Map.Entry::getKey))
@@ -55,23 +55,24 @@ class WholeRunsTest {
 
   @Test
   void oneThingSpoilt_isMostlyFound() {
-    Map<Spoiler, int[]> found = new EnumMap<>(Spoiler.class);
+    Map<HistoryCorruption, int[]> found = new EnumMap<>(HistoryCorruption.class);
     for (long seed = 0; seed < SEEDS; seed++) {
-      for (Spoiler spoiler : Spoiler.values()) {
+      for (HistoryCorruption corruption : HistoryCorruption.values()) {
         RegionsModel model = new RegionsModel(seed);
         List<Operation> operations = model.run(OPERATIONS);
-        Spoiler.Run run = new Spoiler.Run(operations, model.sweeps());
-        Optional<Spoiler.Run> spoilt = spoiler.spoil(run, new SplittableRandom(seed));
-        int[] counts = found.computeIfAbsent(spoiler, ignored -> new int[2]);
+        HistoryCorruption.Run run = new HistoryCorruption.Run(operations, model.finalContents());
+        Optional<HistoryCorruption.Run> spoilt = corruption.spoil(run, new SplittableRandom(seed));
+        int[] counts = found.computeIfAbsent(corruption, ignored -> new int[2]);
         if (spoilt.isPresent()) {
           counts[0]++;
-          counts[1] += check(spoilt.get().operations(), spoilt.get().sweeps()).isClean() ? 0 : 1;
+          counts[1] +=
+              check(spoilt.get().operations(), spoilt.get().finalContents()).isClean() ? 0 : 1;
         }
       }
     }
     int all = 0;
     int caught = 0;
-    for (Map.Entry<Spoiler, int[]> each : found.entrySet()) {
+    for (Map.Entry<HistoryCorruption, int[]> each : found.entrySet()) {
       all += each.getValue()[0];
       caught += each.getValue()[1];
       assertThat(each.getValue()[1]).as(each.getKey().name()).isPositive();
@@ -79,9 +80,9 @@ class WholeRunsTest {
     assertThat(caught).as("noticed, of %d", all).isGreaterThan((int) (CAUGHT * all));
   }
 
-  private static Verdict check(List<Operation> operations, List<Sweep> sweeps) {
+  private static Verdict check(List<Operation> operations, List<FinalContents> finalContents) {
     Observations observations = new Observations();
-    sweeps.forEach(observations::swept);
+    finalContents.forEach(observations::swept);
     return Checkers.all(
         ModelHistory.of(operations),
         observations,

@@ -3,7 +3,7 @@ package dev.weir.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.chaos.hostfaults.SmallDisk;
+import dev.weir.chaos.hostfaults.FillableDisk;
 import dev.weir.client.Channel;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
@@ -37,8 +37,8 @@ class FullDiskIT {
   @Test
   void node_worksAgain_onceItsDiskHasRoom(@TempDir Path directory) throws Exception {
     Path log = directory.resolve("node.log");
-    try (SmallDisk disk = SmallDisk.mount(directory.resolve("database"), DISK_BYTES);
-        EmbeddedProcess _ = EmbeddedProcess.start(plan, database, directory);
+    try (FillableDisk disk = FillableDisk.mount(directory.resolve("database"), DISK_BYTES);
+        EmbeddedNodeProcess _ = EmbeddedNodeProcess.start(plan, database, directory);
         WeirClient client = WeirClient.connect(ClientConfig.of(plan.listen().toString()))) {
       Channel channel = client.channel(42);
       List<MessageId> kept = new ArrayList<>();

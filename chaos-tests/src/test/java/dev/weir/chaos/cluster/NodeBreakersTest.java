@@ -2,7 +2,7 @@ package dev.weir.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.cluster.NodeBreakers.Move;
+import dev.weir.chaos.cluster.NodeBreakers.Transition;
 import dev.weir.node.admin.AdminJson;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -21,8 +21,8 @@ class NodeBreakersTest {
             """);
     assertThat(NodeBreakers.moves("eu-1", document))
         .containsExactly(
-            new Move(5, "eu-1", "eu", "closed -> open: silent"),
-            new Move(1_000_000, "eu-1", "us", "open -> returning: probes"));
+            new Transition(5, "eu-1", "eu", "closed -> open: silent"),
+            new Transition(1_000_000, "eu-1", "us", "open -> returning: probes"));
   }
 
   @Test
@@ -34,11 +34,12 @@ class NodeBreakersTest {
 
   @Test
   void opening_isFromClosedToOpen() {
-    assertThat(new Move(1, "eu-1", "eu", "closed -> open: silent").isOpening()).isTrue();
-    assertThat(new Move(1, "eu-1", "eu", "CLOSED → OPEN, slow").isOpening()).isTrue();
-    assertThat(new Move(1, "eu-1", "eu", "open -> returning: was closed").isOpening()).isFalse();
-    assertThat(new Move(1, "eu-1", "eu", "closed → half-open: probes").isOpening()).isFalse();
-    assertThat(new Move(1, "eu-1", "eu", "half_open -> open: failed").isOpening()).isFalse();
+    assertThat(new Transition(1, "eu-1", "eu", "closed -> open: silent").isOpening()).isTrue();
+    assertThat(new Transition(1, "eu-1", "eu", "CLOSED → OPEN, slow").isOpening()).isTrue();
+    assertThat(new Transition(1, "eu-1", "eu", "open -> returning: was closed").isOpening())
+        .isFalse();
+    assertThat(new Transition(1, "eu-1", "eu", "closed → half-open: probes").isOpening()).isFalse();
+    assertThat(new Transition(1, "eu-1", "eu", "half_open -> open: failed").isOpening()).isFalse();
   }
 
   private static Object read(String json) {

@@ -16,7 +16,8 @@ final class NodeStarter {
     NodeProcess node =
         NodeProcess.launch(
             NodePlan.local("eu-1", 7_400),
-            new NodeJava(ClusterTuning.SMALL.nodeJvm()).command(List.of("--config", arguments[0])),
+            new NodeCommandLine(ClusterTuning.SMALL.nodeJvm())
+                .command(List.of("--config", arguments[0])),
             Map.of(),
             Path.of(arguments[1]));
     System.in.readAllBytes();

@@ -57,7 +57,7 @@ class PowerCutIT {
   void whatWasAcknowledged_isThere(@TempDir Path directory) throws Exception {
     List<String> lines = SampleHistory.lines(LINES);
     AtomicLong settled = new AtomicLong();
-    EmbeddedProcess first = EmbeddedProcess.start(plan, database, directory);
+    EmbeddedNodeProcess first = EmbeddedNodeProcess.start(plan, database, directory);
     try (WeirClient client = client()) {
       importUntilCut(first, client, lines, settled);
     } finally {
@@ -65,7 +65,7 @@ class PowerCutIT {
     }
     assertThat(settled.get()).isBetween((long) CUT_AFTER, LINES - 1L);
 
-    EmbeddedProcess second = EmbeddedProcess.start(plan, database, directory);
+    EmbeddedNodeProcess second = EmbeddedNodeProcess.start(plan, database, directory);
     try (WeirClient client = client()) {
       List<String> kept = contents(client);
       List<String> acknowledged = SampleHistory.contents(lines.subList(0, (int) settled.get()));
@@ -80,7 +80,7 @@ class PowerCutIT {
       second.kill();
     }
 
-    try (EmbeddedProcess _ = EmbeddedProcess.start(plan, database, directory);
+    try (EmbeddedNodeProcess _ = EmbeddedNodeProcess.start(plan, database, directory);
         WeirClient client = client()) {
       assertThat(contents(client)).isEqualTo(SampleHistory.contents(lines));
     }
@@ -105,7 +105,7 @@ class PowerCutIT {
   }
 
   private void importUntilCut(
-      EmbeddedProcess node, WeirClient client, List<String> lines, AtomicLong settled) {
+      EmbeddedNodeProcess node, WeirClient client, List<String> lines, AtomicLong settled) {
     ImportListener cut =
         new ImportListener() {
           @Override

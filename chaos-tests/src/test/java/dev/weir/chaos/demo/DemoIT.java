@@ -29,7 +29,7 @@ class DemoIT {
   @Test
   void demo_runsWithoutErrors_andLeavesNothingBehind(@TempDir Path directory) throws Exception {
     String network = "127.5." + BASE_PORT % 250;
-    DemoSites sites = DemoSites.together(BASE_PORT, network);
+    DemoTopology sites = DemoTopology.together(BASE_PORT, network);
     List<RegionPlan> regions = sites.regions();
     List<String> steps = new ArrayList<>();
     long children = ProcessHandle.current().descendants().count();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class ExpiringFaultsTest {
-  private final List<DemoCommand> done = new CopyOnWriteArrayList<>();
+  private final List<PromptCommand> done = new CopyOnWriteArrayList<>();
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final ExpiringFaults faults = new ExpiringFaults(done::add, timer);
 
@@ -48,8 +48,8 @@ final class ExpiringFaultsTest {
     await().until(() -> done.contains(command("heal")));
   }
 
-  private static DemoCommand command(String line) {
-    return DemoCommand.parse(line, DemoPlan.regions(DemoPlan.BASE_PORT, DemoPlan.NETWORK))
+  private static PromptCommand command(String line) {
+    return PromptCommand.parse(line, DemoPlan.regions(DemoPlan.BASE_PORT, DemoPlan.NETWORK))
         .orElseThrow();
   }
 }

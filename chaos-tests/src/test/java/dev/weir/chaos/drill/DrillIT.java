@@ -2,13 +2,13 @@ package dev.weir.chaos.drill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.demo.DemoLink;
+import dev.weir.chaos.demo.ControlClient;
 import dev.weir.chaos.demo.DemoProcess;
+import dev.weir.chaos.drill.report.DrillOutcome;
 import dev.weir.chaos.drill.report.DrillReport;
-import dev.weir.chaos.drill.report.Outcome;
 import dev.weir.chaos.drill.report.ReportFiles;
-import dev.weir.chaos.evidence.Evidence;
-import dev.weir.chaos.failover.Bar;
+import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.failover.ObjectiveResult;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class DrillIT {
 
   @TempDir private static Path directory;
   private static DemoProcess demo;
-  private static DemoLink orders;
+  private static ControlClient orders;
 
   @BeforeAll
   static void start() {
@@ -58,23 +58,23 @@ class DrillIT {
   @Test
   void aDatabaseIsLost_andTheReportTellsIt() throws Exception {
     DrillReport told = databaseLoss();
-    for (int again = 1; again < TRIES && told.outcome() == Outcome.INCONCLUSIVE; again++) {
+    for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {
       told = databaseLoss();
     }
 
-    assertThat(told.outcome()).as(said()).isIn(Outcome.PASS, Outcome.DEVIATED);
+    assertThat(told.outcome()).as(said()).isIn(DrillOutcome.PASS, DrillOutcome.DEVIATED);
     assertThat(told.bars())
         .as(said())
-        .filteredOn(bar -> bar.kind() == Bar.Kind.BEHAVIOUR)
+        .filteredOn(objective -> objective.kind() == ObjectiveResult.Kind.BEHAVIOUR)
         .isNotEmpty()
-        .allMatch(Bar::met);
-    assertThat(told.evidence()).as(said()).hasSizeGreaterThan(2).allMatch(Evidence::seen);
+        .allMatch(ObjectiveResult::met);
+    assertThat(told.evidence()).as(said()).hasSizeGreaterThan(2).allMatch(FaultEvidence::seen);
     assertThat(told.evidence().getFirst().told()).contains("eu-db is dead");
     assertThat(told.data().acknowledged()).isPositive();
     assertThat(told.openings()).as(said()).isPositive();
     assertThat(report().resolve(ReportFiles.PAGE)).exists();
     assertThat(report().resolve(ReportFiles.JUNIT)).exists();
-    assertThat(orders.ask("check")).isEqualTo(WELL);
+    assertThat(orders.send("check")).isEqualTo(WELL);
   }
 
   private static DrillReport databaseLoss() throws Exception {
@@ -112,12 +112,12 @@ class DrillIT {
     Process drill = drill(set);
     Awaitility.await()
         .atMost(LIMIT)
-        .until(() -> !drill.isAlive() || orders.ask("check").contains("eu-db is frozen"));
+        .until(() -> !drill.isAlive() || orders.send("check").contains("eu-db is frozen"));
     assertThat(drill.isAlive()).as(said()).isTrue();
 
     drill.destroyForcibly().waitFor();
 
-    Awaitility.await().atMost(LIMIT).until(() -> orders.ask("check").equals(WELL));
+    Awaitility.await().atMost(LIMIT).until(() -> orders.send("check").equals(WELL));
     try (WeirClient eu =
         WeirClient.connect(
             ClientConfig.of("127.0.0.1:" + BASE_PORT).withTimeout(Duration.ofSeconds(20)))) {

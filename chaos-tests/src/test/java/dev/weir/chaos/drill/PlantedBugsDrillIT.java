@@ -3,12 +3,12 @@ package dev.weir.chaos.drill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.demo.DemoProcess;
+import dev.weir.chaos.drill.report.DrillOutcome;
 import dev.weir.chaos.drill.report.DrillReport;
-import dev.weir.chaos.drill.report.Outcome;
 import dev.weir.chaos.drill.report.ReportFiles;
-import dev.weir.chaos.failover.Bar;
+import dev.weir.chaos.failover.ObjectiveResult;
 import dev.weir.chaos.mutation.MutantLoader;
-import dev.weir.chaos.sim.zoo.Zoo;
+import dev.weir.chaos.sim.zoo.BugZoo;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,14 +56,14 @@ class PlantedBugsDrillIT {
   @MethodSource("cases")
   void wrongNodes_missIt(Case planted) throws Exception {
     Path classes = directory.resolve("classes");
-    new MutantLoader(getClass().getClassLoader(), Zoo.named(planted.bug()).mutations())
+    new MutantLoader(getClass().getClassLoader(), BugZoo.named(planted.bug()).mutations())
         .writeTo(classes);
 
     try (DemoProcess demo = demo("--instead", classes.toString());
         var _ = demo.await(data(), System::nanoTime)) {
       DrillReport told = run(planted);
 
-      assertThat(told.outcome()).as(DrillProcess.said(directory)).isEqualTo(Outcome.DEVIATED);
+      assertThat(told.outcome()).as(DrillProcess.said(directory)).isEqualTo(DrillOutcome.DEVIATED);
       assertThat(missed(told))
           .as(DrillProcess.said(directory))
           .contains(planted.bar())
@@ -90,7 +90,10 @@ class PlantedBugsDrillIT {
   }
 
   private static List<String> missed(DrillReport report) {
-    return report.bars().stream().filter(bar -> !bar.met()).map(Bar::what).toList();
+    return report.bars().stream()
+        .filter(objective -> !objective.met())
+        .map(ObjectiveResult::what)
+        .toList();
   }
 
   private Path data() {

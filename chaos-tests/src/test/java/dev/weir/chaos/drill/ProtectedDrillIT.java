@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.drill.report.DrillOutcome;
+import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.DrillReport;
-import dev.weir.chaos.drill.report.Outcome;
 import dev.weir.chaos.drill.report.ReportFiles;
-import dev.weir.chaos.drill.report.Tape;
 import dev.weir.chaos.promises.Deployment;
 import dev.weir.node.cli.CommandsInProcess;
 import java.io.IOException;
@@ -85,9 +85,9 @@ final class ProtectedDrillIT {
     DrillReport report = ReportFiles.read(directory);
     assertThat(report.outcome())
         .as(DrillProcess.said(directory))
-        .isIn(Outcome.PASS, Outcome.DEVIATED);
+        .isIn(DrillOutcome.PASS, DrillOutcome.DEVIATED);
     assertThat(report.data().acknowledged()).isPositive();
-    assertThat(report.usage().get(Tape.DURING).requests()).isPositive();
+    assertThat(report.usage().get(DrillRecording.DURING).requests()).isPositive();
   }
 
   @Test
@@ -104,7 +104,7 @@ final class ProtectedDrillIT {
     }
     assertThat(drill.waitFor())
         .as(DrillProcess.said(directory))
-        .isEqualTo(Outcome.ABORTED.status());
+        .isEqualTo(DrillOutcome.ABORTED.status());
     assertThat(ReportFiles.read(directory).evidence().getLast().what()).isEqualTo("restore");
   }
 

@@ -2,8 +2,8 @@ package dev.weir.chaos.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.history.Stretch;
-import dev.weir.chaos.history.Timeline;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.history.OperationTimeline;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 /** What the drills let pass. */
 class FailoverBarsTest {
 
-  private static final Bar MET = Bar.none("some", 0);
-  private static final Bar MISSED = Bar.none("some", 1);
+  private static final ObjectiveResult MET = ObjectiveResult.none("some", 0);
+  private static final ObjectiveResult MISSED = ObjectiveResult.none("some", 1);
 
   @Test
   void bars_holdAtTheirBounds() {
-    assertThat(Bar.atMost("some", 2, 2).met()).isTrue();
-    assertThat(Bar.atMost("some", 3, 2).met()).isFalse();
-    assertThat(Bar.withinMillis("some", 1_000, 1_000).met()).isTrue();
-    assertThat(Bar.withinMillis("some", 1_001, 1_000).met()).isFalse();
-    assertThat(Bar.ratio("some", 1.3, 1.3, "").met()).isTrue();
-    assertThat(Bar.ratio("some", 1.31, 1.3, "").met()).isFalse();
-    assertThat(Bar.ratio("some", Double.NaN, 1.3, "").met()).isFalse();
+    assertThat(ObjectiveResult.atMost("some", 2, 2).met()).isTrue();
+    assertThat(ObjectiveResult.atMost("some", 3, 2).met()).isFalse();
+    assertThat(ObjectiveResult.withinMillis("some", 1_000, 1_000).met()).isTrue();
+    assertThat(ObjectiveResult.withinMillis("some", 1_001, 1_000).met()).isFalse();
+    assertThat(ObjectiveResult.ratio("some", 1.3, 1.3, "").met()).isTrue();
+    assertThat(ObjectiveResult.ratio("some", 1.31, 1.3, "").met()).isFalse();
+    assertThat(ObjectiveResult.ratio("some", Double.NaN, 1.3, "").met()).isFalse();
   }
 
   @Test
@@ -56,17 +56,17 @@ class FailoverBarsTest {
     return new LinkCut.Comparison(p99(before), p99(during), p99(after));
   }
 
-  private static Stretch p99(double millis) {
-    return new Stretch(100, 0, 0, 0, 1, millis, millis, Map.of());
+  private static OperationStats p99(double millis) {
+    return new OperationStats(100, 0, 0, 0, 1, millis, millis, Map.of());
   }
 
-  private static Finding finding(List<String> invalid, Bar... bars) {
+  private static Finding finding(List<String> invalid, ObjectiveResult... objectives) {
     return new Finding(
         Scenario.DATABASE_KILLED,
         invalid,
-        List.of(bars),
+        List.of(objectives),
         List.of(),
-        new Timeline(List.of()),
+        new OperationTimeline(List.of()),
         List.of());
   }
 }

@@ -2,7 +2,7 @@ package dev.weir.chaos.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.nemesis.TwoRegions;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,11 +26,11 @@ class FailoverIT {
   private static final int TRIES = 3;
 
   @TempDir private static Path directory;
-  private static TwoRegions regions;
+  private static TwoRegionCluster regions;
 
   @BeforeAll
   static void start() {
-    regions = TwoRegions.start(directory, System::nanoTime, step -> {});
+    regions = TwoRegionCluster.start(directory, System::nanoTime, step -> {});
   }
 
   @AfterAll
@@ -45,9 +45,9 @@ class FailoverIT {
     assertThat(finding.invalid()).as(story(finding)).isEmpty();
     assertThat(finding.bars())
         .as(story(finding))
-        .filteredOn(bar -> bar.kind() == Bar.Kind.BEHAVIOUR)
+        .filteredOn(objective -> objective.kind() == ObjectiveResult.Kind.BEHAVIOUR)
         .isNotEmpty()
-        .allMatch(Bar::met);
+        .allMatch(ObjectiveResult::met);
   }
 
   /**
@@ -67,13 +67,13 @@ class FailoverIT {
   private static boolean isAsAsked(Finding finding) {
     return finding.invalid().isEmpty()
         && finding.bars().stream()
-            .filter(bar -> bar.kind() == Bar.Kind.BEHAVIOUR)
-            .allMatch(Bar::met);
+            .filter(objective -> objective.kind() == ObjectiveResult.Kind.BEHAVIOUR)
+            .allMatch(ObjectiveResult::met);
   }
 
   private static String story(Finding finding) {
     return Stream.of(
-            finding.bars().stream().filter(bar -> !bar.met()).map(Object::toString),
+            finding.bars().stream().filter(objective -> !objective.met()).map(Object::toString),
             finding.notes().stream(),
             finding.moves().stream().map(Object::toString),
             finding.timeline().lines(regions.names()).stream())

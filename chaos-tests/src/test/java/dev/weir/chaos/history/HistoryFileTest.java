@@ -17,14 +17,15 @@ class HistoryFileTest {
   void anOperationIsALine(@TempDir Path directory) throws IOException {
     RecordedHistory history = new RecordedHistory();
     history.add(
-        new Operation(3, 1, new Action.Write(12, 0), Outcome.OK, new Span(1_000_000, 3_500_000)));
+        new Operation(
+            3, 1, new Action.Write(12, 0), Outcome.OK, new TimeSpan(1_000_000, 3_500_000)));
     history.add(
         new Operation(
             4,
             1,
-            new Action.Read(new Coverage(0, 20), List.of(new Sighting(12, 0))),
+            new Action.Read(new CoveredIdRange(0, 20), List.of(new SeenMessage(12, 0))),
             Outcome.OK,
-            new Span(4_000_000, 5_000_000)));
+            new TimeSpan(4_000_000, 5_000_000)));
     Path file = directory.resolve("histories").resolve("one.tsv.gz");
     HistoryFile.write(file, history, 500_000);
     try (GZIPInputStream text = new GZIPInputStream(Files.newInputStream(file))) {

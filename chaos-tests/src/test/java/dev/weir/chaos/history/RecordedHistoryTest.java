@@ -25,8 +25,9 @@ class RecordedHistoryTest {
               i % 3 - 1,
               action(i),
               outcome(i),
-              new Span(i, 2L * i),
-              new Terms(i % 8, level(i), i % 4 == 0 ? EVERY_REGION : REGION, 60_000_000 - i),
+              new TimeSpan(i, 2L * i),
+              new RequestOptions(
+                  i % 8, level(i), i % 4 == 0 ? EVERY_REGION : REGION, 60_000_000 - i),
               told(i));
       added.add(operation);
       history.add(operation);
@@ -44,24 +45,25 @@ class RecordedHistoryTest {
     return ReadLevel.values()[i % 3];
   }
 
-  private static Told told(int i) {
+  private static ResponseMetadata told(int i) {
     return switch (i % 5) {
-      case 0 -> Told.NOTHING;
-      case 1 -> Told.failed(ErrorCode.values()[i % ErrorCode.values().length]);
+      case 0 -> ResponseMetadata.NOTHING;
+      case 1 -> ResponseMetadata.failed(ErrorCode.values()[i % ErrorCode.values().length]);
       case 2 ->
-          new Told(
+          new ResponseMetadata(
               7,
               Optional.of(
                   new Degraded(
                       Degraded.Reason.OTHER_REGION, Degraded.SEVERAL_REGIONS, 1_700_000_000L + i)),
               Optional.empty());
       case 3 ->
-          new Told(
+          new ResponseMetadata(
               0,
               Optional.of(new Degraded(Degraded.Reason.LOST_REGION, i % 8, 0)),
               Optional.empty(),
               1_700_000_000L + i);
-      default -> new Told(i % 8, Optional.empty(), Optional.empty(), 1_700_000_000L + i);
+      default ->
+          new ResponseMetadata(i % 8, Optional.empty(), Optional.empty(), 1_700_000_000L + i);
     };
   }
 
@@ -71,15 +73,15 @@ class RecordedHistoryTest {
 
   private static Action action(int i) {
     return switch (i % 3) {
-      case 0 -> new Action.Write(Long.MAX_VALUE - i, Version.DELETED);
+      case 0 -> new Action.Write(Long.MAX_VALUE - i, VersionedContent.DELETED);
       case 1 -> {
-        List<Sighting> sightings = new ArrayList<>();
+        List<SeenMessage> seenMessages = new ArrayList<>();
         for (int j = 0; j < i % 9; j++) {
-          sightings.add(new Sighting(-i - j, j));
+          seenMessages.add(new SeenMessage(-i - j, j));
         }
-        yield new Action.Read(new Coverage(-i, i), sightings);
+        yield new Action.Read(new CoveredIdRange(-i, i), seenMessages);
       }
-      default -> new Action.TakeOver(i);
+      default -> new Action.SessionHandOver(i);
     };
   }
 }

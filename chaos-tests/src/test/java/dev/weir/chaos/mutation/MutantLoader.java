@@ -15,15 +15,15 @@ import java.util.TreeMap;
  */
 public final class MutantLoader extends ClassLoader {
 
-  private static final String HOUSE = "dev.weir.";
+  private static final String PACKAGE_PREFIX = "dev.weir.";
 
   private final Map<String, List<Mutation>> mutations = new TreeMap<>();
-  private final Surgery surgery;
+  private final ClassMutator mutator;
 
   /** Creates a loader that applies each mutation when its class is first loaded. */
-  public MutantLoader(ClassLoader house, List<Mutation> mutations) {
-    super("mutant", house);
-    this.surgery = new Surgery(house);
+  public MutantLoader(ClassLoader parent, List<Mutation> mutations) {
+    super("mutant", parent);
+    this.mutator = new ClassMutator(parent);
     for (Mutation mutation : mutations) {
       this.mutations.computeIfAbsent(mutation.type(), _ -> new ArrayList<>()).add(mutation);
     }
@@ -34,7 +34,7 @@ public final class MutantLoader extends ClassLoader {
    *
    * @throws IllegalStateException if a mutation does not match the code
    */
-  public void operate() throws ClassNotFoundException {
+  public void mutate() throws ClassNotFoundException {
     for (String type : mutations.keySet()) {
       loadClass(type);
     }
@@ -55,7 +55,7 @@ public final class MutantLoader extends ClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(HOUSE)) {
+    if (!name.startsWith(PACKAGE_PREFIX)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
@@ -71,7 +71,7 @@ public final class MutantLoader extends ClassLoader {
 
   private byte[] changed(String name) throws ClassNotFoundException {
     List<Mutation> wanted = mutations.getOrDefault(name, List.of());
-    return wanted.isEmpty() ? read(name) : surgery.operate(read(name), wanted);
+    return wanted.isEmpty() ? read(name) : mutator.mutate(read(name), wanted);
   }
 
   private byte[] read(String name) throws ClassNotFoundException {

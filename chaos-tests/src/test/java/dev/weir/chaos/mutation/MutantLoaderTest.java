@@ -23,78 +23,96 @@ class MutantLoaderTest {
 
   @Test
   void callGives_dropsReceiverAndArguments() throws Exception {
-    assertThat(mutant("weigh", Change.callGives("Scales.note", Value.none())).apply(7))
+    assertThat(
+            mutant("weigh", BytecodeChange.callGives("Scales.note", ReplacementValue.none()))
+                .apply(7))
         .isEqualTo("14 g, 0 of 0, sca");
-    assertThat(mutant("weigh", Change.callGives("Optional.of", Value.empty())).apply(7))
+    assertThat(
+            mutant("weigh", BytecodeChange.callGives("Optional.of", ReplacementValue.empty()))
+                .apply(7))
         .isEqualTo("too heavy, 1 of 1, sca");
     assertThat(
-            mutant("named(String, int)", Change.callGives("String.substring", Value.none()))
+            mutant(
+                    "named(String, int)",
+                    BytecodeChange.callGives("String.substring", ReplacementValue.none()))
                 .apply(7))
         .isEqualTo("14 g, 1 of 1, null");
   }
 
   @Test
   void callInALambda_belongsToItsMethod() throws Exception {
-    assertThat(mutant("apply", Change.callGives("Scales.weigh", Value.empty())).apply(7))
+    assertThat(
+            mutant("apply", BytecodeChange.callGives("Scales.weigh", ReplacementValue.empty()))
+                .apply(7))
         .isEqualTo("too heavy, 0 of 0, sca");
   }
 
   @Test
   void callGoesTo_anotherMethodWithReceiverAndArguments() throws Exception {
     LongFunction<?> scales =
-        mutant("weigh", Change.callGoesTo("Scales.note", Tricks.class, "loseNote"));
+        mutant(
+            "weigh",
+            BytecodeChange.callGoesTo("Scales.note", ReplacementMethods.class, "loseNote"));
     assertThat(scales.apply(7)).isEqualTo("14 g, 0 of 0, sca");
     assertThatThrownBy(() -> scales.apply(8)).hasMessage("true lost 8 x 2");
     assertThat(
             mutant(
                     "named(String, int)",
-                    Change.callGoesTo("String.substring", Tricks.class, "shout"))
+                    BytecodeChange.callGoesTo(
+                        "String.substring", ReplacementMethods.class, "shout"))
                 .apply(7))
         .isEqualTo("14 g, 1 of 1, SCA");
   }
 
   @Test
   void fieldGives_anotherValue() throws Exception {
-    assertThat(mutant("apply", Change.fieldGives("Scales.refused", Value.of(5))).apply(7))
+    assertThat(
+            mutant("apply", BytecodeChange.fieldGives("Scales.refused", ReplacementValue.of(5)))
+                .apply(7))
         .isEqualTo("14 g, 1 of 6, sca");
     assertThat(
             mutant(
                     "note",
-                    Change.fieldGives("Scales.weighed", Value.constant(Tricks.class, "ELSEWHERE")))
+                    BytecodeChange.fieldGives(
+                        "Scales.weighed",
+                        ReplacementValue.constant(ReplacementMethods.class, "ELSEWHERE")))
                 .apply(7))
         .isEqualTo("14 g, 0 of 0, sca");
   }
 
   @Test
   void bodyIs_anotherMethod() throws Exception {
-    LongFunction<?> scales = mutant("note", Change.bodyIs(Tricks.class, "loseNote"));
+    LongFunction<?> scales =
+        mutant("note", BytecodeChange.bodyIs(ReplacementMethods.class, "loseNote"));
     assertThat(scales.apply(7)).isEqualTo("14 g, 0 of 0, sca");
     assertThatThrownBy(() -> scales.apply(8)).hasMessage("true lost 8 x 2");
   }
 
   @Test
   void returns_nothingElse() throws Exception {
-    assertThat(mutant("weigh", Change.returns(Value.empty())).apply(7))
+    assertThat(mutant("weigh", BytecodeChange.returns(ReplacementValue.empty())).apply(7))
         .isEqualTo("too heavy, 0 of 0, sca");
   }
 
   @Test
   void constantBecomes_another() throws Exception {
-    assertThat(mutant("weigh", Change.constantBecomes(1_000, 5)).apply(7))
+    assertThat(mutant("weigh", BytecodeChange.constantBecomes(1_000, 5)).apply(7))
         .isEqualTo("too heavy, 0 of 1, sca");
-    assertThat(mutant("named(String, int)", Change.constantBecomes(0, 2)).apply(7))
+    assertThat(mutant("named(String, int)", BytecodeChange.constantBecomes(0, 2)).apply(7))
         .isEqualTo("14 g, 1 of 1, a");
   }
 
   @Test
   void negated_theNthCondition() throws Exception {
-    assertThat(mutant("weigh", Change.negated(1)).apply(7)).isEqualTo("too heavy, 0 of 1, sca");
-    assertThat(mutant("weigh", Change.negated(2)).apply(1_001)).isEqualTo("2002 g, 1 of 1, sca");
+    assertThat(mutant("weigh", BytecodeChange.negated(1)).apply(7))
+        .isEqualTo("too heavy, 0 of 1, sca");
+    assertThat(mutant("weigh", BytecodeChange.negated(2)).apply(1_001))
+        .isEqualTo("2002 g, 1 of 1, sca");
   }
 
   @Test
   void conditionBecomes_another() throws Exception {
-    LongFunction<?> scales = mutant("weigh", Change.conditionBecomes(1, Opcode.IFLT));
+    LongFunction<?> scales = mutant("weigh", BytecodeChange.conditionBecomes(1, Opcode.IFLT));
     assertThat(scales.apply(999)).isEqualTo("1998 g, 1 of 1, sca");
     assertThat(scales.apply(1_000)).isEqualTo("too heavy, 1 of 2, sca");
   }
@@ -104,8 +122,8 @@ class MutantLoaderTest {
     LongFunction<?> scales =
         load(
             List.of(
-                Mutation.of(SCALES, "weigh", Change.neverJumps(1)),
-                Mutation.of(SCALES, "equals", Change.neverJumps(1))));
+                Mutation.of(SCALES, "weigh", BytecodeChange.neverJumps(1)),
+                Mutation.of(SCALES, "equals", BytecodeChange.neverJumps(1))));
     assertThat(scales.apply(7)).isEqualTo("too heavy, 0 of 1, sca");
     assertThat(scales).isEqualTo("anything");
   }
@@ -115,23 +133,29 @@ class MutantLoaderTest {
     LongFunction<?> scales =
         load(
             List.of(
-                Mutation.of(SCALES, "weigh", Change.negated(1)),
-                Mutation.of(SCALES, "named(int)", Change.returns(Value.none()))));
+                Mutation.of(SCALES, "weigh", BytecodeChange.negated(1)),
+                Mutation.of(
+                    SCALES, "named(int)", BytecodeChange.returns(ReplacementValue.none()))));
     assertThat(scales.apply(7)).isEqualTo("too heavy, 0 of 1, null");
   }
 
   @Test
   void mutationThatFitsNothing_isRefused() {
-    assertRefused(Mutation.of(SCALES, "weighed", Change.returns(Value.none())), "0 places");
     assertRefused(
-        Mutation.of(SCALES, "weigh", Change.callGives("Scales.noted", Value.none())), "0 places");
-    assertRefused(Mutation.of(SCALES, "weigh", Change.constantBecomes(77, 1)), "0 places");
-    assertRefused(Mutation.of(SCALES, "weigh", Change.negated(3)), "0 places");
+        Mutation.of(SCALES, "weighed", BytecodeChange.returns(ReplacementValue.none())),
+        "0 places");
+    assertRefused(
+        Mutation.of(
+            SCALES, "weigh", BytecodeChange.callGives("Scales.noted", ReplacementValue.none())),
+        "0 places");
+    assertRefused(Mutation.of(SCALES, "weigh", BytecodeChange.constantBecomes(77, 1)), "0 places");
+    assertRefused(Mutation.of(SCALES, "weigh", BytecodeChange.negated(3)), "0 places");
   }
 
   @Test
   void mutationThatFitsMoreThanItShould_isRefused() throws Exception {
-    Mutation twice = Mutation.of(SCALES, "apply", Change.callGives("List.size", Value.of(4)));
+    Mutation twice =
+        Mutation.of(SCALES, "apply", BytecodeChange.callGives("List.size", ReplacementValue.of(4)));
     assertRefused(twice, "2 places instead of 1");
     assertThat(load(List.of(twice.times(2))).apply(7)).isEqualTo("14 g, 4 of 4, sca");
   }
@@ -139,7 +163,10 @@ class MutantLoaderTest {
   @Test
   void mutationThatMakesNoValidClass_isRefused() {
     assertRefused(
-        Mutation.of(SCALES, "weigh", Change.callGoesTo("Optional.of", Tricks.class, "loseNote")),
+        Mutation.of(
+            SCALES,
+            "weigh",
+            BytecodeChange.callGoesTo("Optional.of", ReplacementMethods.class, "loseNote")),
         "loseNote");
   }
 
@@ -148,25 +175,25 @@ class MutantLoaderTest {
     MutantLoader loader =
         new MutantLoader(
             getClass().getClassLoader(),
-            List.of(Mutation.of(SCALES + "d", "weigh", Change.negated(1))));
-    assertThatThrownBy(loader::operate).isInstanceOf(ClassNotFoundException.class);
+            List.of(Mutation.of(SCALES + "d", "weigh", BytecodeChange.negated(1))));
+    assertThatThrownBy(loader::mutate).isInstanceOf(ClassNotFoundException.class);
   }
 
   private static void assertRefused(Mutation mutation, String why) {
     MutantLoader loader =
         new MutantLoader(MutantLoaderTest.class.getClassLoader(), List.of(mutation));
-    assertThatThrownBy(loader::operate)
+    assertThatThrownBy(loader::mutate)
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining(why);
   }
 
-  private static LongFunction<?> mutant(String method, Change change) throws Exception {
+  private static LongFunction<?> mutant(String method, BytecodeChange change) throws Exception {
     return load(List.of(Mutation.of(SCALES, method, change)));
   }
 
   private static LongFunction<?> load(List<Mutation> mutations) throws Exception {
     MutantLoader loader = new MutantLoader(MutantLoaderTest.class.getClassLoader(), mutations);
-    loader.operate();
+    loader.mutate();
     return (LongFunction<?>) loader.loadClass(SCALES).getConstructor().newInstance();
   }
 }

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
  *     claims(Tokens, boolean)}
  * @param sites the expected number of matches, so that a refactoring forces a review
  */
-public record Mutation(String type, String method, Change change, int sites) {
+public record Mutation(String type, String method, BytecodeChange change, int sites) {
 
   /** Creates a mutation that must match exactly once. */
-  public static Mutation of(String type, String method, Change change) {
+  public static Mutation of(String type, String method, BytecodeChange change) {
     return new Mutation(type, method, change, 1);
   }
 
@@ -31,7 +31,7 @@ public record Mutation(String type, String method, Change change, int sites) {
     String name = candidate.methodName().stringValue();
     if (!method.contains("(")) {
       boolean isLambda = name.startsWith("lambda$" + method + "$");
-      return name.equals(method) || (isLambda && change instanceof Change.Step);
+      return name.equals(method) || (isLambda && change instanceof BytecodeChange.Step);
     }
     String parameters =
         candidate.methodTypeSymbol().parameterList().stream()

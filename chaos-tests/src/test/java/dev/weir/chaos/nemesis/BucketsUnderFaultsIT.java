@@ -78,14 +78,15 @@ class BucketsUnderFaultsIT {
             "eu-db", "127.12.0." + (1 + ProcessHandle.current().pid() % 250), "eu", "r1");
     try (EmbeddedCassandra database =
             EmbeddedCassandra.start(new DatabaseSpec("buckets", List.of(member), directory));
-        DatabaseProxy faults = DatabaseProxy.start(database.contactPoints().getFirst(), SEED);
+        DatabaseFaultProxy faults =
+            DatabaseFaultProxy.start(database.contactPoints().getFirst(), SEED);
         // The stand-in makes the driver use the protocol version that the proxy parses.
         ScyllaStandIn front =
             ScyllaStandIn.before(
                 new InetSocketAddress(faults.address().host(), faults.address().port()));
         CqlStore opened = open(front.address())) {
       store = opened;
-      faults.spoil(0.1);
+      faults.injectErrors(0.1);
       for (int round = 0; round < ROUNDS; round++) {
         append();
         append();
@@ -94,7 +95,7 @@ class BucketsUnderFaultsIT {
         assertWhole(walkUp());
         now = now.plus(Duration.ofHours(6));
       }
-      assertThat(faults.told()).isGreaterThan(ROUNDS);
+      assertThat(faults.injected()).isGreaterThan(ROUNDS);
       assertThat(kept).hasSizeGreaterThan(ROUNDS / 4);
     }
   }

@@ -3,8 +3,8 @@ package dev.weir.chaos.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.chaos.cluster.Cluster;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.Channel;
@@ -102,11 +102,11 @@ class FollowersIT {
             .mapToObj(i -> NodePlan.local("eu-" + (i + 1), BASE_PORT + i))
             .toList();
     RegionPlan plan = new RegionPlan(new Region("eu"), 0, DATABASE, nodes);
-    try (SlowAppends database = SlowAppends.before(plan, DELAYS, 1);
-        Cluster cluster =
-            Cluster.start(
+    try (AppendDelayProxy database = AppendDelayProxy.before(plan, DELAYS, 1);
+        LocalCluster cluster =
+            LocalCluster.start(
                 List.of(plan.with(settings(database))),
-                ClusterTuning.FAST.withNodeJvm(List.of(DatabaseProxy.NODE_FLAG)),
+                ClusterTuning.FAST.withNodeJvm(List.of(DatabaseFaultProxy.NODE_FLAG)),
                 directory,
                 step -> {});
         Clients clients = Clients.of(nodes);
@@ -135,7 +135,7 @@ class FollowersIT {
     }
   }
 
-  private static Map<String, String> settings(SlowAppends database) {
+  private static Map<String, String> settings(AppendDelayProxy database) {
     Map<String, String> all = new HashMap<>(SETTINGS);
     all.putAll(database.settings());
     return all;

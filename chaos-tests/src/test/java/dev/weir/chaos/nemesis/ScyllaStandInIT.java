@@ -206,7 +206,7 @@ class ScyllaStandInIT {
               .toList();
       await().until(() -> givenUp.stream().allMatch(CompletableFuture::isDone));
       assertThat(givenUp).allMatch(CompletableFuture::isCompletedExceptionally);
-      scylla.goOn();
+      scylla.resume();
       await().ignoreExceptions().until(() -> read(store).isEmpty());
       assertThat(scylla.connections()).isEqualTo(connections);
     }

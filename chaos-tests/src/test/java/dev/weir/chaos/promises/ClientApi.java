@@ -85,7 +85,7 @@ final class ClientApi {
   }
 
   private void add(Class<?> type) throws IllegalAccessException {
-    lines.add(type.toGenericString() + components(type) + duties(type));
+    lines.add(type.toGenericString() + components(type) + abstractMethods(type));
     Set<String> parts = new TreeSet<>();
     Stream.concat(
             Stream.ofNullable(type.getGenericSuperclass()),
@@ -117,7 +117,7 @@ final class ClientApi {
   }
 
   /** The methods that a program must write to implement the type; one more would break it. */
-  private static String duties(Class<?> type) {
+  private static String abstractMethods(Class<?> type) {
     return Modifier.isAbstract(type.getModifiers()) && !type.isSealed() && !type.isEnum()
         ? Arrays.stream(type.getMethods())
             .filter(method -> Modifier.isAbstract(method.getModifiers()))

@@ -3,7 +3,7 @@ package dev.weir.chaos.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.chaos.cluster.AdminPort;
+import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
@@ -78,7 +78,7 @@ class UpgradeIT {
         .atMost(ONE_REGION)
         .until(
             () ->
-                AdminPort.PLAIN
+                AdminHttpClient.PLAIN
                     .get(List.of(node.adminAddress()), "/status", NodeView.class)
                     .members()
                     .stream()

@@ -3,7 +3,7 @@ package dev.weir.chaos.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.weir.chaos.network.Network;
+import dev.weir.chaos.network.VirtualNetwork;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -82,9 +82,9 @@ class TcpProxyIT {
     assertThat(System.nanoTime() - sent).isGreaterThanOrEqualTo(latency.toNanos());
     assertThat(proxy.effects(Direction.DOWNSTREAM).of(Toxic.Latency.class)).isPositive();
     proxy.heal();
-    long felt = proxy.effects(Direction.DOWNSTREAM).of(Toxic.Latency.class);
+    long applied = proxy.effects(Direction.DOWNSTREAM).of(Toxic.Latency.class);
     say(server, client);
-    assertThat(proxy.effects(Direction.DOWNSTREAM).of(Toxic.Latency.class)).isEqualTo(felt);
+    assertThat(proxy.effects(Direction.DOWNSTREAM).of(Toxic.Latency.class)).isEqualTo(applied);
   }
 
   @Test
@@ -195,7 +195,7 @@ class TcpProxyIT {
   @Test
   @Tag("long")
   void between_needsNoWord() throws IOException {
-    try (Network network = Network.create(2, 1, System::nanoTime);
+    try (VirtualNetwork network = VirtualNetwork.create(2, 1, System::nanoTime);
         ServerSocket there = listen(network);
         TcpProxy unseen = TcpProxy.between(network, 1, 2, 5_000, 1, System::nanoTime);
         Socket here = network.inside(1, () -> new Socket(network.address(2), 5_000));
@@ -209,7 +209,7 @@ class TcpProxyIT {
     }
   }
 
-  private static ServerSocket listen(Network network) throws IOException {
+  private static ServerSocket listen(VirtualNetwork network) throws IOException {
     InetAddress address = InetAddress.getByName(network.address(2));
     return network.inside(2, () -> new ServerSocket(5_000, 10, address));
   }

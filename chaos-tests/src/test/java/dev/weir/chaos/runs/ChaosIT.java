@@ -36,24 +36,24 @@ class ChaosIT {
     testbed.close();
   }
 
-  static List<Schedule> schedules() {
-    return Schedules.named(System.getProperty("weir.chaos", Schedules.SELECTION));
+  static List<FaultSchedule> schedules() {
+    return FaultSchedules.named(System.getProperty("weir.chaos", FaultSchedules.SELECTION));
   }
 
   /** An invalid run is repeated once. A violation is never retried. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("schedules")
-  void everyPromiseIsKept(Schedule schedule) throws InterruptedException {
-    Finding finding = run(schedule);
-    if (finding.verdict() == Finding.Verdict.INVALID) {
-      finding = run(schedule);
+  void everyPromiseIsKept(FaultSchedule schedule) throws InterruptedException {
+    ChaosRunResult result = run(schedule);
+    if (result.verdict() == ChaosRunResult.Verdict.INVALID) {
+      result = run(schedule);
     }
-    assertThat(finding.verdict()).as(finding.told()).isEqualTo(Finding.Verdict.PASSED);
+    assertThat(result.verdict()).as(result.describe()).isEqualTo(ChaosRunResult.Verdict.PASSED);
   }
 
-  private static Finding run(Schedule schedule) throws InterruptedException {
-    Finding finding = testbed.run(schedule);
-    System.out.println(finding.told());
-    return finding;
+  private static ChaosRunResult run(FaultSchedule schedule) throws InterruptedException {
+    ChaosRunResult result = testbed.run(schedule);
+    System.out.println(result.describe());
+    return result;
   }
 }

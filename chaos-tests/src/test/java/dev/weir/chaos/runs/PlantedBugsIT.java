@@ -2,10 +2,10 @@ package dev.weir.chaos.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.mutation.MutantLoader;
-import dev.weir.chaos.sim.zoo.Bug;
-import dev.weir.chaos.sim.zoo.Zoo;
+import dev.weir.chaos.sim.zoo.BugZoo;
+import dev.weir.chaos.sim.zoo.PlantedBug;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ class PlantedBugsIT {
   })
   void wrongNodes_areCaught(String name, String schedule, @TempDir Path directory)
       throws Exception {
-    Bug bug = Zoo.named(name);
+    PlantedBug bug = BugZoo.named(name);
     Path classes = directory.resolve("classes");
     new MutantLoader(PlantedBugsIT.class.getClassLoader(), bug.mutations()).writeTo(classes);
     try (Testbed testbed =
@@ -40,10 +40,10 @@ class PlantedBugsIT {
             ChaosIT.RECORDS.resolve(name),
             System::nanoTime,
             step -> {})) {
-      Finding finding = testbed.run(Schedules.named(schedule).getFirst());
-      System.out.println(finding.told());
-      List<String> broken = finding.breaches().stream().map(Breach::invariant).toList();
-      assertThat(finding.verdict()).isEqualTo(Finding.Verdict.VIOLATED);
+      ChaosRunResult result = testbed.run(FaultSchedules.named(schedule).getFirst());
+      System.out.println(result.describe());
+      List<String> broken = result.breaches().stream().map(InvariantBreach::invariant).toList();
+      assertThat(result.verdict()).isEqualTo(ChaosRunResult.Verdict.VIOLATED);
       assertThat(broken).containsAnyElementsOf(bug.expected());
     }
   }

@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim;
 
+import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.checker.Share;
-import dev.weir.chaos.evidence.Breach;
+import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.history.RecordedHistory;
@@ -18,10 +18,11 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** Derives a result from the plan without running it. */
-record FakeSimulation(BiFunction<SimPlan, Long, List<Breach>> breaches, Set<Invariant> judgeable)
+record FakeSimulation(
+    BiFunction<SimPlan, Long, List<InvariantBreach>> breaches, Set<Invariant> judgeable)
     implements Function<SimPlan, SimResult> {
 
-  FakeSimulation(BiFunction<SimPlan, Long, List<Breach>> breaches) {
+  FakeSimulation(BiFunction<SimPlan, Long, List<InvariantBreach>> breaches) {
     this(breaches, EnumSet.allOf(Invariant.class));
   }
 
@@ -35,7 +36,7 @@ record FakeSimulation(BiFunction<SimPlan, Long, List<Breach>> breaches, Set<Inva
             .toList();
     SimPlan drawn = SimPlan.draw(seed, Duration.ofMinutes(5), Set.of());
     return new SimPlan(
-        seed, drawn.length(), drawn.operations(), drawn.stage(), drawn.load(), planned);
+        seed, drawn.length(), drawn.operations(), drawn.cluster(), drawn.load(), planned);
   }
 
   @Override
@@ -54,7 +55,7 @@ record FakeSimulation(BiFunction<SimPlan, Long, List<Breach>> breaches, Set<Inva
         operations < 1_000
             ? Optional.of("%d operations, at least 1,000".formatted(operations))
             : Optional.empty(),
-        Map.of(Invariant.UNTOUCHED, new Share(operations, plan.seed() % 100 == 0 ? 60 : 0)),
+        Map.of(Invariant.UNTOUCHED, new FailureRate(operations, plan.seed() % 100 == 0 ? 60 : 0)),
         judged,
         breaches.apply(plan, operations),
         new RecordedHistory());

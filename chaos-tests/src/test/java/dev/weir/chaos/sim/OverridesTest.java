@@ -6,13 +6,13 @@ import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.sim.cluster.ClusterPlan;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
-import dev.weir.chaos.sim.cluster.Stage;
-import dev.weir.chaos.sim.cluster.StagePlan;
 import dev.weir.chaos.sim.database.SimDatabase;
-import dev.weir.chaos.sim.kernel.Agenda;
-import dev.weir.chaos.sim.kernel.Chance;
-import dev.weir.chaos.workload.Home;
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.chaos.workload.RegionalClient;
 import dev.weir.chaos.workload.SessionLoad;
 import dev.weir.chaos.workload.SessionLoadConfig;
 import dev.weir.client.WeirClient;
@@ -52,7 +52,7 @@ class OverridesTest {
 
   static Stream<Long> seeds() {
     return Stream.iterate(1L, seed -> seed + 1)
-        .filter(seed -> Plans.stage(seed).regions() > 1)
+        .filter(seed -> PlanGenerator.cluster(seed).regions() > 1)
         .limit(SEEDS);
   }
 
@@ -95,39 +95,40 @@ class OverridesTest {
   /** The cluster of a seed with default settings, under a recorded load. */
   private static final class Run {
     final List<Throwable> crashes = new ArrayList<>();
-    final Stage cluster;
-    final Agenda events;
+    final SimCluster cluster;
+    final EventQueue events;
     final WeirClient client;
     final SessionLoad load;
 
     Run(long seed) {
-      StagePlan drawn = Plans.stage(seed);
+      ClusterPlan drawn = PlanGenerator.cluster(seed);
       cluster =
-          new Stage(
-              new StagePlan(
+          new SimCluster(
+              new ClusterPlan(
                   seed,
                   drawn.nodes(),
                   drawn.database(),
-                  drawn.distances(),
+                  drawn.latencies(),
                   drawn.times(),
                   Map.of(),
                   drawn.clients(),
                   Set.of()),
               crashes::add);
-      events = cluster.agenda();
+      events = cluster.events();
       cluster.nodes().forEach(SimNode::start);
       runUntil(cluster::agrees);
       client = cluster.client(0).client();
-      List<Home> homes = List.of(new Home(0, client), new Home(1, cluster.client(1).client()));
+      List<RegionalClient> homes =
+          List.of(new RegionalClient(0, client), new RegionalClient(1, cluster.client(1).client()));
       advance();
-      LoadPlan plan = Plans.load(seed, Duration.ofMinutes(2), drawn.regions());
+      LoadPlan plan = PlanGenerator.load(seed, Duration.ofMinutes(2), drawn.regions());
       load =
           new SessionLoad(
               homes,
               new SessionLoadConfig(
-                  plan.sessions(), 1_000_000, 1, plan.channels(), seed, plan.habits()),
+                  plan.sessions(), 1_000_000, 1, plan.channels(), seed, plan.behaviour()),
               events.ticker(),
-              new Bursts(events, Chance.of(seed, "bursts"), plan));
+              new BurstPacing(events, SeededRandom.of(seed, "bursts"), plan));
       load.start();
     }
 
@@ -175,7 +176,7 @@ class OverridesTest {
     void finishAndCheck() {
       load.finish();
       runUntil(load::isOver);
-      RecordedHistory history = load.closeBooks();
+      RecordedHistory history = load.closeHistory();
       assertThat(history.size()).isGreaterThan(100);
       assertThat(
               Checkers.all(history, new Observations(), CheckerSettings.ofSeveralRegions())

@@ -35,28 +35,28 @@ class SeedsTest {
     assertSound(scope(FreshSeeds.first() + FIRST, SEEDS - FIRST, false));
   }
 
-  private static void assertSound(Sweep.Scope... scopes) {
-    int seeds = Stream.of(scopes).mapToInt(Sweep.Scope::seeds).sum();
+  private static void assertSound(SeedSweep.Scope... scopes) {
+    int seeds = Stream.of(scopes).mapToInt(SeedSweep.Scope::seeds).sum();
     long first = scopes[0].first();
     System.out.printf(
         "simulating %d seeds from %d on: -Dweir.sim.seed=%d%n", seeds, first, FreshSeeds.first());
     SweepReport report = new SweepReport();
     long began = System.nanoTime();
     Duration used = processorTime();
-    for (Sweep.Scope scope : scopes) {
-      new Sweep(Simulation::run, Runtime.getRuntime().availableProcessors(), report::add)
+    for (SeedSweep.Scope scope : scopes) {
+      new SeedSweep(Simulation::run, Runtime.getRuntime().availableProcessors(), report::add)
           .run(scope, UnaryOperator.identity());
     }
-    SweepReport.Spent spent =
-        new SweepReport.Spent(System.nanoTime() - began, processorTime().minus(used).toNanos());
+    SweepReport.TimeSpent spent =
+        new SweepReport.TimeSpent(System.nanoTime() - began, processorTime().minus(used).toNanos());
     report.lines(scope(first, seeds, false), spent).forEach(System.out::println);
     assertThat(told(report)).isEmpty();
     assertThat(report.isGood()).isTrue();
     assertThat(report.seeds()).isEqualTo(seeds);
   }
 
-  private static Sweep.Scope scope(long first, int seeds, boolean twice) {
-    return new Sweep.Scope(first, seeds, LENGTH, Fault.simulated(), twice);
+  private static SeedSweep.Scope scope(long first, int seeds, boolean twice) {
+    return new SeedSweep.Scope(first, seeds, LENGTH, Fault.simulated(), twice);
   }
 
   private static Duration processorTime() {
@@ -64,7 +64,7 @@ class SeedsTest {
   }
 
   private static String told(SweepReport report) {
-    Replay replay = Replay.whole(LENGTH, Fault.simulated());
+    ReplayCommand replay = ReplayCommand.whole(LENGTH, Fault.simulated());
     return report.failures().stream()
         .map(run -> "%s%n%s".formatted(replay.of(run.seed()), run.breaches().getFirst().told()))
         .collect(Collectors.joining("\n"));

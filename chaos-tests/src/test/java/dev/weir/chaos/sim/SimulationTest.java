@@ -52,7 +52,7 @@ class SimulationTest {
     PlannedFault second = plan.faults().get(1);
     SimPlan without = plan.withoutFault(0);
     assertThat(without.faults()).hasSize(plan.faults().size() - 1).startsWith(second);
-    assertThat(without.stage()).isEqualTo(plan.stage());
+    assertThat(without.cluster()).isEqualTo(plan.cluster());
   }
 
   @Test

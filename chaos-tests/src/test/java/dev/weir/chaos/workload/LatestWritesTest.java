@@ -33,9 +33,9 @@ class LatestWritesTest {
     assertThat(repeated).containsExactly(13L, 14L, 15L, 16L, 17L, 18L, 19L, 20L);
   }
 
-  private static LatestWrites.Asked asked(long message) {
+  private static LatestWrites.SentWrite asked(long message) {
     MessageId id = new MessageId(message);
-    return new LatestWrites.Asked(
+    return new LatestWrites.SentWrite(
         0,
         new Delete(new ChannelId(1), id, id.unixMicros() + 1),
         new Action.Write(message, 0),

@@ -2,7 +2,7 @@ package dev.weir.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.workload.OwnMessages.Own;
+import dev.weir.chaos.workload.OwnMessages.OwnMessage;
 import dev.weir.messages.MessageId;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,13 +21,13 @@ class OwnMessagesTest {
   @Test
   void whatWasDeleted_isStillEdited_butNotDeletedAgain() {
     own.appended(3, ID);
-    Own edited = own.edit(APPENDED_MICROS + 10);
-    Own deleted = own.delete(APPENDED_MICROS + 20);
+    OwnMessage edited = own.edit(APPENDED_MICROS + 10);
+    OwnMessage deleted = own.delete(APPENDED_MICROS + 20);
     assertThat(own.isEmpty()).isTrue();
     assertThat(own.hasDeleted()).isTrue();
-    Own after = own.editDeleted(APPENDED_MICROS + 30);
+    OwnMessage after = own.editDeleted(APPENDED_MICROS + 30);
 
-    assertThat(after).isEqualTo(new Own(3, ID, 3, APPENDED_MICROS + 30));
+    assertThat(after).isEqualTo(new OwnMessage(3, ID, 3, APPENDED_MICROS + 30));
     assertThat(List.of(edited.version(), deleted.version())).containsExactly(1, 2);
     assertThat(defects).isEmpty();
   }
@@ -35,10 +35,10 @@ class OwnMessagesTest {
   @Test
   void clockBehindTheLastChange_isToldOf_butNotBehindTheAppend() {
     own.appended(3, ID);
-    Own first = own.edit(APPENDED_MICROS - 1_000);
+    OwnMessage first = own.edit(APPENDED_MICROS - 1_000);
     assertThat(defects).as("whoever edits dates after the message").isEmpty();
 
-    Own second = own.edit(first.atMicros());
+    OwnMessage second = own.edit(first.atMicros());
 
     assertThat(defects).hasSize(1);
     assertThat(second.atMicros()).isGreaterThan(first.atMicros());

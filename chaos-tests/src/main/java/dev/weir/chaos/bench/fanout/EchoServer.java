@@ -23,16 +23,16 @@ public final class EchoServer {
     ByteBuf answer =
         Unpooled.unreleasableBuffer(
             Unpooled.directBuffer(size)
-                .writeInt(size - Frames.LENGTH_BYTES)
-                .writeZero(size - Frames.LENGTH_BYTES));
-    EventLoopGroup loops = Serving.loops(Runtime.getRuntime().availableProcessors());
-    Serving.serve(
-        Serving.listen(
+                .writeInt(size - LengthPrefixDecoder.LENGTH_BYTES)
+                .writeZero(size - LengthPrefixDecoder.LENGTH_BYTES));
+    EventLoopGroup loops = ServerBootstraps.loops(Runtime.getRuntime().availableProcessors());
+    ServerBootstraps.serve(
+        ServerBootstraps.listen(
             loops,
             new ChannelInitializer<Channel>() {
               @Override
               protected void initChannel(Channel channel) {
-                channel.pipeline().addLast(new Frames(), new Echo(answer));
+                channel.pipeline().addLast(new LengthPrefixDecoder(), new Echo(answer));
               }
             }));
     var _ = loops.shutdownGracefully();

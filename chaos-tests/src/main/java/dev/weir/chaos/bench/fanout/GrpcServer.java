@@ -60,7 +60,7 @@ public final class GrpcServer {
                     .build())
             .build()
             .start();
-    Serving.serve(server.getPort());
+    ServerBootstraps.serve(server.getPort());
     server.shutdownNow();
   }
 }

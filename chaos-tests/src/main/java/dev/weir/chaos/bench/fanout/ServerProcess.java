@@ -1,6 +1,6 @@
 package dev.weir.chaos.bench.fanout;
 
-import dev.weir.chaos.bench.load.Cpu;
+import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.node.embedded.SigintShield;
 import java.io.BufferedReader;
@@ -36,7 +36,7 @@ final class ServerProcess implements AutoCloseable {
                 List.of("-Xms512m", "-Xmx512m"), main.getName(), List.of(Integer.toString(bytes))));
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     for (String line = output.readLine(); line != null; line = output.readLine()) {
-      int port = Serving.portIn(line);
+      int port = ServerBootstraps.portIn(line);
       if (port > 0) {
         return new ServerProcess(process, port);
       }
@@ -85,7 +85,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Returns the CPU time since the process started. */
   long cpuNanos() {
-    return Cpu.nanos(process.pid());
+    return CpuTime.nanos(process.pid());
   }
 
   @Override

@@ -26,7 +26,7 @@ public final class SingleFlight<K, V> {
   }
 
   /** Joins the running read or starts one. Does not block. */
-  public CompletionStage<V> ask(K key) {
+  public CompletionStage<V> get(K key) {
     CompletableFuture<V> mine = new CompletableFuture<>();
     CompletableFuture<V> other = flights.asMap().putIfAbsent(key, mine);
     if (other != null) {

@@ -1,13 +1,13 @@
 package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.checker.Losses;
+import dev.weir.chaos.checker.LostWrites;
 import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.history.Action;
 import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.RecordedHistory;
-import dev.weir.chaos.history.Version;
+import dev.weir.chaos.history.VersionedContent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -57,9 +57,9 @@ public record DataFindings(
           Invariant.STRONG_ORDER,
           Invariant.UNDECLARED);
 
-  static DataFindings of(Tape tape, int channels) {
-    Verdict verdict = tape.verdict();
-    RecordedHistory history = tape.history();
+  static DataFindings of(DrillRecording recording, int channels) {
+    Verdict verdict = recording.verdict();
+    RecordedHistory history = recording.history();
     long acknowledged = 0;
     long declared = 0;
     long unknown = 0;
@@ -71,20 +71,21 @@ public record DataFindings(
         acknowledged += each.isOk() ? 1 : 0;
         if (each.outcome() == Outcome.UNKNOWN) {
           unknown++;
-          applied += isThere(write, tape.contents().getOrDefault(each.channel(), Map.of())) ? 1 : 0;
+          applied +=
+              isThere(write, recording.contents().getOrDefault(each.channel(), Map.of())) ? 1 : 0;
         }
       }
     }
     long missing =
         Math.max(
             violated(verdict, List.of(Invariant.LOST_WRITE)),
-            tape.missingAfter().values().stream().mapToLong(Long::longValue).max().orElse(0));
+            recording.missingAfter().values().stream().mapToLong(Long::longValue).max().orElse(0));
     return new DataFindings(
         acknowledged,
         missing,
-        tape.lossesAway().map(Losses::missing).orElse(0L),
-        tape.lossesAway().map(DataFindings::ofEveryRegion).orElse(0L),
-        tape.lossesAway().map(losses -> rpo(losses, tape.moments())).orElse(0.0),
+        recording.lossesAway().map(LostWrites::missing).orElse(0L),
+        recording.lossesAway().map(DataFindings::ofEveryRegion).orElse(0L),
+        recording.lossesAway().map(losses -> rpo(losses, recording.moments())).orElse(0.0),
         violated(verdict, List.of(Invariant.RESURRECTED)),
         violated(verdict, List.of(Invariant.EFFECT_OF_ONE)),
         violated(verdict, List.of(Invariant.WHOLE_PAGE)),
@@ -92,14 +93,14 @@ public record DataFindings(
         declared,
         unknown,
         applied,
-        verdict.tallies().values().stream().mapToLong(tally -> tally.judged()).sum(),
+        verdict.tallies().values().stream().mapToLong(counts -> counts.judged()).sum(),
         verdict.violated() - verdict.tally(Invariant.ONE_OUTCOME).violated(),
-        channels - tape.contents().size());
+        channels - recording.contents().size());
   }
 
   private static boolean isThere(Action.Write write, Map<Long, Integer> there) {
     Integer version = there.get(write.message());
-    return write.version() == Version.DELETED
+    return write.version() == VersionedContent.DELETED
         ? version == null
         : version != null && version >= write.version();
   }
@@ -108,7 +109,7 @@ public record DataFindings(
     return invariants.stream().mapToLong(each -> verdict.tally(each).violated()).sum();
   }
 
-  private static long ofEveryRegion(Losses losses) {
+  private static long ofEveryRegion(LostWrites losses) {
     return losses.counts().entrySet().stream()
         .filter(entry -> entry.getKey().durability().equals("every_region"))
         .mapToLong(entry -> entry.getValue().missing())
@@ -116,9 +117,9 @@ public record DataFindings(
   }
 
   /** The listed losses are the earliest to complete, so they include the oldest. */
-  private static double rpo(Losses losses, Moments moments) {
+  private static double rpo(LostWrites losses, PhaseTimes times) {
     return Arrays.stream(losses.first().toArray(Operation[]::new))
-        .mapToDouble(each -> (moments.fault() - each.span().endedNanos()) / 1e6)
+        .mapToDouble(each -> (times.fault() - each.span().endedNanos()) / 1e6)
         .max()
         .orElse(0);
   }

@@ -1,7 +1,7 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.evidence.Evidence;
-import dev.weir.chaos.failover.Bar;
+import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.failover.ObjectiveResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,26 +24,26 @@ public record DrillReport(
     String about,
     String mode,
     String scope,
-    Outcome outcome,
+    DrillOutcome outcome,
     List<String> reasons,
     List<Double> spanSeconds,
-    List<Bar> bars,
-    Recovery recovery,
+    List<ObjectiveResult> bars,
+    RecoveryTimes recovery,
     Optional<Double> returnMillis,
     DataFindings data,
-    List<Callers> callers,
-    Map<String, Usage> usage,
-    List<Evidence> evidence,
+    List<CallerStats> callers,
+    Map<String, NodeRequestCounts> usage,
+    List<FaultEvidence> evidence,
     long openings,
     long closings,
-    List<Event> events,
-    List<Second> seconds,
+    List<TimelineEvent> events,
+    List<PerSecondStats> seconds,
     List<String> violations,
     Map<String, String> failures,
     Provenance provenance,
-    Optional<Difference> difference) {
+    Optional<ReportDiff> difference) {
 
-  DrillReport with(Difference changes) {
+  DrillReport with(ReportDiff changes) {
     return new DrillReport(
         drill,
         about,

@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.failover.Bar;
+import dev.weir.chaos.failover.ObjectiveResult;
 import dev.weir.node.text.ControlCharacters;
 import java.io.StringWriter;
 import java.util.List;
@@ -34,19 +34,20 @@ final class JUnitXml {
   }
 
   private static void suite(XMLStreamWriter xml, DrillReport report) throws XMLStreamException {
-    boolean isProof = report.outcome() == Outcome.PASS || report.outcome() == Outcome.DEVIATED;
-    List<Bar> bars = isProof ? report.bars() : List.of();
+    boolean isProof =
+        report.outcome() == DrillOutcome.PASS || report.outcome() == DrillOutcome.DEVIATED;
+    List<ObjectiveResult> objectives = isProof ? report.bars() : List.of();
     xml.writeStartElement("testsuite");
     xml.writeAttribute("name", "weir drill " + report.drill());
-    xml.writeAttribute("tests", Integer.toString(bars.size() + 1));
-    long missed = bars.stream().filter(bar -> !bar.met()).count();
-    boolean isDeviated = report.outcome() == Outcome.DEVIATED;
+    xml.writeAttribute("tests", Integer.toString(objectives.size() + 1));
+    long missed = objectives.stream().filter(objective -> !objective.met()).count();
+    boolean isDeviated = report.outcome() == DrillOutcome.DEVIATED;
     xml.writeAttribute("failures", Long.toString(missed + (isDeviated ? 1 : 0)));
     xml.writeAttribute("errors", isProof ? "0" : "1");
     xml.writeAttribute("time", "%.3f".formatted(report.provenance().seconds()));
     xml.writeAttribute("timestamp", report.provenance().started());
     begin(xml, report, VERDICT);
-    if (report.outcome() != Outcome.PASS) {
+    if (report.outcome() != DrillOutcome.PASS) {
       failure(
           xml,
           isDeviated ? "failure" : "error",
@@ -54,14 +55,15 @@ final class JUnitXml {
           String.join("; ", report.reasons()));
     }
     xml.writeEndElement();
-    for (Bar bar : bars) {
-      begin(xml, report, bar.what());
-      if (!bar.met()) {
+    for (ObjectiveResult objective : objectives) {
+      begin(xml, report, objective.what());
+      if (!objective.met()) {
         failure(
             xml,
             "failure",
             "missed",
-            "%s: %s, asked is %s".formatted(bar.what(), bar.measured(), bar.bound()));
+            "%s: %s, asked is %s"
+                .formatted(objective.what(), objective.measured(), objective.bound()));
       }
       xml.writeEndElement();
     }

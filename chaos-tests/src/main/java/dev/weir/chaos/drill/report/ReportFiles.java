@@ -43,7 +43,7 @@ public final class ReportFiles {
     DrillReport whole =
         last(directory)
             .filter(last -> last.drill().equals(report.drill()))
-            .map(last -> report.with(Difference.between(last, report)))
+            .map(last -> report.with(ReportDiff.between(last, report)))
             .orElse(report);
     try {
       Files.createDirectories(directory);
@@ -53,7 +53,7 @@ public final class ReportFiles {
       String text = json(whole);
       Files.writeString(json, text + "\n");
       Files.writeString(directory.resolve(JUNIT), JUnitXml.of(whole));
-      Files.writeString(directory.resolve(PAGE), Page.of(whole, text));
+      Files.writeString(directory.resolve(PAGE), HtmlReport.of(whole, text));
       return whole;
     } catch (IOException e) {
       throw unreadable("write", directory, e);

@@ -1,6 +1,6 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.failover.Bar;
+import dev.weir.chaos.failover.ObjectiveResult;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
 import java.util.List;
@@ -14,7 +14,7 @@ public final class ReportText {
   private ReportText() {}
 
   /** Prints text, or one JSON value. */
-  public static void tell(Output output, DrillReport report) {
+  public static void print(Output output, DrillReport report) {
     if (output.isJson()) {
       output.json(ReportFiles.document(report));
       return;
@@ -24,8 +24,12 @@ public final class ReportText {
     report.reasons().forEach(reason -> output.line("  " + reason));
     output.line("");
     TextTable bars = TextTable.of("ASKED", "MEASURED", "BOUND", "");
-    for (Bar bar : report.bars()) {
-      bars.row(bar.what(), bar.measured(), bar.bound(), bar.met() ? "met" : "MISSED");
+    for (ObjectiveResult objective : report.bars()) {
+      bars.row(
+          objective.what(),
+          objective.measured(),
+          objective.bound(),
+          objective.met() ? "met" : "MISSED");
     }
     bars.print(output);
     output.line("");
@@ -44,13 +48,13 @@ public final class ReportText {
                 "%.2f".formatted(each.amplification()),
                 "%.0f %%".formatted(PERCENT * each.coalesced())));
     usage.print(output);
-    report.difference().ifPresent(difference -> tell(output, difference));
+    report.difference().ifPresent(difference -> print(output, difference));
     output.line("");
     output.line("again: " + report.provenance().command());
   }
 
   private static List<String> facts(DrillReport report) {
-    Recovery recovery = report.recovery();
+    RecoveryTimes recovery = report.recovery();
     DataFindings data = report.data();
     String channels =
         recovery.channels().entrySet().stream()
@@ -88,7 +92,7 @@ public final class ReportText {
     TextTable table =
         TextTable.of(
             "CALLERS OF", "", "ANSWERED", "FAILED", "ELSEWHERE", "P50 MS", "P99 MS", "MAX MS");
-    for (Callers each : report.callers()) {
+    for (CallerStats each : report.callers()) {
       table.row(
           each.region(),
           each.part(),
@@ -102,7 +106,7 @@ public final class ReportText {
     return table;
   }
 
-  private static void tell(Output output, Difference difference) {
+  private static void print(Output output, ReportDiff difference) {
     output.line("");
     output.line(
         "since the last one, %s, %s%s"

@@ -13,8 +13,8 @@ public final class DrillKeys {
 
   static final ConfigKey<String> ABOUT =
       ConfigKeys.text("about", "", "What the drill is for, in a line.");
-  static final ConfigKey<Mode> MODE =
-      ConfigKeys.oneOf("mode", Mode.PRACTICE, Mode.class, "How the scope is harmed.");
+  static final ConfigKey<FaultMode> MODE =
+      ConfigKeys.oneOf("mode", FaultMode.PRACTICE, FaultMode.class, "How the scope is harmed.");
   static final ConfigKey<String> REGION =
       ConfigKeys.of(
           "scope.region",
@@ -22,9 +22,12 @@ public final class DrillKeys {
           "a region's name",
           "The region that it is done to.",
           text -> new dev.weir.topology.Region(text).name());
-  static final ConfigKey<Scope.Part> PART =
+  static final ConfigKey<FaultScope.Part> PART =
       ConfigKeys.oneOf(
-          "scope.part", Scope.Part.REGION, Scope.Part.class, "What of the region is meant.");
+          "scope.part",
+          FaultScope.Part.REGION,
+          FaultScope.Part.class,
+          "What of the region is meant.");
   static final ConfigKey<Boolean> COLD =
       ConfigKeys.flag(
           "cold", false, "Whether the nodes that stand in are started anew just before.");
@@ -152,9 +155,9 @@ public final class DrillKeys {
           hook("slow", "Slows it down."),
           hook("spoil", "Has the database answer some statements with errors."),
           hook("cut", "Lets nothing pass."),
-          hook(Hooks.COLD, "Starts the nodes of the other regions anew."),
-          hook(Hooks.CHECK, "Ends with 0 if the fault is there."),
-          hook(Hooks.HEAL, "Undoes all of it; may run more than once."));
+          hook(ShellHooks.COLD, "Starts the nodes of the other regions anew."),
+          hook(ShellHooks.CHECK, "Ends with 0 if the fault is there."),
+          hook(ShellHooks.HEAL, "Undoes all of it; may run more than once."));
 
   private DrillKeys() {}
 

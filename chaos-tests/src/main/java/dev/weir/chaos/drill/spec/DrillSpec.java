@@ -21,15 +21,15 @@ import java.util.TreeMap;
 public record DrillSpec(
     String name,
     String about,
-    Mode mode,
-    Scope scope,
+    FaultMode mode,
+    FaultScope scope,
     boolean cold,
     Objectives objectives,
     LoadSpec load,
-    Timing timing,
+    PhaseDurations timing,
     StopConditions stop,
-    Hooks hooks,
-    List<Target> targets,
+    ShellHooks hooks,
+    List<RegionEndpoints> targets,
     String hash) {
 
   public DrillSpec {

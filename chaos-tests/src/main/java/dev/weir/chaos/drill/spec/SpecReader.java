@@ -20,11 +20,11 @@ final class SpecReader {
   }
 
   DrillSpec read(String name, String hash) {
-    Mode mode = get(DrillKeys.MODE);
-    Scope scope = new Scope(get(DrillKeys.REGION), get(DrillKeys.PART));
-    Timing timing = timing();
-    Hooks hooks = hooks();
-    List<Target> targets = targets();
+    FaultMode mode = get(DrillKeys.MODE);
+    FaultScope scope = new FaultScope(get(DrillKeys.REGION), get(DrillKeys.PART));
+    PhaseDurations timing = timing();
+    ShellHooks hooks = hooks();
+    List<RegionEndpoints> targets = targets();
     DrillSpec spec =
         new DrillSpec(
             name,
@@ -69,8 +69,8 @@ final class SpecReader {
         get(DrillKeys.SEED));
   }
 
-  private Timing timing() {
-    return new Timing(
+  private PhaseDurations timing() {
+    return new PhaseDurations(
         get(DrillKeys.PRECONDITIONS),
         get(DrillKeys.PATIENCE),
         get(DrillKeys.BASELINE),
@@ -82,7 +82,7 @@ final class SpecReader {
         get(DrillKeys.GC_GRACE));
   }
 
-  private Hooks hooks() {
+  private ShellHooks hooks() {
     Map<String, String> commands = new HashMap<>();
     for (ConfigKey<String> key : DrillKeys.HOOKS) {
       String command = get(key);
@@ -90,10 +90,10 @@ final class SpecReader {
         commands.put(key.name().substring("hooks.".length()), command);
       }
     }
-    return new Hooks(commands, get(DrillKeys.HOOK_TIMEOUT));
+    return new ShellHooks(commands, get(DrillKeys.HOOK_TIMEOUT));
   }
 
-  private List<Target> targets() {
+  private List<RegionEndpoints> targets() {
     try {
       return Targets.parse(get(DrillKeys.TARGETS), Targets.admin(get(DrillKeys.ADMIN)));
     } catch (IllegalArgumentException e) {
@@ -107,7 +107,7 @@ final class SpecReader {
     requireTimes(spec);
     requireHooks(spec);
     boolean surges = spec.load().surge() > 0 || spec.load().hotReads() > 0;
-    if (spec.mode() == Mode.SURGE && !surges) {
+    if (spec.mode() == FaultMode.SURGE && !surges) {
       settings.reject(DrillKeys.SURGE, "mode surge needs load.surge or load.hot-reads");
     }
     if (!spec.isOfDemo() && spec.targets().size() < 2) {
@@ -121,21 +121,23 @@ final class SpecReader {
   }
 
   private void requirePart(DrillSpec spec) {
-    Scope.Part part = spec.scope().part();
+    FaultScope.Part part = spec.scope().part();
     boolean fits =
         switch (spec.mode()) {
-          case PRACTICE, SURGE -> part == Scope.Part.REGION;
-          case GRACEFUL -> part == Scope.Part.NODES || part == Scope.Part.OWNER;
-          case KILL -> part != Scope.Part.LINK && part != Scope.Part.DATABASES;
+          case PRACTICE, SURGE -> part == FaultScope.Part.REGION;
+          case GRACEFUL -> part == FaultScope.Part.NODES || part == FaultScope.Part.OWNER;
+          case KILL -> part != FaultScope.Part.LINK && part != FaultScope.Part.DATABASES;
           case PARTITION ->
-              part == Scope.Part.LINK || part == Scope.Part.NODES || part == Scope.Part.OWNER;
-          case ONE_WAY -> part == Scope.Part.LINK;
+              part == FaultScope.Part.LINK
+                  || part == FaultScope.Part.NODES
+                  || part == FaultScope.Part.OWNER;
+          case ONE_WAY -> part == FaultScope.Part.LINK;
           case GRAY_SLOW ->
-              part == Scope.Part.DATABASE
-                  || part == Scope.Part.DATABASES
-                  || part == Scope.Part.OWNER;
-          case PAUSE -> part == Scope.Part.DATABASE || part == Scope.Part.OWNER;
-          case DATABASE_ONLY, FLAKY -> part == Scope.Part.DATABASE;
+              part == FaultScope.Part.DATABASE
+                  || part == FaultScope.Part.DATABASES
+                  || part == FaultScope.Part.OWNER;
+          case PAUSE -> part == FaultScope.Part.DATABASE || part == FaultScope.Part.OWNER;
+          case DATABASE_ONLY, FLAKY -> part == FaultScope.Part.DATABASE;
         };
     if (!fits) {
       settings.reject(DrillKeys.PART, "mode %s cannot be done to it".formatted(spec.mode().word()));
@@ -166,9 +168,9 @@ final class SpecReader {
       boolean isNeeded =
           (spec.mode().isHarm()
                   && (name.equals(spec.mode().hook())
-                      || name.equals(Hooks.HEAL)
-                      || name.equals(Hooks.CHECK)))
-              || (spec.cold() && name.equals(Hooks.COLD));
+                      || name.equals(ShellHooks.HEAL)
+                      || name.equals(ShellHooks.CHECK)))
+              || (spec.cold() && name.equals(ShellHooks.COLD));
       if (isNeeded && spec.hooks().command(name).isEmpty()) {
         settings.reject(
             key,

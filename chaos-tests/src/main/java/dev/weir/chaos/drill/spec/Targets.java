@@ -22,8 +22,8 @@ public final class Targets {
    * @param text such as {@code eu/0 = 10.0.1.11:7400; us/1 = 10.0.2.11:7400}
    * @throws IllegalArgumentException for people
    */
-  public static List<Target> parse(String text, Map<String, List<NodeAddress>> admin) {
-    List<Target> targets = new ArrayList<>();
+  public static List<RegionEndpoints> parse(String text, Map<String, List<NodeAddress>> admin) {
+    List<RegionEndpoints> targets = new ArrayList<>();
     for (String part : text.split(";")) {
       if (part.isBlank()) {
         continue;
@@ -34,7 +34,7 @@ public final class Targets {
             "'%s' is not REGION/NUMBER = HOST:PORT, ...".formatted(part.strip()));
       }
       targets.add(
-          new Target(
+          new RegionEndpoints(
               new Region(matcher.group(1)),
               Integer.parseInt(matcher.group(2)),
               SpecReader.addresses(matcher.group(3)),

@@ -1,6 +1,6 @@
 package dev.weir.chaos.nemesis.faults;
 
-import dev.weir.chaos.cluster.Patience;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
@@ -18,54 +18,54 @@ public final class Nemesis {
   /** An action and its time from the start of the run. */
   private record Step(Duration at, Runnable what) {}
 
-  private final Scene scene;
-  private final List<Harm> harms = new ArrayList<>();
+  private final FaultContext context;
+  private final List<RealFault> faults = new ArrayList<>();
   private final PriorityQueue<Step> steps = new PriorityQueue<>(Comparator.comparing(Step::at));
   private long begunNanos;
 
-  public Nemesis(List<PlannedFault> schedule, Scene scene) {
-    this.scene = scene;
+  public Nemesis(List<PlannedFault> schedule, FaultContext context) {
+    this.context = context;
     for (PlannedFault plan : schedule) {
-      Harm harm = Harm.of(plan, scene);
-      harms.add(harm);
-      steps.add(new Step(plan.begins(), () -> begin(harm, plan.lasts())));
+      RealFault realFault = RealFault.of(plan, context);
+      faults.add(realFault);
+      steps.add(new Step(plan.begins(), () -> begin(realFault, plan.lasts())));
     }
   }
 
-  private void begin(Harm harm, Duration lasts) {
-    Duration now = Duration.ofNanos(scene.ticker().nanos() - begunNanos);
-    steps.add(new Step(now.plus(lasts), () -> tried(harm, harm::end)));
-    tried(harm, harm::begin);
+  private void begin(RealFault realFault, Duration lasts) {
+    Duration now = Duration.ofNanos(context.ticker().nanos() - begunNanos);
+    steps.add(new Step(now.plus(lasts), () -> tried(realFault, realFault::end)));
+    tried(realFault, realFault::begin);
   }
 
   /** Runs the schedule; blocks until all is healed. */
   public void run() {
-    begunNanos = scene.ticker().nanos();
+    begunNanos = context.ticker().nanos();
     try {
       for (Step step = steps.poll(); step != null; step = steps.poll()) {
-        long left = begunNanos + step.at().toNanos() - scene.ticker().nanos();
+        long left = begunNanos + step.at().toNanos() - context.ticker().nanos();
         if (left > 0) {
-          Patience.pass(Duration.ofNanos(left), scene.ticker());
+          Eventually.sleep(Duration.ofNanos(left), context.ticker());
         }
         step.what().run();
       }
     } finally {
-      harms.forEach(Harm::heal);
-      scene.regions().healAll();
+      faults.forEach(RealFault::heal);
+      context.regions().healAll();
     }
   }
 
   /** Marks a fault as not fired if it throws, so that the other faults continue. */
-  private static void tried(Harm harm, Runnable what) {
+  private static void tried(RealFault realFault, Runnable what) {
     try {
       what.run();
     } catch (WeirException e) {
-      harm.saw("all went as planned", false, e.getMessage());
+      realFault.recordEvidence("all went as planned", false, e.getMessage());
     }
   }
 
   /** Returns the faults in schedule order. */
-  public List<Harm> harms() {
-    return List.copyOf(harms);
+  public List<RealFault> faults() {
+    return List.copyOf(faults);
   }
 }

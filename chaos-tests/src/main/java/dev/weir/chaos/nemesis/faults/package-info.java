@@ -2,8 +2,8 @@
  * Faults of real processes. Each is injected, verified and healed, even if the run dies.
  *
  * <p>Start at {@link dev.weir.chaos.nemesis.faults.Nemesis}, then {@link
- * dev.weir.chaos.nemesis.faults.Harm}. One thread injects and heals; each repeated task has its own
- * thread.
+ * dev.weir.chaos.nemesis.faults.RealFault}. One thread injects and heals; each repeated task has
+ * its own thread.
  */
 @NullMarked
 package dev.weir.chaos.nemesis.faults;

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.cluster;
 
-import dev.weir.chaos.sim.kernel.Chance;
-import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.Elsewhere;
 import dev.weir.client.WeirClient;
@@ -12,7 +12,7 @@ import java.util.List;
 public final class SimClient {
 
   private final int region;
-  private final Host host;
+  private final SimHost host;
   private final WeirClient client;
 
   /**
@@ -21,10 +21,10 @@ public final class SimClient {
    * @param name unique in the run; seeds the client's random stream
    * @param contacts contact points of the home region, in the order to try
    */
-  SimClient(Stage stage, int region, String name, Host host, List<NodeAddress> contacts) {
+  SimClient(SimCluster cluster, int region, String name, SimHost host, List<NodeAddress> contacts) {
     this.region = region;
     this.host = host;
-    ClientPlan plan = stage.plan().clients();
+    ClientPlan plan = cluster.plan().clients();
     ClientConfig config =
         ClientConfig.of(contacts)
             .withTimeout(plan.timeout())
@@ -35,17 +35,18 @@ public final class SimClient {
                     plan.inFlight(), ClientConfig.Limits.DEFAULT.bytesInFlight(), plan.tries()))
             .withConnecting(connecting(plan));
     if (plan.knowOthers()) {
-      for (int other = 0; other < stage.plan().regions(); other++) {
+      for (int other = 0; other < cluster.plan().regions(); other++) {
         if (other != region) {
           config =
-              config.withRegion(new Elsewhere(RegionNames.region(other), stage.addresses(other)));
+              config.withRegion(new Elsewhere(RegionNames.region(other), cluster.addresses(other)));
         }
       }
     }
     this.client =
         WeirClient.on(
             config,
-            new SimGround(host, stage.network(), Chance.of(stage.seed(), name + "/client")));
+            new SimPlatform(
+                host, cluster.network(), SeededRandom.of(cluster.seed(), name + "/client")));
   }
 
   private static ClientConfig.Connecting connecting(ClientPlan plan) {
@@ -64,7 +65,7 @@ public final class SimClient {
     return region;
   }
 
-  public Host host() {
+  public SimHost host() {
     return host;
   }
 

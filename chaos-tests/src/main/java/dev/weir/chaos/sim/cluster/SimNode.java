@@ -1,18 +1,18 @@
 package dev.weir.chaos.sim.cluster;
 
-import dev.weir.chaos.evidence.Crossings;
+import dev.weir.chaos.evidence.CrossRegionCounts;
 import dev.weir.chaos.evidence.ReadCounts;
-import dev.weir.chaos.evidence.Replies;
+import dev.weir.chaos.evidence.ReplyCounts;
 import dev.weir.chaos.sim.database.Replica;
 import dev.weir.chaos.sim.database.SimDatabase;
 import dev.weir.chaos.sim.database.SimLeases;
-import dev.weir.chaos.sim.database.SimOrders;
+import dev.weir.chaos.sim.database.SimOverrideStore;
 import dev.weir.chaos.sim.database.SimStore;
-import dev.weir.chaos.sim.kernel.Chance;
-import dev.weir.chaos.sim.kernel.Host;
-import dev.weir.chaos.sim.kernel.Stream;
-import dev.weir.chaos.sim.kernel.Turns;
-import dev.weir.chaos.sim.membership.RegionGroup;
+import dev.weir.chaos.sim.kernel.HostExecutor;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.chaos.sim.kernel.SimTcpEndpoint;
+import dev.weir.chaos.sim.membership.SimMembership;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.NodeCore;
 import dev.weir.node.NodePlatform;
@@ -34,33 +34,33 @@ public final class SimNode {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long CLOCK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Stage stage;
+  private final SimCluster cluster;
   private final int region;
-  private final Host host;
+  private final SimHost host;
   private final NodeConfig config;
   private final NodeAddress address;
   private Optional<NodeCore> core = Optional.empty();
-  private final List<Dialogue> dialogues = new ArrayList<>();
-  private NodeFigures figures = new NodeFigures();
+  private final List<ConnectionAudit> audits = new ArrayList<>();
+  private SimNodeMetrics metrics = new SimNodeMetrics();
   private ReadCounts earlierReads = ReadCounts.NONE;
   private int starts;
   private long startedNanos;
 
   /** Creates a stopped node. */
-  SimNode(Stage stage, int region, Host host, NodeConfig config, NodeAddress address) {
-    this.stage = stage;
+  SimNode(SimCluster cluster, int region, SimHost host, NodeConfig config, NodeAddress address) {
+    this.cluster = cluster;
     this.region = region;
     this.host = host;
     this.config = config;
     this.address = address;
-    stage.network().place(address, host);
+    cluster.network().place(address, host);
   }
 
   public int region() {
     return region;
   }
 
-  public Host host() {
+  public SimHost host() {
     return host;
   }
 
@@ -81,36 +81,36 @@ public final class SimNode {
    * Sums the audits of all connections. Requests left open on closed connections do not count as
    * unanswered.
    */
-  public Replies replies() {
+  public ReplyCounts replies() {
     long latest = host.ticker().nanos() - LATE_NANOS;
     long requests = 0;
     long repeated = 0;
     long unanswered = 0;
     long latestNanos = 0;
-    for (Dialogue dialogue : dialogues) {
-      requests += dialogue.requests();
-      repeated += dialogue.repeated();
-      unanswered += dialogue.unansweredAt(latest);
-      latestNanos = Math.max(latestNanos, dialogue.latestNanos());
+    for (ConnectionAudit audit : audits) {
+      requests += audit.requests();
+      repeated += audit.repeated();
+      unanswered += audit.unansweredAt(latest);
+      latestNanos = Math.max(latestNanos, audit.latestNanos());
     }
-    return new Replies(host.name(), requests, repeated, unanswered, latestNanos);
+    return new ReplyCounts(host.name(), requests, repeated, unanswered, latestNanos);
   }
 
-  public Crossings crossings() {
-    return new Crossings(
+  public CrossRegionCounts crossRegionCounts() {
+    return new CrossRegionCounts(
         host.name(),
-        dialogues.stream().mapToLong(Dialogue::crossings).sum(),
-        dialogues.stream().mapToLong(Dialogue::unbound).sum());
+        audits.stream().mapToLong(ConnectionAudit::crossings).sum(),
+        audits.stream().mapToLong(ConnectionAudit::unbound).sum());
   }
 
   /** Retries and hedges since the last start. */
   public long repetitions() {
-    return figures.repetitions();
+    return metrics.repetitions();
   }
 
   /** Read counters, summed over all starts. */
   public ReadCounts reads() {
-    return core.isPresent() ? earlierReads.and(figures.reads()) : earlierReads;
+    return core.isPresent() ? earlierReads.and(metrics.reads()) : earlierReads;
   }
 
   /** The virtual time of the last start. */
@@ -126,42 +126,43 @@ public final class SimNode {
   public void start() {
     host.start();
     starts++;
-    startedNanos = stage.agenda().nanos();
-    enter();
+    startedNanos = cluster.events().nanos();
+    startWhenDatabaseIsUp();
   }
 
-  private void enter() {
+  private void startWhenDatabaseIsUp() {
     boolean reachable =
-        stage.database().replicas(region).stream().anyMatch(each -> each.host().isUp());
+        cluster.database().replicas(region).stream().anyMatch(each -> each.host().isUp());
     if (reachable) {
       run();
     } else {
-      host.timer(RETRY_NANOS, this::enter);
+      host.timer(RETRY_NANOS, this::startWhenDatabaseIsUp);
     }
   }
 
   private void run() {
-    SimDatabase database = stage.database();
+    SimDatabase database = cluster.database();
     SplittableRandom random =
-        Chance.of(stage.seed(), config.identity().node().name() + "/" + starts);
-    RegionGroup group = stage.group(region);
+        SeededRandom.of(cluster.seed(), config.identity().node().name() + "/" + starts);
+    SimMembership group = cluster.group(region);
     SimStore store = new SimStore(database, host, region, config.store());
-    figures = new NodeFigures();
+    metrics = new SimNodeMetrics();
     NodeCore started =
         NodeCore.start(
             config,
             new NodePlatform(
-                new SimGround(host, stage.network(), random.split()),
-                name -> new Turns(host, stage.agenda(), random.split(), stage.failures()),
+                new SimPlatform(host, cluster.network(), random.split()),
+                name ->
+                    new HostExecutor(host, cluster.events(), random.split(), cluster.failures()),
                 store,
                 new SimLeases(database, store),
-                new SimOrders(database, store, host),
+                new SimOverrideStore(database, store, host),
                 group.join(host),
-                figures.registry()));
+                metrics.registry()));
     core = Optional.of(started);
-    Serving serving = new Serving(started);
-    stage.network().listen(address, host, serving::accept);
-    host.atDeath(this::died);
+    Acceptor acceptor = new Acceptor(started);
+    cluster.network().listen(address, host, acceptor::accept);
+    host.onKill(this::died);
     started.announce(address, config.adminListen());
     compareClocks(started);
   }
@@ -169,9 +170,9 @@ public final class SimNode {
   /** Once a second, as {@code ClockRounds} does. */
   private void compareClocks(NodeCore running) {
     Optional<Duration> database =
-        stage.database().replicas(region).stream()
+        cluster.database().replicas(region).stream()
             .map(Replica::host)
-            .filter(Host::isRunning)
+            .filter(SimHost::isRunning)
             .findFirst()
             .map(each -> Duration.between(host.wall().instant(), each.wall().instant()));
     running.compareClocks(database);
@@ -181,36 +182,36 @@ public final class SimNode {
   private void died() {
     earlierReads = reads();
     core = Optional.empty();
-    dialogues.forEach(Dialogue::ended);
+    audits.forEach(ConnectionAudit::ended);
   }
 
   /** Accepts and serves the connections of one incarnation. */
-  private final class Serving {
+  private final class Acceptor {
 
     private final InMemoryServer server;
-    private final Turner turner;
+    private final LoopScheduler scheduler;
 
-    Serving(NodeCore started) {
+    Acceptor(NodeCore started) {
       this.server = new InMemoryServer(started.acceptor(), host.ticker(), this::wanted);
-      this.turner = new Turner(host, this::turn, server::leftNanos);
+      this.scheduler = new LoopScheduler(host, this::turn, server::leftNanos);
     }
 
     private void wanted() {
-      turner.wake();
+      scheduler.wake();
     }
 
     private void turn() {
       server.runTasks();
-      stage.served(SimNode.this);
+      cluster.served(SimNode.this);
     }
 
-    void accept(Stream stream) {
+    void accept(SimTcpEndpoint stream) {
       boolean abroad =
-          stage.nodes().stream()
+          cluster.nodes().stream()
               .anyMatch(each -> each.region != region && stream.leadsTo(each.host));
-      Dialogue dialogue = new Dialogue(host, config.server().inFlight(), abroad);
-      dialogues.add(dialogue);
-      new FedConnection(stream, server, dialogue).pump();
+      ConnectionAudit audit = new ConnectionAudit(host, config.server().inFlight(), abroad);
+      audits.add(audit);
+      new SimServerConnection(stream, server, audit).pump();
     }
   }
 

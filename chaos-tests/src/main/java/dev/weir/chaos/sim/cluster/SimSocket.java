@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.cluster;
 
-import dev.weir.chaos.sim.kernel.Network;
-import dev.weir.chaos.sim.kernel.Stream;
+import dev.weir.chaos.sim.kernel.SimNetwork;
+import dev.weir.chaos.sim.kernel.SimTcpEndpoint;
 import dev.weir.client.Ground;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
@@ -14,18 +14,19 @@ final class SimSocket implements Ground.Socket {
 
   private static final int BUFFER_BYTES = 8 * 1024;
 
-  private final Network network;
-  private final Stream stream;
+  private final SimNetwork network;
+  private final SimTcpEndpoint stream;
   private final Ground.Watcher watcher;
-  private final Turner turner;
+  private final LoopScheduler scheduler;
   private boolean connected;
-  private boolean awaitsRoom;
+  private boolean awaitsWritable;
 
-  SimSocket(Network network, Stream stream, Ground.Watcher watcher, Turner turner) {
+  SimSocket(
+      SimNetwork network, SimTcpEndpoint stream, Ground.Watcher watcher, LoopScheduler scheduler) {
     this.network = network;
     this.stream = stream;
     this.watcher = watcher;
-    this.turner = turner;
+    this.scheduler = scheduler;
     stream.owner(this::woken);
   }
 
@@ -49,10 +50,10 @@ final class SimSocket implements Ground.Socket {
     if (connected && !stream.isClosed() && stream.isReadable()) {
       watcher.readable();
     }
-    if (connected && !stream.isClosed() && awaitsRoom && stream.isWritable()) {
+    if (connected && !stream.isClosed() && awaitsWritable && stream.isWritable()) {
       watcher.writable();
     }
-    turner.now();
+    scheduler.now();
     if (connected && !stream.isClosed() && stream.isReadable()) {
       stream.wake();
     }
@@ -60,7 +61,7 @@ final class SimSocket implements Ground.Socket {
 
   @Override
   public void awaitRoom(boolean wanted) {
-    awaitsRoom = wanted;
+    awaitsWritable = wanted;
     if (wanted && stream.isWritable()) {
       stream.wake();
     }

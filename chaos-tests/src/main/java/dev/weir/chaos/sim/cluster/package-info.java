@@ -2,7 +2,7 @@
  * Runs production nodes and clients on simulated time, randomness, network, database and
  * membership.
  *
- * <p>Start at {@link dev.weir.chaos.sim.cluster.Stage}. Single-threaded and non-blocking.
+ * <p>Start at {@link dev.weir.chaos.sim.cluster.SimCluster}. Single-threaded and non-blocking.
  */
 @NullMarked
 package dev.weir.chaos.sim.cluster;

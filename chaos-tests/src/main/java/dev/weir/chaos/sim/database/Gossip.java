@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.kernel.Host;
-import dev.weir.chaos.sim.kernel.Network;
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.chaos.sim.kernel.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,11 +19,11 @@ final class Gossip {
   private static final int HINTS_AT_ONCE = 256;
 
   private final SimDatabase database;
-  private final Network network;
+  private final SimNetwork network;
   private final long detectionNanos;
   private final long[][] heardNanos;
 
-  Gossip(SimDatabase database, Network network, long detectionNanos) {
+  Gossip(SimDatabase database, SimNetwork network, long detectionNanos) {
     this.database = database;
     this.network = network;
     this.detectionNanos = detectionNanos;
@@ -32,16 +32,16 @@ final class Gossip {
   }
 
   void start() {
-    database.agenda().after(EVERY_NANOS, this::round);
+    database.events().after(EVERY_NANOS, this::round);
   }
 
   boolean believesUp(Replica from, Replica to) {
     return from == to
-        || database.agenda().nanos() - heardNanos[from.number()][to.number()] < detectionNanos;
+        || database.events().nanos() - heardNanos[from.number()][to.number()] < detectionNanos;
   }
 
   private void round() {
-    long now = database.agenda().nanos();
+    long now = database.events().nanos();
     for (Replica from : database.replicas()) {
       if (from.host().isRunning()) {
         for (Replica to : database.replicas()) {
@@ -57,7 +57,7 @@ final class Gossip {
     start();
   }
 
-  private boolean hears(Host from, Host to) {
+  private boolean hears(SimHost from, SimHost to) {
     return to.isRunning() && network.isHeard(to, from) && network.isHeard(from, to);
   }
 

@@ -10,13 +10,13 @@ sealed interface Mutation {
 
   long channel();
 
-  Rows apply(Rows rows);
+  ChannelRows apply(ChannelRows rows);
 
   /** One row. */
   record Row(long channel, long id, RowCells cells) implements Mutation {
 
     @Override
-    public Rows apply(Rows rows) {
+    public ChannelRows apply(ChannelRows rows) {
       return rows.with(id, cells);
     }
   }
@@ -29,8 +29,8 @@ sealed interface Mutation {
     }
 
     @Override
-    public Rows apply(Rows before) {
-      Rows after = before;
+    public ChannelRows apply(ChannelRows before) {
+      ChannelRows after = before;
       for (Row row : rows) {
         after = row.apply(after);
       }
@@ -42,7 +42,7 @@ sealed interface Mutation {
   record Below(long channel, long bound, long atMicros) implements Mutation {
 
     @Override
-    public Rows apply(Rows rows) {
+    public ChannelRows apply(ChannelRows rows) {
       return rows.without(bound, atMicros);
     }
   }

@@ -1,7 +1,7 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.kernel.Chance;
-import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.chaos.sim.kernel.SimHost;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,14 +28,14 @@ public final class Replica {
 
   private final int region;
   private final int number;
-  private final Host host;
+  private final SimHost host;
   private final RandomGenerator random;
   private final long serviceNanos;
   private final int atOnce;
   private final double stragglers;
-  private final Map<Long, Rows> channels = new TreeMap<>();
-  private final Set<Driver.Pending> asked = new LinkedHashSet<>();
-  private final Set<WriteRound> writing = new LinkedHashSet<>();
+  private final Map<Long, ChannelRows> channels = new TreeMap<>();
+  private final Set<SimDriver.Pending> pendingStatements = new LinkedHashSet<>();
+  private final Set<CoordinatedWrite> writing = new LinkedHashSet<>();
   private final List<Mutation> missed = new ArrayList<>();
   private List<Hint> hints = new ArrayList<>();
   private double slowness = 1;
@@ -47,7 +47,7 @@ public final class Replica {
   private long lagNanos;
   private long worked;
 
-  Replica(int region, int number, Host host, RandomGenerator random, DatabaseShape shape) {
+  Replica(int region, int number, SimHost host, RandomGenerator random, SimDatabaseConfig shape) {
     this.region = region;
     this.number = number;
     this.host = host;
@@ -66,7 +66,7 @@ public final class Replica {
     return number;
   }
 
-  public Host host() {
+  public SimHost host() {
     return host;
   }
 
@@ -110,15 +110,15 @@ public final class Replica {
 
   /** Draws a random extra delay for a read, usually 0. */
   long straggleNanos() {
-    return Chance.straggleNanos(random, stragglers);
+    return SeededRandom.straggleNanos(random, stragglers);
   }
 
-  Rows rows(long channel) {
-    return channels.getOrDefault(channel, Rows.NONE);
+  ChannelRows rows(long channel) {
+    return channels.getOrDefault(channel, ChannelRows.NONE);
   }
 
   /** The stored channels, sorted by id. */
-  Map<Long, Rows> channels() {
+  Map<Long, ChannelRows> channels() {
     return channels;
   }
 
@@ -136,7 +136,7 @@ public final class Replica {
   }
 
   /** Applies a write after its service time, then runs {@code kept}. */
-  void take(Mutation mutation, long nowNanos, Runnable kept) {
+  void applyWrite(Mutation mutation, long nowNanos, Runnable kept) {
     long after = workNanos(nowNanos);
     if (lateShare > 0 && random.nextDouble() < lateShare) {
       late++;
@@ -151,8 +151,8 @@ public final class Replica {
   }
 
   private void keep(Mutation mutation) {
-    Rows before = rows(mutation.channel());
-    Rows next = mutation.apply(before);
+    ChannelRows before = rows(mutation.channel());
+    ChannelRows next = mutation.apply(before);
     if (next != before) {
       channels.put(mutation.channel(), next);
     }
@@ -163,12 +163,12 @@ public final class Replica {
   }
 
   /** Open statements that this replica coordinates. */
-  Set<Driver.Pending> asked() {
-    return asked;
+  Set<SimDriver.Pending> pendingStatements() {
+    return pendingStatements;
   }
 
   /** Writes that this replica coordinates and that some replica has not confirmed. */
-  Set<WriteRound> writing() {
+  Set<CoordinatedWrite> writing() {
     return writing;
   }
 

@@ -1,8 +1,8 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.kernel.Agenda;
-import dev.weir.chaos.sim.kernel.Host;
-import dev.weir.chaos.sim.kernel.Network;
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.chaos.sim.kernel.SimNetwork;
 import dev.weir.node.store.RowCells;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,31 +14,32 @@ import java.util.random.RandomGenerator;
 /** The simulated replicas of all regions and their gossip. */
 public final class SimDatabase {
 
-  private final Agenda agenda;
-  private final Network network;
+  private final EventQueue events;
+  private final SimNetwork network;
   private final RandomGenerator random;
-  private final DatabaseShape shape;
+  private final SimDatabaseConfig shape;
   private final List<Replica> replicas = new ArrayList<>();
-  private final List<Ailments> ailments = new ArrayList<>();
-  private final List<Registers> registers = new ArrayList<>();
+  private final List<CoordinatorFaults> faults = new ArrayList<>();
+  private final List<RegionTables> tables = new ArrayList<>();
   private final Gossip gossip;
   private long reads;
   private long writes;
   private long repairs;
 
   /** Creates an empty database with all replicas running. */
-  public SimDatabase(Agenda agenda, Network network, SplittableRandom random, DatabaseShape shape) {
-    this.agenda = agenda;
+  public SimDatabase(
+      EventQueue events, SimNetwork network, SplittableRandom random, SimDatabaseConfig shape) {
+    this.events = events;
     this.network = network;
     this.random = random.split();
     this.shape = shape;
     for (int region = 0; region < shape.regions(); region++) {
       for (int i = 0; i < shape.replicas(); i++) {
-        Host host = network.host("db-" + region + "-" + i, region);
+        SimHost host = network.host("db-" + region + "-" + i, region);
         replicas.add(new Replica(region, replicas.size(), host, random.split(), shape));
       }
-      ailments.add(new Ailments(random.split()));
-      registers.add(new Registers());
+      faults.add(new CoordinatorFaults(random.split()));
+      tables.add(new RegionTables());
     }
     this.gossip = new Gossip(this, network, shape.detection().toNanos());
     gossip.start();
@@ -53,26 +54,26 @@ public final class SimDatabase {
     return replicas.subList(region * shape.replicas(), (region + 1) * shape.replicas());
   }
 
-  public Ailments ailments(int region) {
-    return ailments.get(region);
+  public CoordinatorFaults ailments(int region) {
+    return faults.get(region);
   }
 
   /** Descriptions of overlapping leases of one worker number. */
   public List<String> sharedNumbers() {
-    return registers.stream().flatMap(each -> each.shared().stream()).toList();
+    return tables.stream().flatMap(each -> each.shared().stream()).toList();
   }
 
-  Registers registers(int region) {
-    return registers.get(region);
+  RegionTables registers(int region) {
+    return tables.get(region);
   }
 
   /** Kills a replica, which keeps its rows. */
   public void kill(Replica replica) {
     replica.host().kill(false);
-    List<Driver.Pending> asked = List.copyOf(replica.asked());
-    replica.asked().clear();
-    asked.forEach(Driver.Pending::closed);
-    replica.writing().forEach(WriteRound::died);
+    List<SimDriver.Pending> asked = List.copyOf(replica.pendingStatements());
+    replica.pendingStatements().clear();
+    asked.forEach(SimDriver.Pending::closed);
+    replica.writing().forEach(CoordinatedWrite::died);
     replica.writing().clear();
   }
 
@@ -159,26 +160,27 @@ public final class SimDatabase {
   /** Sends a write to a replica. {@code kept} runs when the confirmation arrives. */
   void deliver(Replica from, Replica to, Mutation mutation, Runnable kept) {
     if (from == to) {
-      to.take(mutation, agenda.nanos(), kept);
+      to.applyWrite(mutation, events.nanos(), kept);
     } else {
       network.sendAtLeastOnce(
           from.host(),
           to.host(),
           () ->
-              to.take(mutation, agenda.nanos(), () -> network.send(to.host(), from.host(), kept)));
+              to.applyWrite(
+                  mutation, events.nanos(), () -> network.send(to.host(), from.host(), kept)));
     }
   }
 
   /** Reads a channel's rows from a replica. */
-  void fetch(Replica from, Replica to, long channel, Consumer<Rows> answered) {
+  void fetch(Replica from, Replica to, long channel, Consumer<ChannelRows> answered) {
     if (from == to) {
-      look(to, channel, answered);
+      readRows(to, channel, answered);
     } else {
       network.send(
           from.host(),
           to.host(),
           () ->
-              look(
+              readRows(
                   to,
                   channel,
                   rows -> network.send(to.host(), from.host(), () -> answered.accept(rows))));
@@ -186,22 +188,22 @@ public final class SimDatabase {
   }
 
   /** A read may be delayed both before and after it takes its snapshot. */
-  private void look(Replica replica, long channel, Consumer<Rows> answered) {
+  private void readRows(Replica replica, long channel, Consumer<ChannelRows> answered) {
     replica
         .host()
         .after(
-            replica.workNanos(agenda.nanos()) + replica.straggleNanos(),
+            replica.workNanos(events.nanos()) + replica.straggleNanos(),
             () -> {
-              Rows rows = replica.rows(channel);
+              ChannelRows rows = replica.rows(channel);
               replica.host().after(replica.straggleNanos(), () -> answered.accept(rows));
             });
   }
 
-  Agenda agenda() {
-    return agenda;
+  EventQueue events() {
+    return events;
   }
 
-  Network network() {
+  SimNetwork network() {
     return network;
   }
 
@@ -209,7 +211,7 @@ public final class SimDatabase {
     return random;
   }
 
-  DatabaseShape shape() {
+  SimDatabaseConfig shape() {
     return shape;
   }
 

@@ -22,7 +22,7 @@ public final class SimLeases implements LeaseTable {
   private static final int ROUNDS = 4;
 
   private final SimDatabase database;
-  private final Statements statements;
+  private final StatementExecutor statements;
 
   public SimLeases(SimDatabase database, SimStore store) {
     this.database = database;
@@ -92,8 +92,8 @@ public final class SimLeases implements LeaseTable {
         : new LeaseOutcome(false, standing);
   }
 
-  private <T> void inOrder(Replica coordinator, Reply<T> reply, Supplier<T> work) {
-    Ailments ailments = database.ailments(coordinator.region());
+  private <T> void inOrder(Replica coordinator, CoordinatorCallback<T> reply, Supplier<T> work) {
+    CoordinatorFaults faults = database.ailments(coordinator.region());
     long timeout = database.shape().writeTimeout().toNanos();
     int running = 0;
     int believed = 0;
@@ -103,10 +103,10 @@ public final class SimLeases implements LeaseTable {
     }
     if (believed < database.shape().quorum()) {
       reply.failed(Kind.UNAVAILABLE);
-    } else if (running < database.shape().quorum() || ailments.writeTimeout.strikes()) {
+    } else if (running < database.shape().quorum() || faults.writeTimeout.strikes()) {
       if (database.random().nextBoolean()) {
         database
-            .agenda()
+            .events()
             .after(
                 database.random().nextLong(2 * timeout),
                 () -> {
@@ -115,7 +115,7 @@ public final class SimLeases implements LeaseTable {
       }
       coordinator.host().after(timeout, () -> reply.failed(Kind.TIMEOUT));
     } else {
-      long rounds = ROUNDS * coordinator.workNanos(database.agenda().nanos());
+      long rounds = ROUNDS * coordinator.workNanos(database.events().nanos());
       coordinator.host().after(rounds, () -> reply.done(work.get()));
     }
   }

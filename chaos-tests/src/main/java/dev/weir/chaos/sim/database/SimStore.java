@@ -1,6 +1,6 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
@@ -44,17 +44,17 @@ public final class SimStore implements Store {
   private static final Acknowledged DONE = new Acknowledged();
 
   private final SimDatabase database;
-  private final Statements statements;
-  private final FutureTimestampCheck doomstones;
+  private final StatementExecutor statements;
+  private final FutureTimestampCheck timestamps;
 
   /** Creates a store that dies with the node's process. */
-  public SimStore(SimDatabase database, Host node, int region, StoreSettings settings) {
+  public SimStore(SimDatabase database, SimHost node, int region, StoreSettings settings) {
     this.database = database;
-    this.statements = new Statements(database, node, region, settings);
-    this.doomstones = new FutureTimestampCheck(node.wall(), settings.clockDrift());
+    this.statements = new StatementExecutor(database, node, region, settings);
+    this.timestamps = new FutureTimestampCheck(node.wall(), settings.clockDrift());
   }
 
-  Statements statements() {
+  StatementExecutor statements() {
     return statements;
   }
 
@@ -68,22 +68,23 @@ public final class SimStore implements Store {
     return read(request.channel(), call, merged -> new Found(merged.get(request.id())));
   }
 
-  private <T> CompletionStage<T> read(ChannelId channel, Call call, Function<Merged, T> answer) {
+  private <T> CompletionStage<T> read(
+      ChannelId channel, Call call, Function<MergedRows, T> answer) {
     return statements.read(channel.value(), call, level(call.level()), answer);
   }
 
-  private ReadRound.Level level(ReadLevel level) {
+  private CoordinatedRead.Level level(ReadLevel level) {
     return switch (level) {
-      case EVENTUAL -> ReadRound.Level.ONE;
-      case SESSION -> ReadRound.Level.QUORUM;
-      case STRONG -> spansRegions() ? ReadRound.Level.ALL : ReadRound.Level.QUORUM;
+      case EVENTUAL -> CoordinatedRead.Level.ONE;
+      case SESSION -> CoordinatedRead.Level.QUORUM;
+      case STRONG -> spansRegions() ? CoordinatedRead.Level.ALL : CoordinatedRead.Level.QUORUM;
     };
   }
 
   @Override
   public CompletionStage<Acknowledged> append(Append request, Call call) {
     return checked(() -> {
-      doomstones.check(request.id());
+      timestamps.check(request.id());
       RowCells cells = RowCells.appended(request.id(), request.author(), request.body());
       return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
     });
@@ -92,7 +93,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
     return checked(() -> {
-      request.messages().forEach(message -> doomstones.check(message.id()));
+      request.messages().forEach(message -> timestamps.check(message.id()));
       return write(Mutation.appended(request.channel().value(), request.messages()), call);
     });
   }
@@ -100,7 +101,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return checked(() -> {
-      doomstones.check(request.atMicros());
+      timestamps.check(request.atMicros());
       RowCells cells = RowCells.edited(request.body(), request.atMicros());
       return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
     });
@@ -109,7 +110,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<Acknowledged> delete(Delete request, Call call) {
     return checked(() -> {
-      doomstones.check(request.atMicros());
+      timestamps.check(request.atMicros());
       RowCells cells = RowCells.deleted(request.atMicros());
       return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
     });
@@ -118,7 +119,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
     return checked(() -> {
-      doomstones.check(request.atMicros());
+      timestamps.check(request.atMicros());
       long channel = request.channel().value();
       Mutation mutation =
           switch (request.selection()) {
@@ -132,12 +133,12 @@ public final class SimStore implements Store {
 
   @Override
   public CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
-    return new SimClaims(this).note(request, call);
+    return new SimImportClaims(this).note(request, call);
   }
 
   @Override
   public CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return new ImportClaimProtocol(new SimClaims(this))
+    return new ImportClaimProtocol(new SimImportClaims(this))
         .claim(request, call)
         .thenApply(_ -> new ChannelPage(List.of(), Optional.empty()));
   }
@@ -145,7 +146,7 @@ public final class SimStore implements Store {
   /** Lists one replica's channels. The operation has no consistency guarantee. */
   @Override
   public CompletionStage<ChannelPage> channels(Channels request, Call call) {
-    return statements.read(0, call, ReadRound.Level.ONE, merged -> channels(request));
+    return statements.read(0, call, CoordinatedRead.Level.ONE, merged -> channels(request));
   }
 
   private ChannelPage channels(Channels request) {
@@ -170,7 +171,7 @@ public final class SimStore implements Store {
   @Override
   public CompletionStage<?> probe(Deadline deadline) {
     return statements.read(
-        0, Call.by(deadline), ReadRound.Level.QUORUM, merged -> Durability.REGION);
+        0, Call.by(deadline), CoordinatedRead.Level.QUORUM, merged -> Durability.REGION);
   }
 
   @Override

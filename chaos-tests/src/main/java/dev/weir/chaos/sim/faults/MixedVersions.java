@@ -1,11 +1,11 @@
 package dev.weir.chaos.sim.faults;
 
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
-import dev.weir.chaos.sim.cluster.Stage;
-import dev.weir.chaos.sim.kernel.Host;
-import dev.weir.chaos.sim.kernel.Stream;
-import dev.weir.chaos.workload.LaterVersion;
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.chaos.sim.kernel.SimTcpEndpoint;
+import dev.weir.chaos.workload.NewerVersionClient;
 import dev.weir.messages.History;
 import dev.weir.messages.Slice;
 import dev.weir.topology.ChannelId;
@@ -13,36 +13,36 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** F9: a client with a newer protocol version sends unknown extensions. No older version exists. */
-final class MixedVersions extends Trouble {
+final class MixedVersions extends SimFault {
 
-  private Stream stream;
-  private LaterVersion speaker = new LaterVersion();
+  private SimTcpEndpoint stream;
+  private NewerVersionClient client = new NewerVersionClient();
   private long answered;
 
-  MixedVersions(Stage stage, PlannedFault plan) {
-    super(stage, plan);
-    this.stream = stage.network().unconnected(stage.nodes().getFirst().host());
+  MixedVersions(SimCluster cluster, PlannedFault plan) {
+    super(cluster, plan);
+    this.stream = cluster.network().unconnected(cluster.nodes().getFirst().host());
   }
 
   @Override
   void start() {
-    SimNode node = any(stage.nodes());
-    Host host = stage.network().host("later-" + agenda.nanos(), node.region());
-    stream = stage.network().unconnected(host);
-    speaker = new LaterVersion();
+    SimNode node = any(cluster.nodes());
+    SimHost host = cluster.network().host("later-" + events.nanos(), node.region());
+    stream = cluster.network().unconnected(host);
+    client = new NewerVersionClient();
     boolean[] greeted = {false};
     stream.owner(() -> {
       if (stream.isConnected() && !greeted[0]) {
         greeted[0] = true;
-        say(speaker.hello());
+        write(client.hello());
       }
-      hear();
+      readAnswers();
     });
-    stage.network().connect(stream, node.address());
-    ask(stream);
+    cluster.network().connect(stream, node.address());
+    sendRead(stream);
   }
 
-  private void ask(Stream asked) {
+  private void sendRead(SimTcpEndpoint asked) {
     later(
         between(100, 2_000),
         () -> {
@@ -53,12 +53,12 @@ final class MixedVersions extends Trouble {
             start();
             return;
           }
-          say(speaker.ask(new History(new ChannelId(1), Slice.newest(), 10)));
-          ask(asked);
+          write(client.request(new History(new ChannelId(1), Slice.newest(), 10)));
+          sendRead(asked);
         });
   }
 
-  private void say(ByteBuffer frame) {
+  private void write(ByteBuffer frame) {
     try {
       stream.write(frame);
     } catch (IOException e) {
@@ -66,10 +66,10 @@ final class MixedVersions extends Trouble {
     }
   }
 
-  private void hear() {
+  private void readAnswers() {
     try {
-      for (byte[] some = stream.take(); some != null; some = stream.take()) {
-        answered += speaker.hear(some);
+      for (byte[] some = stream.poll(); some != null; some = stream.poll()) {
+        answered += client.receive(some);
       }
     } catch (IOException e) {
       // The next request detects the broken connection.

@@ -1,7 +1,7 @@
 /**
  * The simulator's implementations of the numbered faults.
  *
- * <p>Start at {@link dev.weir.chaos.sim.faults.Trouble}. Single-threaded.
+ * <p>Start at {@link dev.weir.chaos.sim.faults.SimFault}. Single-threaded.
  */
 @NullMarked
 package dev.weir.chaos.sim.faults;

@@ -2,9 +2,9 @@ package dev.weir.chaos.sim.probe;
 
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.history.Coverage;
+import dev.weir.chaos.history.CoveredIdRange;
 import dev.weir.chaos.sim.cluster.SimClient;
-import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.client.Session;
 import dev.weir.messages.Body;
 import dev.weir.messages.Channels;
@@ -34,21 +34,21 @@ final class BulkWriter extends Probe {
 
   private final SimClient client;
   private final Session session;
-  private final ServiceTally emptied = new ServiceTally("deletions of all before now");
-  private final List<Ledger> ledgers = new ArrayList<>();
-  private Ledger ledger;
+  private final OutcomeCounter emptied = new OutcomeCounter("deletions of all before now");
+  private final List<ExpectedContents> expecteds = new ArrayList<>();
+  private ExpectedContents expected;
   private int appended;
 
-  BulkWriter(Stage stage) {
-    super(stage, "bulk writer");
+  BulkWriter(SimCluster cluster) {
+    super(cluster, "bulk writer");
     this.client = client();
     this.session = client.client().session();
-    this.ledger = open();
+    this.expected = open();
   }
 
-  private Ledger open() {
-    Ledger next = new Ledger(anyChannel());
-    ledgers.add(next);
+  private ExpectedContents open() {
+    ExpectedContents next = new ExpectedContents(anyChannel());
+    expecteds.add(next);
     return next;
   }
 
@@ -59,7 +59,7 @@ final class BulkWriter extends Probe {
 
   private void next() {
     int dice = random.nextInt(20);
-    if (dice < 6 || ledger.kept().isEmpty()) {
+    if (dice < 6 || expected.kept().isEmpty()) {
       append();
     } else if (dice < 8) {
       deleteSome();
@@ -74,13 +74,13 @@ final class BulkWriter extends Probe {
     }
   }
 
-  private void goOn() {
+  private void scheduleNext() {
     later(100, 1_500, this::next);
   }
 
   private void append() {
     long now = millis(client.host());
-    long least = Math.max(now - WEEKS_MILLIS, ledger.bound().unixMillis() + 1);
+    long least = Math.max(now - WEEKS_MILLIS, expected.bound().unixMillis() + 1);
     List<Message> some = new ArrayList<>();
     for (int i = random.nextInt(MOST_AT_ONCE); i >= 0; i--) {
       long millis = least + random.nextLong(Math.max(1, now - least));
@@ -89,22 +89,22 @@ final class BulkWriter extends Probe {
       some.add(new Message(id, AUTHOR, Body.of("imported"), Optional.empty()));
     }
     List<MessageId> ids = some.stream().map(Message::id).toList();
-    Ledger mine = ledger;
+    ExpectedContents mine = expected;
     whenDone(
         session.channel(mine.channel()).appendAllAsync(some),
         _ -> {
           mine.appended(ids);
-          goOn();
+          scheduleNext();
         },
-        _ -> goOn());
+        _ -> scheduleNext());
   }
 
   private void deleteSome() {
-    Ledger mine = ledger;
+    ExpectedContents mine = expected;
     List<MessageId> ids =
         mine.kept().stream().filter(_ -> random.nextInt(4) == 0).limit(MOST_AT_ONCE).toList();
     if (ids.isEmpty()) {
-      goOn();
+      scheduleNext();
       return;
     }
     mine.deleting(ids);
@@ -112,27 +112,27 @@ final class BulkWriter extends Probe {
         session.channel(mine.channel()).deleteAllAsync(ids),
         _ -> {
           mine.deleted(ids);
-          goOn();
+          scheduleNext();
         },
-        _ -> goOn());
+        _ -> scheduleNext());
   }
 
   private void deleteBefore() {
-    Ledger mine = ledger;
+    ExpectedContents mine = expected;
     MessageId bound = mine.kept().get(random.nextInt(1 + mine.kept().size() / 2));
     List<MessageId> ids = mine.deletingBefore(bound);
     whenDone(
         session.channel(mine.channel()).deleteBeforeAsync(bound),
         _ -> {
           mine.deleted(ids);
-          goOn();
+          scheduleNext();
         },
-        _ -> goOn());
+        _ -> scheduleNext());
   }
 
   /** Moves on to a new channel, because the tombstone hides later appends of old messages. */
   private void deleteAll() {
-    Ledger mine = ledger;
+    ExpectedContents mine = expected;
     Instant now = client.host().wall().instant();
     List<MessageId> ids = mine.deletingBefore(MessageId.floor(now.toEpochMilli()));
     whenDone(
@@ -141,14 +141,14 @@ final class BulkWriter extends Probe {
           emptied.answered();
           mine.deleted(ids);
           read(mine, Slice.newest());
-          ledger = open();
+          expected = open();
         },
         failure -> {
           if (failure.code() == ErrorCode.INVALID_ARGUMENT) {
             emptied.failed(failure);
           }
-          ledger = open();
-          goOn();
+          expected = open();
+          scheduleNext();
         });
   }
 
@@ -157,12 +157,12 @@ final class BulkWriter extends Probe {
     whenDone(
         session.pass(
             new Channels(Optional.of(new ChannelId(0)), MOST_LISTED), client.client().call()),
-        _ -> goOn(),
-        _ -> goOn());
+        _ -> scheduleNext(),
+        _ -> scheduleNext());
   }
 
   private void read() {
-    List<MessageId> kept = ledger.kept();
+    List<MessageId> kept = expected.kept();
     MessageId any = kept.get(random.nextInt(kept.size()));
     Slice slice =
         switch (random.nextInt(5)) {
@@ -172,25 +172,26 @@ final class BulkWriter extends Probe {
           case 3 -> Slice.since(any);
           default -> Slice.around(any);
         };
-    read(ledger, slice);
+    read(expected, slice);
   }
 
-  private void read(Ledger mine, Slice slice) {
+  private void read(ExpectedContents mine, Slice slice) {
     History history = new History(mine.channel(), slice, 1 + random.nextInt(MOST_PAGE));
     whenDone(
         session.pass(history, client.client().call()),
         served -> {
           if (served.receipt().degraded().isEmpty()) {
-            mine.read(slice, Coverage.of(history, served.answer()), served.answer().messages());
+            mine.read(
+                slice, CoveredIdRange.of(history, served.answer()), served.answer().messages());
           }
-          goOn();
+          scheduleNext();
         },
-        _ -> goOn());
+        _ -> scheduleNext());
   }
 
   @Override
-  void tell(Observations observations) {
-    observations.served(emptied.told());
-    ledgers.forEach(each -> each.pages().forEach(observations::listed));
+  void report(Observations observations) {
+    observations.served(emptied.outcomes());
+    expecteds.forEach(each -> each.pages().forEach(observations::listed));
   }
 }

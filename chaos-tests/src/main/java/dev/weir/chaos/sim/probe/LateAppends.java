@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.Inventory;
-import dev.weir.chaos.evidence.Maximum;
+import dev.weir.chaos.evidence.LimitUsage;
 import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.PageExpectation;
 import dev.weir.chaos.evidence.Period;
-import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.client.Channel;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Append;
@@ -38,8 +38,8 @@ final class LateAppends extends Probe {
   private final Map<Long, Integer> deliveries = new HashMap<>();
   private Period quiet = new Period(0, 0);
 
-  LateAppends(Stage stage) {
-    super(stage, "late appends");
+  LateAppends(SimCluster cluster) {
+    super(cluster, "late appends");
   }
 
   @Override
@@ -77,12 +77,12 @@ final class LateAppends extends Probe {
   }
 
   @Override
-  void tell(Observations observations) {
+  void report(Observations observations) {
     Set<Long> due = new HashSet<>(acknowledgedNanos.keySet());
     due.removeIf(id -> acknowledgedNanos.getOrDefault(id, 0L) > quiet.toNanos() - FOUND_NANOS);
     observations.listed(
-        new Inventory("the pages of a follower", due, Set.of(), deliveries.keySet()));
+        new PageExpectation("the pages of a follower", due, Set.of(), deliveries.keySet()));
     int most = deliveries.values().stream().reduce(0, Math::max);
-    observations.limited(new Maximum("deliveries of one message", "a follower", 1, most));
+    observations.limited(new LimitUsage("deliveries of one message", "a follower", 1, most));
   }
 }

@@ -3,9 +3,9 @@ package dev.weir.chaos.sim.probe;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimClient;
-import dev.weir.chaos.sim.cluster.Stage;
-import dev.weir.chaos.sim.kernel.Chance;
-import dev.weir.chaos.sim.kernel.Host;
+import dev.weir.chaos.sim.cluster.SimCluster;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import java.util.SplittableRandom;
@@ -21,7 +21,7 @@ abstract class Probe {
 
   private static final int CHANNELS = 1_000_000_000;
 
-  final Stage stage;
+  final SimCluster cluster;
 
   /** A private stream, so that other probes do not change this probe's draws. */
   final SplittableRandom random;
@@ -29,13 +29,13 @@ abstract class Probe {
   /** The home region of the probe's clients. */
   final int region;
 
-  private long underWay;
+  private long pending;
   private boolean over;
 
-  Probe(Stage stage, String name) {
-    this.stage = stage;
-    this.random = Chance.of(stage.seed(), name);
-    this.region = random.nextInt(stage.plan().regions());
+  Probe(SimCluster cluster, String name) {
+    this.cluster = cluster;
+    this.random = SeededRandom.of(cluster.seed(), name);
+    this.region = random.nextInt(cluster.plan().regions());
   }
 
   /**
@@ -46,7 +46,7 @@ abstract class Probe {
   abstract void start(Period quiet);
 
   /** Call after the last request has ended. */
-  abstract void tell(Observations observations);
+  abstract void report(Observations observations);
 
   /** Cancels the scheduled tasks. */
   final void finish() {
@@ -55,11 +55,11 @@ abstract class Probe {
 
   /** Whether the probe is finished and has no open request. */
   final boolean isOver() {
-    return over && underWay == 0;
+    return over && pending == 0;
   }
 
   final long nanos() {
-    return stage.agenda().nanos();
+    return cluster.events().nanos();
   }
 
   final ChannelId anyChannel() {
@@ -68,19 +68,19 @@ abstract class Probe {
 
   /** Starts a client on a new machine with an exact clock. */
   final SimClient client() {
-    return stage.process(region, stage.machine(region));
+    return cluster.process(region, cluster.machine(region));
   }
 
   /** Runs a task after a random delay, unless the probe has finished. */
   final void later(long leastMillis, long mostMillis, Runnable task) {
-    long millis = Chance.skewed(random, leastMillis, mostMillis);
+    long millis = SeededRandom.logUniform(random, leastMillis, mostMillis);
     at(nanos() + TimeUnit.MILLISECONDS.toNanos(millis), task);
   }
 
   /** Runs a task at the given time, unless the probe has finished. */
   final void at(long nanos, Runnable task) {
-    stage
-        .agenda()
+    cluster
+        .events()
         .after(
             nanos - nanos(),
             () -> {
@@ -93,10 +93,10 @@ abstract class Probe {
   /** Counts the request as open until its outcome arrives. */
   final <T> void whenDone(
       CompletionStage<T> outcome, Consumer<T> answered, Consumer<WeirException> failed) {
-    underWay++;
+    pending++;
     var _ =
         outcome.whenComplete((answer, failure) -> {
-          underWay--;
+          pending--;
           if (failure == null) {
             answered.accept(answer);
           } else {
@@ -106,7 +106,7 @@ abstract class Probe {
   }
 
   /** True time, because clock faults skip the probes' machines. */
-  static long millis(Host machine) {
+  static long millis(SimHost machine) {
     return machine.wall().millis();
   }
 }

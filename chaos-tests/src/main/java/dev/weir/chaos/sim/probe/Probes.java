@@ -3,8 +3,8 @@ package dev.weir.chaos.sim.probe;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.sim.cluster.Stage;
-import dev.weir.chaos.sim.cluster.Trait;
+import dev.weir.chaos.sim.cluster.RunTrait;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -18,38 +18,38 @@ public final class Probes {
    * Creates the probes for the run's traits and faults. Probes that need exact clocks are skipped
    * if clocks jump.
    */
-  public Probes(Stage stage, Set<Fault> faults) {
-    Set<Trait> traits = stage.plan().traits();
+  public Probes(SimCluster cluster, Set<Fault> faults) {
+    Set<RunTrait> traits = cluster.plan().traits();
     boolean exactClocks = !faults.contains(Fault.CLOCKS);
     if (exactClocks
-        && (traits.contains(Trait.FAST_DATABASE)
-            || traits.contains(Trait.CLOCK_AHEAD)
+        && (traits.contains(RunTrait.FAST_DATABASE)
+            || traits.contains(RunTrait.CLOCK_AHEAD)
             || faults.contains(Fault.ONE_CLOCK))) {
-      all.add(new SteadyWriter(stage));
+      all.add(new SteadyWriter(cluster));
     }
-    if (traits.contains(Trait.CLOCK_AHEAD)) {
-      all.add(new ClockAhead(stage));
+    if (traits.contains(RunTrait.CLOCK_AHEAD)) {
+      all.add(new FastClockWriter(cluster));
     }
-    if (traits.contains(Trait.OLD_SESSIONS)) {
-      all.add(new OldSessions(stage));
+    if (traits.contains(RunTrait.OLD_SESSIONS)) {
+      all.add(new OldSessionReaders(cluster));
     }
-    if (traits.contains(Trait.SHORT_LIVED)) {
-      all.add(new ShortLived(stage));
+    if (traits.contains(RunTrait.SHORT_LIVED)) {
+      all.add(new ShortLivedClients(cluster));
     }
-    if (traits.contains(Trait.PAGERS)) {
-      all.add(new Pagers(stage));
+    if (traits.contains(RunTrait.PAGERS)) {
+      all.add(new PagingReaders(cluster));
     }
-    if (exactClocks && traits.contains(Trait.PURGES)) {
-      all.add(new Purges(stage));
+    if (exactClocks && traits.contains(RunTrait.PURGES)) {
+      all.add(new TombstonePurger(cluster));
     }
-    if (traits.contains(Trait.BULK) || traits.contains(Trait.PURGES)) {
-      all.add(new BulkWriter(stage));
+    if (traits.contains(RunTrait.BULK) || traits.contains(RunTrait.PURGES)) {
+      all.add(new BulkWriter(cluster));
     }
-    if (exactClocks && traits.contains(Trait.LATE_APPENDS)) {
-      all.add(new LateAppends(stage));
+    if (exactClocks && traits.contains(RunTrait.LATE_APPENDS)) {
+      all.add(new LateAppends(cluster));
     }
-    if (traits.contains(Trait.RIVAL_IMPORTS)) {
-      all.add(new RivalImports(stage));
+    if (traits.contains(RunTrait.RIVAL_IMPORTS)) {
+      all.add(new CompetingImports(cluster));
     }
   }
 
@@ -72,7 +72,7 @@ public final class Probes {
     return all.stream().allMatch(Probe::isOver);
   }
 
-  public void tell(Observations observations) {
-    all.forEach(probe -> probe.tell(observations));
+  public void report(Observations observations) {
+    all.forEach(probe -> probe.report(observations));
   }
 }

@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.Dates;
+import dev.weir.chaos.evidence.IdTimestampDrift;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimClient;
-import dev.weir.chaos.sim.cluster.Stage;
+import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.MessageId;
@@ -25,8 +25,8 @@ final class SteadyWriter extends Probe {
   private long names;
   private long mostAheadMillis;
 
-  SteadyWriter(Stage stage) {
-    super(stage, "steady writer");
+  SteadyWriter(SimCluster cluster) {
+    super(cluster, "steady writer");
     this.writer = client();
     this.channel = anyChannel();
   }
@@ -61,7 +61,7 @@ final class SteadyWriter extends Probe {
   }
 
   @Override
-  void tell(Observations observations) {
-    observations.dated(new Dates("a steady writer", names, mostAheadMillis));
+  void report(Observations observations) {
+    observations.dated(new IdTimestampDrift("a steady writer", names, mostAheadMillis));
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Small extra loads, each enabled by a {@linkplain dev.weir.chaos.sim.cluster.Trait trait}. They
+ * Small extra loads, each enabled by a {@linkplain dev.weir.chaos.sim.cluster.RunTrait trait}. They
  * use their own channels and clients to measure what the history omits, such as id drift and
  * coalescing.
  *

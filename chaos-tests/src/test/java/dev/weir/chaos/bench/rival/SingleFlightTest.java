@@ -19,7 +19,7 @@ class SingleFlightTest {
   }
 
   private CompletableFuture<String> ask(int key) {
-    return flights.ask(key).toCompletableFuture();
+    return flights.get(key).toCompletableFuture();
   }
 
   @Test

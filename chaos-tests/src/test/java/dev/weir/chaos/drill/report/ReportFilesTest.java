@@ -23,17 +23,18 @@ class ReportFilesTest {
 
   @Test
   void whatIsWritten_isReadAgain() {
-    DrillReport report = Tapes.recoveringAfter(1_000).report();
+    DrillReport report = SampleRecordings.recoveringAfter(1_000).report();
     ReportFiles.write(directory, report);
     assertThat(ReportFiles.read(directory)).isEqualTo(report);
   }
 
   @Test
   void theLastReport_isKept_andComparedWith() {
-    ReportFiles.write(directory, Tapes.recoveringAfter(1_000).report());
-    DrillReport second = ReportFiles.write(directory, Tapes.recoveringAfter(500).report());
-    Difference difference = second.difference().orElseThrow();
-    assertThat(difference.outcome()).isEqualTo(Outcome.PASS);
+    ReportFiles.write(directory, SampleRecordings.recoveringAfter(1_000).report());
+    DrillReport second =
+        ReportFiles.write(directory, SampleRecordings.recoveringAfter(500).report());
+    ReportDiff difference = second.difference().orElseThrow();
+    assertThat(difference.outcome()).isEqualTo(DrillOutcome.PASS);
     assertThat(difference.sameConfig()).isTrue();
     assertThat(difference.changes())
         .anySatisfy(change -> {
@@ -45,17 +46,18 @@ class ReportFilesTest {
 
   @Test
   void junit_hasACaseForEachBar_andAnErrorForWhatProvesNothing() throws Exception {
-    Element good = junit(Tapes.recoveringAfter(0).report());
+    Element good = junit(SampleRecordings.recoveringAfter(0).report());
     assertThat(good.getAttribute("failures")).isEqualTo("0");
     assertThat(good.getElementsByTagName("testcase").getLength()).isGreaterThan(10);
 
-    Element bad = junit(Tapes.recoveringAfter(3_000).report());
+    Element bad = junit(SampleRecordings.recoveringAfter(3_000).report());
     assertThat(bad.getElementsByTagName("failure").getLength())
         .isEqualTo(Integer.parseInt(bad.getAttribute("failures")))
         .isGreaterThan(1);
 
     Element nothing =
-        junit(Tapes.recoveringAfter(0).provingNothing("a hook said \u0007 <no>").report());
+        junit(
+            SampleRecordings.recoveringAfter(0).provingNothing("a hook said \u0007 <no>").report());
     assertThat(nothing.getAttribute("errors")).isEqualTo("1");
     assertThat(nothing.getElementsByTagName("testcase").getLength()).isEqualTo(1);
   }
@@ -70,7 +72,8 @@ class ReportFilesTest {
   @Test
   void page_needsNothingElse_andNothingEndsItsScripts() throws Exception {
     ReportFiles.write(
-        directory, Tapes.recoveringAfter(0).provingNothing("</script><b>hook</b>").report());
+        directory,
+        SampleRecordings.recoveringAfter(0).provingNothing("</script><b>hook</b>").report());
     String page = Files.readString(directory.resolve(ReportFiles.PAGE));
     assertThat(page).contains("uPlot", "INCONCLUSIVE").doesNotContain("{{");
     assertThat(page).doesNotContain("</script><b>");
@@ -88,14 +91,15 @@ class ReportFilesTest {
 
   @Test
   void page_carriesTheLicenceOfItsPlots() {
-    assertThat(Page.of(Tapes.recoveringAfter(0).report(), "{}"))
+    assertThat(HtmlReport.of(SampleRecordings.recoveringAfter(0).report(), "{}"))
         .contains("Leon Sorokin", "Permission is hereby granted");
   }
 
   @Test
   void outputOfHooks_startsNoLine_andCommandsNoTerminal(@TempDir Path reports) throws Exception {
     ReportFiles.write(
-        reports, Tapes.recoveringAfter(0).provingNothing("a\nFORGED\u001b\u009b\u202e").report());
+        reports,
+        SampleRecordings.recoveringAfter(0).provingNothing("a\nFORGED\u001b\u009b\u202e").report());
     CommandsInProcess weir = new CommandsInProcess(Map.of());
     weir.run("drill", "report", reports.toString());
     weir.run("drill", "report", reports.toString(), "-o", "json");

@@ -49,15 +49,15 @@ class DrillSpecTest {
             ShippedDrills.NAMES.stream()
                 .map(name -> DrillSpec.read(ShippedDrills.file(name), Map.of()).mode()))
         .contains(
-            Mode.PRACTICE,
-            Mode.GRACEFUL,
-            Mode.KILL,
-            Mode.PARTITION,
-            Mode.GRAY_SLOW,
-            Mode.FLAKY,
-            Mode.PAUSE,
-            Mode.DATABASE_ONLY,
-            Mode.SURGE);
+            FaultMode.PRACTICE,
+            FaultMode.GRACEFUL,
+            FaultMode.KILL,
+            FaultMode.PARTITION,
+            FaultMode.GRAY_SLOW,
+            FaultMode.FLAKY,
+            FaultMode.PAUSE,
+            FaultMode.DATABASE_ONLY,
+            FaultMode.SURGE);
   }
 
   @Test
@@ -126,9 +126,9 @@ class DrillSpecTest {
 
   @Test
   void aStepwiseShift_lastsForItsSteps() {
-    Timing timing = read("steps: 1,50,100\nstep: 4s\nhold: 10s").timing();
-    assertThat(timing.away(Mode.PRACTICE)).isEqualTo(Duration.ofSeconds(18));
-    assertThat(timing.away(Mode.KILL)).isEqualTo(Duration.ofSeconds(10));
+    PhaseDurations timing = read("steps: 1,50,100\nstep: 4s\nhold: 10s").timing();
+    assertThat(timing.away(FaultMode.PRACTICE)).isEqualTo(Duration.ofSeconds(18));
+    assertThat(timing.away(FaultMode.KILL)).isEqualTo(Duration.ofSeconds(10));
   }
 
   @Test

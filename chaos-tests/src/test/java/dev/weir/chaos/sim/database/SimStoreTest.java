@@ -2,10 +2,10 @@ package dev.weir.chaos.sim.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.sim.kernel.Agenda;
-import dev.weir.chaos.sim.kernel.Host;
-import dev.weir.chaos.sim.kernel.Network;
-import dev.weir.chaos.sim.kernel.Trace;
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.chaos.sim.kernel.SimNetwork;
+import dev.weir.chaos.sim.kernel.TraceHash;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
@@ -42,22 +42,22 @@ class SimStoreTest {
 
   private static final ChannelId CHANNEL = new ChannelId(5);
 
-  private final Agenda agenda =
-      new Agenda(thrown -> {
+  private final EventQueue events =
+      new EventQueue(thrown -> {
         throw new AssertionError(thrown);
       });
-  private final Network network =
-      new Network(
-          agenda,
+  private final SimNetwork network =
+      new SimNetwork(
+          events,
           new SplittableRandom(1),
-          new Trace(),
-          new Network.Distances(100_000, 10_000_000, 0.1, 0));
+          new TraceHash(),
+          new SimNetwork.Latencies(100_000, 10_000_000, 0.1, 0));
   private final SimDatabase database =
       new SimDatabase(
-          agenda,
+          events,
           network,
           new SplittableRandom(2),
-          new DatabaseShape(
+          new SimDatabaseConfig(
               2,
               3,
               Duration.ofMillis(1),
@@ -67,7 +67,7 @@ class SimStoreTest {
               Duration.ofSeconds(1),
               Duration.ofSeconds(3),
               0));
-  private final Host node = network.host("node", 0);
+  private final SimHost node = network.host("node", 0);
   private final SimStore eu = new SimStore(database, node, 0, settings());
   private final SimStore us = new SimStore(database, network.host("other", 1), 1, settings());
   private final MessageId id = MessageId.of(node.wall().millis(), 0, 1, 1);
@@ -99,13 +99,13 @@ class SimStoreTest {
 
   private <T> T now(CompletionStage<T> stage) {
     CompletableFuture<T> future = stage.toCompletableFuture();
-    assertThat(agenda.runUntil(future::isDone, agenda.nanos() + 10_000_000_000L)).isTrue();
+    assertThat(events.runUntil(future::isDone, events.nanos() + 10_000_000_000L)).isTrue();
     return future.join();
   }
 
   private ErrorCode failure(CompletionStage<?> stage) {
     CompletableFuture<?> future = stage.toCompletableFuture();
-    assertThat(agenda.runUntil(future::isDone, agenda.nanos() + 10_000_000_000L)).isTrue();
+    assertThat(events.runUntil(future::isDone, events.nanos() + 10_000_000_000L)).isTrue();
     return ((WeirException) future.exceptionNow()).code();
   }
 
@@ -123,7 +123,7 @@ class SimStoreTest {
   void write_isKeptByAQuorum_andSoonByAll() {
     append();
     assertThat(replicasWith(id)).isGreaterThanOrEqualTo(2);
-    agenda.runUntil(agenda.nanos() + 1_000_000_000L);
+    events.runUntil(events.nanos() + 1_000_000_000L);
     assertThat(replicasWith(id)).isEqualTo(6);
     assertThat(now(us.get(new Get(CHANNEL, id), call())).message()).isPresent();
   }
@@ -136,7 +136,7 @@ class SimStoreTest {
     List.copyOf(database.replicas(0)).forEach(database::kill);
     database.kill(far);
     database.replicas().forEach(database::start);
-    agenda.runUntil(agenda.nanos() + 10_000_000_000L);
+    events.runUntil(events.nanos() + 10_000_000_000L);
     assertThat(database.isSettled()).isTrue();
     assertThat(far.rows(CHANNEL.value()).get(id.value())).isNull();
     assertThat(database.needsRepair()).isTrue();
@@ -150,7 +150,7 @@ class SimStoreTest {
     append();
     long later = id.unixMicros() + 10;
     now(eu.delete(new Delete(CHANNEL, id, later), call()));
-    agenda.runUntil(agenda.nanos() + 3_000_000_000L);
+    events.runUntil(events.nanos() + 3_000_000_000L);
     assertThat(database.purge(later)).isTrue();
     assertThat(replicasWith(id)).isEqualTo(6);
     assertThat(database.purge(later + 1)).isTrue();
@@ -175,10 +175,10 @@ class SimStoreTest {
     Replica down = database.replicas(0).getFirst();
     database.kill(down);
     append();
-    agenda.runUntil(agenda.nanos() + 5_000_000_000L);
+    events.runUntil(events.nanos() + 5_000_000_000L);
     assertThat(replicasWith(id)).isEqualTo(5);
     database.start(down);
-    agenda.runUntil(agenda.nanos() + 10_000_000_000L);
+    events.runUntil(events.nanos() + 10_000_000_000L);
     assertThat(replicasWith(id)).isEqualTo(6);
     assertThat(database.isSettled()).isTrue();
   }
@@ -186,11 +186,11 @@ class SimStoreTest {
   @Test
   void quorumRead_tellsThoseWhoLackSomething_beforeItAnswers() {
     Replica only = database.replicas(0).get(1);
-    only.take(
+    only.applyWrite(
         new Mutation.Row(CHANNEL.value(), id.value(), RowCells.appended(id, 7, Body.of("hello"))),
-        agenda.nanos(),
+        events.nanos(),
         () -> {});
-    agenda.runUntil(agenda.nanos() + 100_000_000L);
+    events.runUntil(events.nanos() + 100_000_000L);
     assertThat(replicasWith(id)).isEqualTo(1);
     boolean seen = false;
     for (int i = 0; i < 20; i++) {
@@ -207,7 +207,7 @@ class SimStoreTest {
     database.replicas(0).forEach(database::kill);
     assertThat(eu.connectedNodes()).isZero();
     assertThat(failure(eu.get(new Get(CHANNEL, id), call()))).isEqualTo(ErrorCode.UNAVAILABLE);
-    agenda.runUntil(agenda.nanos() + 5_000_000_000L);
+    events.runUntil(events.nanos() + 5_000_000_000L);
     assertThat(failure(us.get(new Get(CHANNEL, id), call(us, ReadLevel.STRONG))))
         .isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(now(us.get(new Get(CHANNEL, id), call())).message()).isEmpty();
@@ -224,7 +224,7 @@ class SimStoreTest {
 
   @Test
   void answerThatIsLost_leavesItOpen() {
-    database.ailments(0).answerLost.meets(1);
+    database.ailments(0).answerLost.set(1);
     assertThat(failure(eu.append(new Append(CHANNEL, id, 7, Body.of("hello")), call())))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(replicasWith(id)).isEqualTo(6);

@@ -1,11 +1,11 @@
 package dev.weir.chaos.sim.zoo;
 
-import static dev.weir.chaos.mutation.Change.bodyIs;
-import static dev.weir.chaos.mutation.Change.callGives;
-import static dev.weir.chaos.mutation.Change.callGoesTo;
-import static dev.weir.chaos.mutation.Change.returns;
+import static dev.weir.chaos.mutation.BytecodeChange.bodyIs;
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
+import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
-import dev.weir.chaos.mutation.Value;
+import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,13 +18,13 @@ final class ClientBugs {
 
   private ClientBugs() {}
 
-  static List<Bug> all() {
+  static List<PlantedBug> all() {
     return Stream.of(sessions(), outcomes(), names()).flatMap(List::stream).toList();
   }
 
-  private static List<Bug> sessions() {
+  private static List<PlantedBug> sessions() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "token-not-sent",
                 "A session does not say what it has seen.",
                 "I4",
@@ -34,28 +34,31 @@ final class ClientBugs {
             .in(
                 CLIENT + "Session",
                 "asked",
-                callGoesTo("Call.after", Saboteur.class, "withoutTokens")),
-        Bug.of(
+                callGoesTo("Call.after", BuggyMethods.class, "withoutTokens")),
+        PlantedBug.of(
                 "tokens-forgotten",
                 "A session does not remember the tokens of its answers.",
                 "I4",
                 "I5",
                 "I9",
                 "I20")
-            .in(CLIENT + "SessionTokenStore", "update", returns(Value.none())),
-        Bug.of(
+            .in(CLIENT + "SessionTokenStore", "update", returns(ReplacementValue.none())),
+        PlantedBug.of(
                 "overtaken-answer-forgets",
                 "An answer's token takes the place of all others, also of those that its request"
                     + " did not know.",
                 "I4",
                 "I5",
                 "I9")
-            .in(CLIENT + "TimedTokens", "without", callGives("Tokens.covers", Value.of(true))));
+            .in(
+                CLIENT + "TimedTokens",
+                "without",
+                callGives("Tokens.covers", ReplacementValue.of(true))));
   }
 
-  private static List<Bug> outcomes() {
+  private static List<PlantedBug> outcomes() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "answers-mixed-up",
                 "A client takes each answer for that of the oldest request.",
                 "I6",
@@ -63,24 +66,24 @@ final class ClientBugs {
             .in(
                 CLIENT + "NodeConnection",
                 "handleResponse",
-                callGoesTo("RequestWindow.sent", Saboteur.class, "oldest")),
-        Bug.of("deadline-ignored", "A client goes on waiting after the deadline.", "I13")
-            .in(CLIENT + "RequestDispatcher", "expire", returns(Value.none())),
-        Bug.of(
+                callGoesTo("RequestWindow.sent", BuggyMethods.class, "oldest")),
+        PlantedBug.of("deadline-ignored", "A client goes on waiting after the deadline.", "I13")
+            .in(CLIENT + "RequestDispatcher", "expire", returns(ReplacementValue.none())),
+        PlantedBug.of(
                 "failure-never-told",
                 "A request that failed is dropped, and nobody hears of it.",
                 "I13")
-            .in(CLIENT + "PendingRequest", "fail", returns(Value.none())),
-        Bug.of("answered-twice", "A request is answered twice.", "I13")
+            .in(CLIENT + "PendingRequest", "fail", returns(ReplacementValue.none())),
+        PlantedBug.of("answered-twice", "A request is answered twice.", "I13")
             .in(
                 NODE + "server.ConnectionRequests",
                 "respondOrRefuse",
-                callGoesTo("Runnable.run", Saboteur.class, "runTwice")));
+                callGoesTo("Runnable.run", BuggyMethods.class, "runTwice")));
   }
 
-  private static List<Bug> names() {
+  private static List<PlantedBug> names() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "clock-runs-behind",
                 "The hybrid clock runs behind what it has seen: what is written after something was"
                     + " read is dated before it.",
@@ -88,16 +91,16 @@ final class ClientBugs {
                 "I3",
                 "I4",
                 "I5")
-            .in(MESSAGES + "HybridClock", "observe(long)", returns(Value.none())),
-        Bug.of(
+            .in(MESSAGES + "HybridClock", "observe(long)", returns(ReplacementValue.none())),
+        PlantedBug.of(
                 "wall-clock",
                 "Writes are dated by the machine's clock alone.",
                 "I1",
                 "I3",
                 "I4",
                 "I5")
-            .in(MESSAGES + "HybridClock", "nextMicros", bodyIs(Saboteur.class, "wallMicros")),
-        Bug.of(
+            .in(MESSAGES + "HybridClock", "nextMicros", bodyIs(BuggyMethods.class, "wallMicros")),
+        PlantedBug.of(
                 "clock-left-behind",
                 "A session that goes on in another process does not take its clock along: what it"
                     + " writes there may be dated before what it wrote here, and is lost.",
@@ -105,15 +108,21 @@ final class ClientBugs {
             .in(
                 CLIENT + "WeirClient",
                 "session(String)",
-                callGives("ObservedClock.resumeFrom", Value.none())),
-        Bug.of(
+                callGives("ObservedClock.resumeFrom", ReplacementValue.none())),
+        PlantedBug.of(
                 "number-shared",
                 "A worker's number is taken though its lease is not over: two processes name"
                     + " alike.",
                 "I1",
                 "I7",
                 "I8")
-            .in(NODE + "store.LeaseCache", "tryFor", callGives("LeaseRow.isOver", Value.of(true)))
-            .in(NODE + "store.LeaseCache", "place", callGives("LeaseCache.rank", Value.of(0))));
+            .in(
+                NODE + "store.LeaseCache",
+                "tryFor",
+                callGives("LeaseRow.isOver", ReplacementValue.of(true)))
+            .in(
+                NODE + "store.LeaseCache",
+                "place",
+                callGives("LeaseCache.rank", ReplacementValue.of(0))));
   }
 }

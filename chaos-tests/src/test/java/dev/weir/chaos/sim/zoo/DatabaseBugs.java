@@ -1,12 +1,12 @@
 package dev.weir.chaos.sim.zoo;
 
-import static dev.weir.chaos.mutation.Change.bodyIs;
-import static dev.weir.chaos.mutation.Change.callGives;
-import static dev.weir.chaos.mutation.Change.callGoesTo;
-import static dev.weir.chaos.mutation.Change.fieldGives;
-import static dev.weir.chaos.mutation.Change.returns;
+import static dev.weir.chaos.mutation.BytecodeChange.bodyIs;
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
+import static dev.weir.chaos.mutation.BytecodeChange.fieldGives;
+import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
-import dev.weir.chaos.mutation.Value;
+import dev.weir.chaos.mutation.ReplacementValue;
 import dev.weir.messages.ErrorCode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,13 +22,13 @@ final class DatabaseBugs {
 
   private DatabaseBugs() {}
 
-  static List<Bug> all() {
+  static List<PlantedBug> all() {
     return Stream.of(quorums(), rows()).flatMap(List::stream).toList();
   }
 
-  private static List<Bug> quorums() {
+  private static List<PlantedBug> quorums() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "acknowledged-before-quorum",
                 "A write is acknowledged as soon as one replica has it.",
                 "I1",
@@ -36,8 +36,8 @@ final class DatabaseBugs {
                 "I4",
                 "I5",
                 "I20")
-            .in(DATABASE + "WriteRound", "isKept", returns(Value.of(true))),
-        Bug.of(
+            .in(DATABASE + "CoordinatedWrite", "isKept", returns(ReplacementValue.of(true))),
+        PlantedBug.of(
                 "strong-asks-one-region",
                 "A STRONG read asks a quorum of its own region alone.",
                 "I3",
@@ -45,60 +45,64 @@ final class DatabaseBugs {
             .in(
                 DATABASE + "SimStore",
                 "level",
-                callGives("SimStore.spansRegions", Value.of(false))),
-        Bug.of(
+                callGives("SimStore.spansRegions", ReplacementValue.of(false))),
+        PlantedBug.of(
                 "every-region-is-one",
                 "A write that a quorum of each region must keep is acknowledged by one region's.",
                 "I1",
                 "I3",
                 "I20")
             .in(
-                DATABASE + "WriteRound",
+                DATABASE + "CoordinatedWrite",
                 "isAsked",
-                fieldGives("WriteRound.everyRegion", Value.of(false))),
-        Bug.of(
+                fieldGives("CoordinatedWrite.everyRegion", ReplacementValue.of(false))),
+        PlantedBug.of(
                 "hints-lost",
                 "A replica is never told of the writes that it missed while it was away.",
                 "I1",
                 "I2")
-            .in(DATABASE + "Replica", "hint", returns(Value.none())),
-        Bug.of(
+            .in(DATABASE + "Replica", "hint", returns(ReplacementValue.none())),
+        PlantedBug.of(
                 "answer-before-repair",
                 "A read answers before those that lacked something were told.",
                 "I3",
                 "I5")
-            .in(DATABASE + "ReadRound", "repair", callGives("Merged.lacking", Value.noneOfMany())));
+            .in(
+                DATABASE + "CoordinatedRead",
+                "repair",
+                callGives("MergedRows.lacking", ReplacementValue.noneOfMany())));
   }
 
-  private static List<Bug> rows() {
+  private static List<PlantedBug> rows() {
     return List.of(
-        Bug.of("author-lost", "Each message is shown with author 0.", "I7")
-            .in(STORE + "RowCells", "message", fieldGives("Author.value", Value.none())),
-        Bug.of("edit-time-lost", "No message says that it was edited.", "I7")
-            .in(STORE + "RowCells", "message", callGives("Optional.map", Value.empty())),
-        Bug.of(
+        PlantedBug.of("author-lost", "Each message is shown with author 0.", "I7")
+            .in(STORE + "RowCells", "message", fieldGives("Author.value", ReplacementValue.none())),
+        PlantedBug.of("edit-time-lost", "No message says that it was edited.", "I7")
+            .in(STORE + "RowCells", "message", callGives("Optional.map", ReplacementValue.empty())),
+        PlantedBug.of(
                 "early-deletion-forgotten",
                 "A deletion that comes before what it deletes has no effect (trap 11).",
                 "I2",
                 "I5")
-            .in(STORE + "RowCells", "merge", callGoesTo("Math.max", Saboteur.class, "second")),
-        Bug.of(
+            .in(STORE + "RowCells", "merge", callGoesTo("Math.max", BuggyMethods.class, "second")),
+        PlantedBug.of(
                 "edit-writes-author",
                 "An edit writes the author as well, and so brings back what was deleted (trap 11).",
                 "I2",
                 "I5",
                 "I7")
-            .in(STORE + "RowCells", "edited", bodyIs(Saboteur.class, "editedWithAuthor")),
-        Bug.of(
+            .in(STORE + "RowCells", "edited", bodyIs(BuggyMethods.class, "editedWithAuthor")),
+        PlantedBug.of(
                 "timeout-told-as-failed",
                 "A write that timed out is told to have failed, though it may be kept (trap 15).",
                 "I14")
             .in(
-                DATABASE + "Statements",
+                DATABASE + "StatementExecutor",
                 "ofWrite",
                 fieldGives(
-                    "ErrorCode.OUTCOME_UNKNOWN", Value.constant(ErrorCode.class, "UNAVAILABLE"))),
-        Bug.of(
+                    "ErrorCode.OUTCOME_UNKNOWN",
+                    ReplacementValue.constant(ErrorCode.class, "UNAVAILABLE"))),
+        PlantedBug.of(
                 "future-accepted",
                 "A write dated far in the future is taken: it hides those that come after (trap"
                     + " 13), and takes along the clocks of all who hear of it.",
@@ -107,6 +111,9 @@ final class DatabaseBugs {
                 "I4",
                 "I5",
                 "I12")
-            .in(STORE + "FutureTimestampCheck", "check(long, String)", returns(Value.none())));
+            .in(
+                STORE + "FutureTimestampCheck",
+                "check(long, String)",
+                returns(ReplacementValue.none())));
   }
 }

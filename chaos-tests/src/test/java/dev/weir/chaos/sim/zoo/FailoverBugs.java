@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.zoo;
 
-import static dev.weir.chaos.mutation.Change.callGives;
-import static dev.weir.chaos.mutation.Change.callGoesTo;
-import static dev.weir.chaos.mutation.Change.returns;
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
+import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
-import dev.weir.chaos.mutation.Value;
+import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,21 +16,24 @@ final class FailoverBugs {
 
   private FailoverBugs() {}
 
-  static List<Bug> all() {
+  static List<PlantedBug> all() {
     return Stream.of(ways(), breakers()).flatMap(List::stream).toList();
   }
 
-  private static List<Bug> ways() {
+  private static List<PlantedBug> ways() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "forwarded-again",
                 "A request that was sent on is sent on again, between nodes whose tables differ"
                     + " (trap 10).",
                 "I12",
                 "I13",
                 "I17")
-            .in(NODE + "route.OwnerRouting", "pass", callGives("Call.forwarded", Value.of(false))),
-        Bug.of(
+            .in(
+                NODE + "route.OwnerRouting",
+                "pass",
+                callGives("Call.forwarded", ReplacementValue.of(false))),
+        PlantedBug.of(
                 "region-asks-back",
                 "A request that one region sent another is sent back.",
                 "I12",
@@ -39,13 +42,13 @@ final class FailoverBugs {
             .in(
                 FAILOVER + "FailoverRequest",
                 "attempt",
-                callGoesTo("Call.stay", Saboteur.class, "asItWas"),
+                callGoesTo("Call.stay", BuggyMethods.class, "asItWas"),
                 2)
             .in(
                 "dev.weir.client.RegionLink",
                 "pass",
-                callGoesTo("Call.stay", Saboteur.class, "asItWas")),
-        Bug.of(
+                callGoesTo("Call.stay", BuggyMethods.class, "asItWas")),
+        PlantedBug.of(
                 "retried-under-another-id",
                 "A write that is sent to another region gets a new id there.",
                 "I7",
@@ -53,31 +56,35 @@ final class FailoverBugs {
             .in(
                 FAILOVER + "FailoverRequest",
                 "sendAttempt",
-                callGoesTo("Room.pass", Saboteur.class, "renamed")),
-        Bug.of(
+                callGoesTo("Room.pass", BuggyMethods.class, "renamed")),
+        PlantedBug.of(
                 "unknown-told-as-failed",
                 "A write that may have been kept is told to have failed (trap 15).",
                 "I14")
             .in(
                 FAILOVER + "FailoverErrors",
                 "summarize",
-                callGives("Stream.anyMatch", Value.of(false))));
+                callGives("Stream.anyMatch", ReplacementValue.of(false))));
   }
 
-  private static List<Bug> breakers() {
+  private static List<PlantedBug> breakers() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "breaker-never-opens",
                 "A region whose database is dead is never left (trap 23).",
                 "I12",
                 "I19")
-            .in(FAILOVER + "RegionBreaker", "open", returns(Value.none())),
-        Bug.of("breaker-never-closes", "A region that was left once is never taken back.", "I12")
-            .in("dev.weir.topology.GradualReturn", "mayReturn", returns(Value.of(false))),
-        Bug.of(
+            .in(FAILOVER + "RegionBreaker", "open", returns(ReplacementValue.none())),
+        PlantedBug.of(
+                "breaker-never-closes", "A region that was left once is never taken back.", "I12")
+            .in(
+                "dev.weir.topology.GradualReturn",
+                "mayReturn",
+                returns(ReplacementValue.of(false))),
+        PlantedBug.of(
                 "all-home-at-once",
                 "A region that is back gets everything at once (trap 24).",
                 "I12")
-            .in("dev.weir.topology.GradualReturn", "share", returns(Value.of(100))));
+            .in("dev.weir.topology.GradualReturn", "share", returns(ReplacementValue.of(100))));
   }
 }

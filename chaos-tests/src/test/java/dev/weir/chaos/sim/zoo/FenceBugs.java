@@ -1,11 +1,11 @@
 package dev.weir.chaos.sim.zoo;
 
-import static dev.weir.chaos.mutation.Change.bodyIs;
-import static dev.weir.chaos.mutation.Change.callGives;
-import static dev.weir.chaos.mutation.Change.callGoesTo;
-import static dev.weir.chaos.mutation.Change.fieldGives;
+import static dev.weir.chaos.mutation.BytecodeChange.bodyIs;
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
+import static dev.weir.chaos.mutation.BytecodeChange.fieldGives;
 
-import dev.weir.chaos.mutation.Value;
+import dev.weir.chaos.mutation.ReplacementValue;
 import dev.weir.messages.Tokens;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,30 +21,30 @@ final class FenceBugs {
 
   private FenceBugs() {}
 
-  static List<Bug> all() {
+  static List<PlantedBug> all() {
     return Stream.of(fence(), regions()).flatMap(List::stream).toList();
   }
 
-  private static List<Bug> fence() {
+  private static List<PlantedBug> fence() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "fence-off",
                 "A read joins a flight that began before the write that its reader was told of"
                     + " (trap 1).",
                 "I4",
                 "I5",
                 "I9")
-            .in(CHANNEL, "refusal", callGives("Flight.isSealed", Value.of(false)))
-            .in(CHANNEL, "refusal", callGives("Tokens.covers", Value.of(true))),
-        Bug.of(
+            .in(CHANNEL, "refusal", callGives("Flight.isSealed", ReplacementValue.of(false)))
+            .in(CHANNEL, "refusal", callGives("Tokens.covers", ReplacementValue.of(true))),
+        PlantedBug.of(
                 "claims-ignored",
                 "A flight takes readers who have seen more than it claims: what another node wrote"
                     + " is missing.",
                 "I4",
                 "I5",
                 "I9")
-            .in(CHANNEL, "refusal", callGives("Tokens.covers", Value.of(true))),
-        Bug.of(
+            .in(CHANNEL, "refusal", callGives("Tokens.covers", ReplacementValue.of(true))),
+        PlantedBug.of(
                 "flight-sent-without-claims",
                 "A flight that is sent on does not say what it claims, so the owner lets it join"
                     + " what is older.",
@@ -54,50 +54,50 @@ final class FenceBugs {
             .in(
                 COALESCER,
                 "startFlight",
-                fieldGives("Flight.claims", Value.constant(Tokens.class, "NONE"))),
-        Bug.of(
+                fieldGives("Flight.claims", ReplacementValue.constant(Tokens.class, "NONE"))),
+        PlantedBug.of(
                 "elder-answers-younger",
                 "An older flight's answer is given to those who wait for a younger one.",
                 "I4",
                 "I5",
                 "I9")
-            .in(CHANNEL, "succeed", callGoesTo("Flight.older", Saboteur.class, "younger"), 2)
-            .in(CHANNEL, "succeed", callGives("Flight.replaces", Value.of(true))),
-        Bug.of(
+            .in(CHANNEL, "succeed", callGoesTo("Flight.older", BuggyMethods.class, "younger"), 2)
+            .in(CHANNEL, "succeed", callGives("Flight.replaces", ReplacementValue.of(true))),
+        PlantedBug.of(
                 "token-drawn-at-start",
                 "A read's token is drawn when it begins, though what it sees may be newer.",
                 "I5")
-            .in(COALESCE + "TokenStamping", "pass", bodyIs(Saboteur.class, "tokenAtStart")),
-        Bug.of(
+            .in(COALESCE + "TokenStamping", "pass", bodyIs(BuggyMethods.class, "tokenAtStart")),
+        PlantedBug.of(
                 "strong-joins",
                 "A STRONG read joins a flight that is under way, of SESSION reads as well.",
                 "I3",
                 "I4",
                 "I20")
-            .in(COALESCER, "pass", callGives("Call.level", Value.none()))
+            .in(COALESCER, "pass", callGives("Call.level", ReplacementValue.none()))
             .in(
                 CHANNEL,
                 "refusal",
-                callGoesTo("ReadLevel.compareTo", Saboteur.class, "strongIsSession")));
+                callGoesTo("ReadLevel.compareTo", BuggyMethods.class, "strongIsSession")));
   }
 
-  private static List<Bug> regions() {
+  private static List<PlantedBug> regions() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "other-region-ignored",
                 "Whoever has seen another region is read here alone, and not told (trap 20).",
                 "I4",
                 "I5",
                 "I20")
-            .in(OTHER_REGIONS, "pass", callGives("Tokens.outside", Value.noneOfMany())),
-        Bug.of(
+            .in(OTHER_REGIONS, "pass", callGives("Tokens.outside", ReplacementValue.noneOfMany())),
+        PlantedBug.of(
                 "degraded-not-said",
                 "Whoever has seen a region that is away gets what is here, and is not told.",
                 "I4",
                 "I5",
                 "I20")
-            .in(OTHER_REGIONS, "degraded", callGives("Optional.of", Value.empty())),
-        Bug.of(
+            .in(OTHER_REGIONS, "degraded", callGives("Optional.of", ReplacementValue.empty())),
+        PlantedBug.of(
                 "degraded-lost-on-landing",
                 "A flight's answer forgets that it may lack something.",
                 "I4",
@@ -106,13 +106,16 @@ final class FenceBugs {
             .in(
                 COALESCE + "FlightCompletion",
                 "<init>",
-                callGives("Receipt.degraded", Value.empty())),
-        Bug.of(
+                callGives("Receipt.degraded", ReplacementValue.empty())),
+        PlantedBug.of(
                 "degraded-always-said",
                 "Each answer claims that it may lack something, also one that lacks nothing.",
                 "I20")
-            .in(OTHER_REGIONS, "pass", callGoesTo("Room.pass", Saboteur.class, "saidToBeDegraded")),
-        Bug.of(
+            .in(
+                OTHER_REGIONS,
+                "pass",
+                callGoesTo("Room.pass", BuggyMethods.class, "saidToBeDegraded")),
+        PlantedBug.of(
                 "every-region-never-asked",
                 "A session that has seen another region gets a degraded answer at once: the"
                     + " replicas of the other regions are not asked.",
@@ -120,8 +123,8 @@ final class FenceBugs {
             .in(
                 OTHER_REGIONS,
                 "everywhere",
-                callGives("AllRegionsGate.tryAcquire", Value.of(false))),
-        Bug.of(
+                callGives("AllRegionsGate.tryAcquire", ReplacementValue.of(false))),
+        PlantedBug.of(
                 "one-region-is-enough",
                 "A write that every region must keep is acknowledged by one.",
                 "I1",
@@ -130,6 +133,6 @@ final class FenceBugs {
             .in(
                 NODE + "failover.MultiRegionWrites",
                 "pass",
-                callGoesTo("Call.kept", Saboteur.class, "keptInOne")));
+                callGoesTo("Call.kept", BuggyMethods.class, "keptInOne")));
   }
 }

@@ -1,11 +1,11 @@
 package dev.weir.chaos.sim.zoo;
 
-import static dev.weir.chaos.mutation.Change.callGives;
-import static dev.weir.chaos.mutation.Change.callGoesTo;
-import static dev.weir.chaos.mutation.Change.neverJumps;
-import static dev.weir.chaos.mutation.Change.returns;
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
+import static dev.weir.chaos.mutation.BytecodeChange.neverJumps;
+import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
-import dev.weir.chaos.mutation.Value;
+import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,16 +18,16 @@ final class FlightBugs {
 
   private FlightBugs() {}
 
-  static List<Bug> all() {
+  static List<PlantedBug> all() {
     return Stream.of(ends(), pages()).flatMap(List::stream).toList();
   }
 
-  private static List<Bug> ends() {
+  private static List<PlantedBug> ends() {
     return List.of(
-        Bug.of("never-shares", "No read joins another one's query.", "I17")
-            .in(CHANNEL, "join", returns(Value.of(false)))
-            .in(CHANNEL, "batchBehindTailReads", returns(Value.of(false))),
-        Bug.of(
+        PlantedBug.of("never-shares", "No read joins another one's query.", "I17")
+            .in(CHANNEL, "join", returns(ReplacementValue.of(false)))
+            .in(CHANNEL, "batchBehindTailReads", returns(ReplacementValue.of(false))),
+        PlantedBug.of(
                 "leader-takes-all-along",
                 "When one waiter leaves a flight, all others are forgotten with it (trap 2).",
                 "I11",
@@ -36,12 +36,12 @@ final class FlightBugs {
             .in(
                 CHANNEL,
                 "expireWaiters",
-                callGoesTo("Flight.expireWaiters", Saboteur.class, "leave"))
+                callGoesTo("Flight.expireWaiters", BuggyMethods.class, "leave"))
             .in(
                 CHANNEL,
                 "expireWaiters",
-                callGoesTo("Flight.isUnwanted", Saboteur.class, "hasLost")),
-        Bug.of(
+                callGoesTo("Flight.isUnwanted", BuggyMethods.class, "hasLost")),
+        PlantedBug.of(
                 "removed-by-key-alone",
                 "An ended flight takes its successor out of the map (trap 3).",
                 "I11",
@@ -49,42 +49,45 @@ final class FlightBugs {
                 "I13",
                 "I17")
             .in(CHANNEL, "end", neverJumps(1)),
-        Bug.of(
+        PlantedBug.of(
                 "error-as-empty-page",
                 "Followers of a flight that failed get an empty answer (trap 4).",
                 "I1",
                 "I4",
                 "I5",
                 "I6")
-            .in(COALESCER, "failed", callGoesTo("FlightTable.fail", Saboteur.class, "failing"))
+            .in(COALESCER, "failed", callGoesTo("FlightTable.fail", BuggyMethods.class, "failing"))
             .in(
                 COALESCER,
                 "failed",
-                callGoesTo("Waiter.completeExceptionally", Saboteur.class, "foundNothing")),
-        Bug.of(
+                callGoesTo("Waiter.completeExceptionally", BuggyMethods.class, "foundNothing")),
+        PlantedBug.of(
                 "forwarded-waits-elsewhere",
                 "A read that was sent on joins a flight that was sent on: two nodes wait for each"
                     + " other (trap 10).",
                 "I12",
                 "I13")
-            .in(CHANNEL, "refusal", callGives("JoinContext.here", Value.of(false))),
-        Bug.of(
+            .in(CHANNEL, "refusal", callGives("JoinContext.here", ReplacementValue.of(false))),
+        PlantedBug.of(
                 "waiter-outlives-deadline",
                 "A node does not look at the deadlines of those who wait.",
                 "I12",
                 "I13")
             .in(COALESCE + "Waiter", "isExpired", neverJumps(1))
-            .in(COALESCE + "Waiter", "isExpired", callGives("Caller.isGone", Value.of(false))));
+            .in(
+                COALESCE + "Waiter",
+                "isExpired",
+                callGives("Caller.isGone", ReplacementValue.of(false))));
   }
 
-  private static List<Bug> pages() {
+  private static List<PlantedBug> pages() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "smaller-page-joined",
                 "The latest 50 ride on the latest 25, and get 25 (trap 8).",
                 "I6")
             .in(COALESCE + "PageOverlap", "mayHold", neverJumps(6)),
-        Bug.of(
+        PlantedBug.of(
                 "later-follower-joined",
                 "Whoever follows a channel from far back rides with one who begins later, and"
                     + " misses what lies between.",
@@ -94,20 +97,26 @@ final class FlightBugs {
             .in(
                 COALESCE + "PageOverlap",
                 "mayHold",
-                callGives("PageOverlap.isBelow", Value.of(false))),
-        Bug.of(
+                callGives("PageOverlap.isBelow", ReplacementValue.of(false))),
+        PlantedBug.of(
                 "part-that-is-not-there",
                 "A follower takes his part of a page that ended before it came to him.",
                 "I4",
                 "I5",
                 "I6")
-            .in(COALESCE + "TailReads", "after", callGives("TailReads.isWhole", Value.of(true)))
-            .in(COALESCE + "TailReads", "since", callGives("TailReads.isWhole", Value.of(true))),
-        Bug.of(
+            .in(
+                COALESCE + "TailReads",
+                "after",
+                callGives("TailReads.isWhole", ReplacementValue.of(true)))
+            .in(
+                COALESCE + "TailReads",
+                "since",
+                callGives("TailReads.isWhole", ReplacementValue.of(true))),
+        PlantedBug.of(
                 "followers-forgotten",
                 "Followers who did not find their part on a page are never told anything.",
                 "I12",
                 "I13")
-            .in(COALESCER, "succeeded", callGives("Coalescer.rejoin", Value.none())));
+            .in(COALESCER, "succeeded", callGives("Coalescer.rejoin", ReplacementValue.none())));
   }
 }

@@ -1,10 +1,10 @@
 package dev.weir.chaos.sim.zoo;
 
-import static dev.weir.chaos.mutation.Change.callGives;
-import static dev.weir.chaos.mutation.Change.fieldGives;
-import static dev.weir.chaos.mutation.Change.returns;
+import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.fieldGives;
+import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
-import dev.weir.chaos.mutation.Value;
+import dev.weir.chaos.mutation.ReplacementValue;
 import java.util.List;
 
 /** Bugs in the enforcement of limits. */
@@ -17,31 +17,35 @@ final class LimitBugs {
 
   private LimitBugs() {}
 
-  static List<Bug> all() {
+  static List<PlantedBug> all() {
     return List.of(
-        Bug.of(
+        PlantedBug.of(
                 "waiters-leak",
                 "Whoever was told still counts as waiting, until nobody may wait any more.",
                 "I11",
                 "I12")
-            .in(AIRSPACE, "counted", callGives("AtomicInteger.addAndGet", Value.of(0))),
-        Bug.of("flight-without-limit", "A flight takes as many waiters as come.", "I11")
-            .in(CHANNEL, "refusal", callGives("Flight.joined", Value.of(0))),
-        Bug.of("node-waits-without-limit", "A node lets as many wait as come.", "I11")
+            .in(AIRSPACE, "counted", callGives("AtomicInteger.addAndGet", ReplacementValue.of(0))),
+        PlantedBug.of("flight-without-limit", "A flight takes as many waiters as come.", "I11")
+            .in(CHANNEL, "refusal", callGives("Flight.joined", ReplacementValue.of(0))),
+        PlantedBug.of("node-waits-without-limit", "A node lets as many wait as come.", "I11")
             .in(
                 AIRSPACE,
                 "joinOrLead",
-                callGives("FlightSettings.waiters", Value.of(Integer.MAX_VALUE)),
+                callGives("FlightSettings.waiters", ReplacementValue.of(Integer.MAX_VALUE)),
                 2),
-        Bug.of("work-without-limit", "The database is given as much as comes.", "I11", "I12")
-            .in(NODE + "admission.AdmissionControl", "hasFreeSlot", returns(Value.of(true))),
-        Bug.of("in-flight-without-limit", "A node begins as much work as comes.", "I11")
+        PlantedBug.of("work-without-limit", "The database is given as much as comes.", "I11", "I12")
+            .in(
+                NODE + "admission.AdmissionControl",
+                "hasFreeSlot",
+                returns(ReplacementValue.of(true))),
+        PlantedBug.of("in-flight-without-limit", "A node begins as much work as comes.", "I11")
             .in(
                 NODE + "admission.InFlightLimitHandler",
                 "pass",
-                fieldGives("InFlightLimitHandler.max", Value.of(Integer.MAX_VALUE)),
+                fieldGives("InFlightLimitHandler.max", ReplacementValue.of(Integer.MAX_VALUE)),
                 1),
-        Bug.of("budget-ignored", "Everything is tried again, however much fails (trap 21).", "I17")
-            .in(NODE + "budget.RetryBudget", "tryWithdraw", returns(Value.of(true))));
+        PlantedBug.of(
+                "budget-ignored", "Everything is tried again, however much fails (trap 21).", "I17")
+            .in(NODE + "budget.RetryBudget", "tryWithdraw", returns(ReplacementValue.of(true))));
   }
 }

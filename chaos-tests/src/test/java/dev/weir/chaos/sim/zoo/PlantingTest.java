@@ -12,22 +12,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The mutations of every planted bug match the current code. */
 class PlantingTest {
 
-  static List<Bug> bugs() {
-    return Zoo.all();
+  static List<PlantedBug> bugs() {
+    return BugZoo.all();
   }
 
   @ParameterizedTest
   @MethodSource("bugs")
-  void mutationsFit(Bug bug) {
+  void mutationsFit(PlantedBug bug) {
     MutantLoader house = new MutantLoader(PlantingTest.class.getClassLoader(), bug.mutations());
-    assertThatCode(house::operate).as(bug.name()).doesNotThrowAnyException();
+    assertThatCode(house::mutate).as(bug.name()).doesNotThrowAnyException();
     assertThat(bug.mutations()).isNotEmpty();
     assertThat(bug.expected()).isNotEmpty();
   }
 
   @Test
   void names_areUnique_andThereAreMany() {
-    assertThat(Zoo.all()).extracting(Bug::name).doesNotHaveDuplicates();
-    assertThat(Zoo.all()).hasSizeGreaterThanOrEqualTo(28);
+    assertThat(BugZoo.all()).extracting(PlantedBug::name).doesNotHaveDuplicates();
+    assertThat(BugZoo.all()).hasSizeGreaterThanOrEqualTo(28);
   }
 }

@@ -1,0 +1,11 @@
+package dev.weir.chaos.bench.fanout;
+
+/** Connections that each keep a fixed number of requests in flight until closed. */
+interface ClientConnections extends AutoCloseable {
+
+  /** Returns the number of answers so far. */
+  long answers();
+
+  @Override
+  void close();
+}

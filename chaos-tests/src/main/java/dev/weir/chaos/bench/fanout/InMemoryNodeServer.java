@@ -1,0 +1,131 @@
+package dev.weir.chaos.bench.fanout;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.client.Ground;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Payload;
+import dev.weir.node.NodeConfig;
+import dev.weir.node.NodeCore;
+import dev.weir.node.NodePlatform;
+import dev.weir.node.ownership.SharedMap;
+import dev.weir.node.server.WeirServer;
+import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.Store;
+import dev.weir.topology.ChannelId;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * A complete node whose store answers from memory after 1 ms. The delay lets other reads join the
+ * flight, as a database would.
+ */
+public final class InMemoryNodeServer {
+
+  private static final Duration DRIFT = Duration.ofMinutes(1);
+  private static final Duration STORE_TIME = Duration.ofMillis(1);
+
+  /** Encoded size of a message without its text. */
+  private static final int MESSAGE_BYTES = 25;
+
+  private InMemoryNodeServer() {}
+
+  /** Serves until standard input ends. The argument is the size of a page's messages in bytes. */
+  public static void main(String[] arguments) throws IOException {
+    Ground ground = Ground.machine();
+    NodeConfig config =
+        NodeConfig.read(
+            Optional.empty(), Map.of(), Map.of("id", "fanout", "listen", "127.0.0.1:0"));
+    InMemoryStore store = new InMemoryStore(ground.wall(), ground.ticker(), DRIFT);
+    int size = Integer.parseInt(arguments[0]) / WeirProtocol.PAGE - MESSAGE_BYTES;
+    List<Message> messages = messages(ground.wall().millis(), size);
+    for (int channel = 0; channel < ServerUnderTest.DEPTH; channel++) {
+      store
+          .appendAll(
+              new AppendAll(new ChannelId(channel), messages),
+              Call.by(Deadline.in(DRIFT, ground.ticker())))
+          .toCompletableFuture()
+          .join();
+    }
+    EmptyLeaseAndOverrideStore none = new EmptyLeaseAndOverrideStore();
+    try (NodeCore core =
+            NodeCore.start(
+                config,
+                new NodePlatform(
+                    ground,
+                    InMemoryNodeServer::thread,
+                    answeringLater(store, thread("store")),
+                    none,
+                    none,
+                    SharedMap.join(
+                        config.ownership().cluster(),
+                        config.identity().region(),
+                        config.identity().node()),
+                    new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
+        WeirServer server = new WeirServer(core.acceptor())) {
+      var address = server.start();
+      core.announce(address, config.adminListen());
+      ServerBootstraps.serve(address.port());
+    }
+  }
+
+  /** The texts are UTF-8 bytes, as a database returns them. */
+  private static List<Message> messages(long nowMillis, int size) {
+    Body body = Body.ofUtf8(Payload.of("x".repeat(size).getBytes(UTF_8)), Payload.EMPTY);
+    return IntStream.range(0, 2 * WeirProtocol.PAGE)
+        .mapToObj(i ->
+            Message.created(
+                MessageId.of(nowMillis - 1_000 + i, 0, MessageId.IMPORT_WORKER, 0), i, body))
+        .toList();
+  }
+
+  private static ScheduledExecutorService thread(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        Thread.ofPlatform().daemon().name(name).factory());
+  }
+
+  /** Caches each page, so that the store's work does not count as the node's CPU time. */
+  private static Store answeringLater(Store store, ScheduledExecutorService timer) {
+    Map<Object, CompletionStage<?>> pages = new ConcurrentHashMap<>();
+    return (Store)
+        Proxy.newProxyInstance(
+            Store.class.getClassLoader(),
+            new Class<?>[] {Store.class},
+            (self, method, values) -> {
+              if (!method.getName().equals("history")) {
+                return method.invoke(store, values);
+              }
+              CompletionStage<?> page = pages.get(values[0]);
+              if (page == null) {
+                page = (CompletionStage<?>) method.invoke(store, values);
+                pages.put(values[0], page);
+              }
+              return later(page, timer);
+            });
+  }
+
+  private static CompletionStage<?> later(
+      CompletionStage<?> answer, ScheduledExecutorService timer) {
+    CompletableFuture<Void> time = new CompletableFuture<>();
+    var _ = timer.schedule(() -> time.complete(null), STORE_TIME.toNanos(), TimeUnit.NANOSECONDS);
+    return time.thenCompose(over -> answer);
+  }
+}

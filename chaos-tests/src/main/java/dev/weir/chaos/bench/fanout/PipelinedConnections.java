@@ -1,0 +1,106 @@
+package dev.weir.chaos.bench.fanout;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Connections that read only the ids of each answer and send those requests again. */
+final class PipelinedConnections implements ClientConnections {
+
+  private static final Duration CLOSING = Duration.ofSeconds(2);
+
+  private final WireProtocol protocol;
+  private final int depth;
+  private final ByteBuf[] requests;
+  private final LongAdder answers = new LongAdder();
+  private final AtomicInteger minAnswerBytes = new AtomicInteger(Integer.MAX_VALUE);
+  private final EventLoopGroup loops = ServerBootstraps.loops(1);
+
+  PipelinedConnections(int port, WireProtocol protocol, int connections, int depth) {
+    this.protocol = protocol;
+    this.depth = depth;
+    this.requests = new ByteBuf[depth + 1];
+    for (int id = 0; id <= depth; id++) {
+      requests[id] = Unpooled.unreleasableBuffer(protocol.request(Math.max(1, id)));
+    }
+    Bootstrap bootstrap =
+        new Bootstrap()
+            .group(loops)
+            .channel(ServerBootstraps.socket())
+            .handler(
+                new ChannelInitializer<Channel>() {
+                  @Override
+                  protected void initChannel(Channel channel) {
+                    channel.pipeline().addLast(protocol.frameDecoder(), new Caller());
+                  }
+                });
+    for (int i = 0; i < connections; i++) {
+      bootstrap.connect("127.0.0.1", port).syncUninterruptibly();
+    }
+  }
+
+  @Override
+  public long answers() {
+    return answers.sum();
+  }
+
+  /** Returns the size of the smallest answer. An error response is smaller than a page. */
+  int minAnswerBytes() {
+    return minAnswerBytes.get();
+  }
+
+  @Override
+  public void close() {
+    loops.shutdownGracefully(0, CLOSING.toNanos(), TimeUnit.NANOSECONDS).syncUninterruptibly();
+  }
+
+  private final class Caller extends ChannelInboundHandlerAdapter {
+
+    private boolean greeted;
+    private int next = 1;
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      var _ = context.writeAndFlush(protocol.greeting());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      ByteBuf answer = (ByteBuf) message;
+      if (greeted) {
+        if (!protocol.isDitto(answer) && answer.readableBytes() < minAnswerBytes.get()) {
+          minAnswerBytes.set(answer.readableBytes());
+        }
+        long[] ids = protocol.idsOf(answer);
+        answers.add(ids.length);
+        for (long id : ids) {
+          send(context, id);
+        }
+      } else {
+        greeted = true;
+        while (next <= depth) {
+          send(context, next++);
+        }
+      }
+      answer.release();
+    }
+
+    private void send(ChannelHandlerContext context, long id) {
+      var _ = context.write(requests[(int) id].duplicate(), context.voidPromise());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+      context.flush();
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package dev.weir.chaos.bench.load;
+
+import dev.weir.messages.Ticker;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fixed number of callers, each sending its next request when the previous one ends. Measures
+ * maximum throughput; its latencies suffer from coordinated omission.
+ */
+public record ClosedLoopLoad(int callers) implements LoadGenerator {
+
+  @Override
+  public RoundResult run(RequestSender requests, Duration time, Ticker ticker) {
+    Run run = new Run(requests, ticker, ticker.nanos() + time.toNanos());
+    long begun = ticker.nanos();
+    for (int i = 0; i < callers; i++) {
+      run.sendNext();
+    }
+    run.awaitEnd(callers);
+    return run.counts.sample(begun, ticker, 0);
+  }
+
+  private static final class Run {
+
+    private final RequestSender requests;
+    private final Ticker ticker;
+    private final long endNanos;
+    private final RequestCounts counts = new RequestCounts();
+    private final RequestCounts callersGone = new RequestCounts();
+    private final AtomicLong sent = new AtomicLong();
+
+    Run(RequestSender requests, Ticker ticker, long endNanos) {
+      this.requests = requests;
+      this.ticker = ticker;
+      this.endNanos = endNanos;
+    }
+
+    /**
+     * Sends one caller's requests until one is pending. The thread that completes it continues the
+     * loop.
+     */
+    void sendNext() {
+      while (ticker.nanos() - endNanos < 0) {
+        long begun = ticker.nanos();
+        CompletableFuture<?> answer = requests.send(sent.getAndIncrement()).toCompletableFuture();
+        if (!answer.isDone()) {
+          var _ =
+              answer.whenComplete((value, failure) -> {
+                count(begun, failure);
+                sendNext();
+              });
+          return;
+        }
+        count(begun, answer.isCompletedExceptionally() ? answer.exceptionNow() : null);
+      }
+      callersGone.answered(0);
+    }
+
+    private void count(long begun, @Nullable Throwable failure) {
+      if (failure == null) {
+        counts.answered(ticker.nanos() - begun);
+      } else {
+        counts.failed(failure);
+      }
+    }
+
+    void awaitEnd(int callers) {
+      callersGone.await(callers);
+    }
+  }
+}

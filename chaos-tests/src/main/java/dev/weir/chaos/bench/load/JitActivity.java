@@ -1,0 +1,39 @@
+package dev.weir.chaos.bench.load;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/**
+ * Measures the CPU time of a JVM's compiler threads. A server is not warm while they are busy, even
+ * at steady throughput. Linux only.
+ */
+final class JitActivity {
+
+  private JitActivity() {}
+
+  /** Returns the compiler threads' CPU time since the process started; 0 if unknown. */
+  static long nanos(long pid) {
+    Path threads = Path.of("/proc", Long.toString(pid), "task");
+    if (!Files.isDirectory(threads)) {
+      return 0;
+    }
+    try (Stream<Path> all = Files.list(threads)) {
+      return all.mapToLong(JitActivity::nanosOfThread).sum();
+    } catch (IOException | UncheckedIOException e) {
+      return 0; // The process has ended.
+    }
+  }
+
+  private static long nanosOfThread(Path thread) {
+    try {
+      return Files.readString(thread.resolve("comm")).matches("C[12] Compiler.*\\s*")
+          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0])
+          : 0;
+    } catch (IOException e) {
+      return 0; // The thread has ended.
+    }
+  }
+}

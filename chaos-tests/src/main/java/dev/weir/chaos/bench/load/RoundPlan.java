@@ -1,0 +1,12 @@
+package dev.weir.chaos.bench.load;
+
+import java.time.Duration;
+
+/**
+ * The length of a measurement.
+ *
+ * @param rounds rounds per contender
+ * @param window duration of a round
+ * @param warmUp maximum warm-up windows per contender
+ */
+public record RoundPlan(int rounds, Duration window, int warmUp) {}

@@ -1,0 +1,198 @@
+package dev.weir.chaos.checker;
+
+import dev.weir.chaos.evidence.HotChannelStorm;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.RecoveryObservation;
+import dev.weir.chaos.evidence.SingleFaultPeriod;
+import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.history.OperationStats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Checks error rate, goodput and latency after the last fault (I12), during a storm (I15), and for
+ * callers that a fault should not affect (I19).
+ *
+ * <p>A period with too few operations is skipped. Its failure rate is still recorded, so that many
+ * runs can be added up.
+ */
+final class AvailabilityCheck {
+
+  private static final int PER_MILLE = 1;
+  private static final int ONE_PERCENT = 10;
+
+  /** Slow operations allowed per thousand in a small sample. */
+  private static final int MANY_SLOW = 100;
+
+  private static final double GOODPUT = 0.95;
+  private static final int P99_GROWTH = 2;
+
+  /** Tolerance in standard deviations. Chance exceeds it once in several hundred runs. */
+  private static final double DEVIATIONS = 3;
+
+  /** Operations before the first fault and after the last one. */
+  private record RecoveryWindows(
+      RecoveryObservation recovery, OperationWindow before, OperationWindow after) {}
+
+  /** Operations on all but the hot channel, before and during a storm. */
+  private record StormWindows(
+      HotChannelStorm storm, OperationWindow before, OperationWindow during) {}
+
+  /** Operations that a fault should not affect. */
+  private record UnaffectedWindow(SingleFaultPeriod fault, OperationWindow window) {}
+
+  /** Minimum sample for checking a failure rate of 0.1 %. */
+  private static final int LEAST_FOR_A_SHARE = CheckerSettings.DEFAULT_LEAST_SAMPLES;
+
+  private final int leastSamples;
+  private final VerdictBuilder findings;
+  private final List<RecoveryWindows> recoveries = new ArrayList<>();
+  private final List<StormWindows> storms = new ArrayList<>();
+  private final List<UnaffectedWindow> unaffected = new ArrayList<>();
+  private final List<SingleFaultPeriod> unnoticed;
+  private final List<OperationWindow> watches = new ArrayList<>();
+
+  AvailabilityCheck(Observations observations, CheckerSettings settings, VerdictBuilder findings) {
+    this.leastSamples = settings.leastSamples();
+    this.findings = findings;
+    this.unnoticed = observations.unnoticed();
+    for (RecoveryObservation recovery : observations.recoveries()) {
+      long well = recovery.healedNanos() + recovery.within().toNanos();
+      Period after = new Period(well, Math.max(well, recovery.untilNanos()));
+      recoveries.add(
+          new RecoveryWindows(
+              recovery,
+              watch(new OperationWindow(recovery.before(), _ -> true)),
+              watch(new OperationWindow(after, _ -> true))));
+    }
+    for (HotChannelStorm storm : observations.storms()) {
+      Predicate<Operation> others =
+          one -> one.channel() != storm.channel() && OperationStats.needsOneRegion(one);
+      storms.add(
+          new StormWindows(
+              storm,
+              watch(new OperationWindow(storm.baseline(), others)),
+              watch(new OperationWindow(storm.storm(), others))));
+    }
+    for (SingleFaultPeriod fault : observations.singleFaults()) {
+      unaffected.add(
+          new UnaffectedWindow(
+              fault, watch(new OperationWindow(fault.period(), one -> isSpared(fault, one)))));
+    }
+  }
+
+  private static boolean isSpared(SingleFaultPeriod fault, Operation one) {
+    return OperationStats.needsOneRegion(one) && fault.spares(one.terms().home(), one.channel());
+  }
+
+  private OperationWindow watch(OperationWindow window) {
+    watches.add(window);
+    return window;
+  }
+
+  void add(Operation operation) {
+    for (OperationWindow window : watches) {
+      window.add(operation);
+    }
+    for (SingleFaultPeriod fault : unnoticed) {
+      if (fault.period().contains(operation.span().startedNanos()) && isSpared(fault, operation)) {
+        findings.judged(Invariant.NOTICED);
+        if (!operation.isOk()) {
+          findings.violated(Invariant.NOTICED, fault.name(), List.of(operation));
+        }
+      }
+    }
+  }
+
+  /** Call after all operations have been added. */
+  void check() {
+    recoveries.forEach(this::check);
+    storms.forEach(this::check);
+    unaffected.forEach(this::check);
+  }
+
+  private void check(RecoveryWindows one) {
+    OperationWindow after = one.after();
+    findings.share(Invariant.RECOVERED, after.failures());
+    if (after.operations() >= leastSamples) {
+      checkFailureRate(Invariant.RECOVERED, "after the last heal", after);
+    }
+    if (one.before().operations() >= leastSamples && after.seconds() > 0) {
+      findings.judged(Invariant.RECOVERED);
+      double least = leastAnswered(one.before(), after.seconds(), one.recovery().together());
+      if (after.answered() < least) {
+        findings.violated(
+            Invariant.RECOVERED,
+            "%d answers in %.1f s after the last heal, %.0f at least after %d in %.1f s before"
+                .formatted(
+                    after.answered(),
+                    after.seconds(),
+                    least,
+                    one.before().answered(),
+                    one.before().seconds()));
+      }
+    }
+    new TreeMap<>(one.recovery().queues())
+        .forEach((queue, length) -> {
+          findings.judged(Invariant.RECOVERED);
+          if (length != 0) {
+            findings.violated(
+                Invariant.RECOVERED, "%d left in %s in the end".formatted(length, queue));
+          }
+        });
+  }
+
+  /** The minimum number of answers in {@code seconds}, allowing for random variation. */
+  private static double leastAnswered(OperationWindow before, double seconds, double together) {
+    double times = seconds / before.seconds();
+    double expected = GOODPUT * before.answered() * times;
+    return Math.floor(expected - DEVIATIONS * Math.sqrt(expected * (1 + times) * together));
+  }
+
+  private void check(StormWindows one) {
+    findings.share(Invariant.STORM, one.during().failures());
+    if (one.during().operations() >= LEAST_FOR_A_SHARE) {
+      checkFailureRate(
+          Invariant.STORM, "beside a storm on channel " + one.storm().channel(), one.during());
+    }
+    if (one.before().operations() >= leastSamples) {
+      checkLatency(one, P99_GROWTH * one.before().p99Millis());
+    }
+  }
+
+  /** From 1,000 operations on, 1 % may be slow; in a smaller sample, 10 %. */
+  private void checkLatency(StormWindows one, double mostMillis) {
+    FailureRate slow = one.during().slowerThan(mostMillis);
+    findings.share(Invariant.STORM_SLOWS, slow);
+    if (slow.operations() >= leastSamples) {
+      findings.judged(Invariant.STORM_SLOWS);
+      int most = slow.operations() >= LEAST_FOR_A_SHARE ? ONE_PERCENT : MANY_SLOW;
+      if (slow.isMoreThan(most)) {
+        findings.violated(
+            Invariant.STORM_SLOWS,
+            "%d of %d others took more than %.1f ms during a storm on channel %d, twice the p99 before"
+                .formatted(slow.failed(), slow.operations(), mostMillis, one.storm().channel()));
+      }
+    }
+  }
+
+  private void check(UnaffectedWindow one) {
+    findings.share(Invariant.UNTOUCHED, one.window().failures());
+    if (one.window().operations() >= LEAST_FOR_A_SHARE) {
+      checkFailureRate(Invariant.UNTOUCHED, "during " + one.fault().name(), one.window());
+    }
+  }
+
+  private void checkFailureRate(Invariant invariant, String when, OperationWindow window) {
+    findings.judged(invariant);
+    FailureRate failures = window.failures();
+    if (failures.isMoreThan(PER_MILLE)) {
+      findings.violated(
+          invariant,
+          "%d of %d failed %s".formatted(failures.failed(), failures.operations(), when));
+    }
+  }
+}

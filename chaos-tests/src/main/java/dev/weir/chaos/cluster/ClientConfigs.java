@@ -1,0 +1,31 @@
+package dev.weir.chaos.cluster;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.client.Elsewhere;
+import java.util.List;
+
+/** Creates client configurations from region plans. */
+public final class ClientConfigs {
+
+  private ClientConfigs() {}
+
+  /** Configures a client for one region, without failover. */
+  public static ClientConfig of(RegionPlan only) {
+    return ClientConfig.of(only.nodes().stream().map(NodePlan::listen).toList());
+  }
+
+  /**
+   * Configures a client with a home region and failover.
+   *
+   * @param all all regions; failover starts after the home region and wraps around
+   */
+  public static ClientConfig of(RegionPlan home, List<RegionPlan> all) {
+    ClientConfig config = of(home);
+    for (RegionPlan other : RegionPlan.after(home, all)) {
+      config =
+          config.withRegion(
+              new Elsewhere(other.region(), other.nodes().stream().map(NodePlan::listen).toList()));
+    }
+    return config;
+  }
+}

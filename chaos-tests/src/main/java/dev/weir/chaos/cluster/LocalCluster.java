@@ -1,0 +1,369 @@
+package dev.weir.chaos.cluster;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.StartupCacheFile;
+import dev.weir.node.text.FileErrors;
+import dev.weir.topology.NodeId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * A multi-region cluster of processes on this machine. Each region has one database member, as its
+ * own data centre, and some nodes.
+ */
+public final class LocalCluster implements AutoCloseable {
+
+  /** The line that marks a restart in a node's log. */
+  public static final String STARTED_AGAIN = "== started again";
+
+  private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(15);
+
+  private final List<RegionPlan> regions;
+  private final Path directory;
+  private final ClusterTuning tuning;
+  private final NodeCommandLine java;
+  private final Map<NodeId, NodeProcess> nodes = new LinkedHashMap<>();
+  private final EmbeddedCassandra database;
+
+  private LocalCluster(
+      List<RegionPlan> regions, ClusterTuning tuning, Path directory, EmbeddedCassandra database) {
+    this.regions = regions;
+    this.tuning = tuning;
+    this.java = new NodeCommandLine(tuning.nodeJvm(), tuning.patchedClasses());
+    this.directory = directory;
+    this.database = database;
+  }
+
+  /**
+   * Starts the databases, then the nodes, and blocks until all are ready.
+   *
+   * @param directory holds data, configuration and logs; a later start reuses the data
+   * @param progress receives short progress messages
+   */
+  public static LocalCluster start(
+      List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
+    LocalCluster cluster = startDatabases(regions, tuning, directory, progress);
+    try {
+      cluster.startNodes(progress);
+      return cluster;
+    } catch (WeirException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  /** Starts only the databases. Call {@link #startNodes} next. */
+  public static LocalCluster startDatabases(
+      List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
+    progress.accept("starting " + regions.size() + " databases");
+    List<CassandraMember> members = regions.stream().map(RegionPlan::database).toList();
+    EmbeddedCassandra database =
+        EmbeddedCassandra.start(
+            new DatabaseSpec("weir", members, directory.resolve("databases"), tuning.database()));
+    LocalCluster cluster = new LocalCluster(regions, tuning, directory, database);
+    try {
+      cluster.train(progress);
+      return cluster;
+    } catch (WeirException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Trains the nodes' start-up cache once per build, by starting and stopping an extra node. A
+   * failure only slows down later starts.
+   */
+  private void train(Consumer<String> progress) {
+    if (!java.isUntrained()) {
+      return;
+    }
+    progress.accept("training the nodes' start-up cache, once for each build");
+    RegionPlan region = regions.getFirst();
+    NodePlan trainee = NodePlan.local("pupil", region.nodes().getFirst().listen().port());
+    Path cache = java.cache();
+    Path unfinished = file("training", cache.getFileName().toString());
+    List<String> arguments = arguments(region, trainee);
+    NodeProcess process =
+        NodeProcess.launch(
+            trainee,
+            java.training(unfinished, arguments),
+            Map.of(),
+            file("logs", trainee.id() + ".log"));
+    boolean started = false;
+    try {
+      process.awaitReady(READY_LIMIT);
+      started = true;
+      process.requestStop();
+      process.awaitEnd(READY_LIMIT);
+      Files.createDirectories(cache.getParent());
+      Files.move(unfinished, cache, StandardCopyOption.REPLACE_EXISTING);
+      new StartupCacheFile(cache).deleteOlderGenerations();
+    } catch (IOException | WeirException e) {
+      progress.accept("no start-up cache");
+      // A node that exits at start-up, for example on a taken port, is not a training failure.
+      if (started || process.isAlive()) {
+        new StartupCacheFile(cache).trainingFailed(e);
+      }
+    } finally {
+      process.kill();
+    }
+  }
+
+  /** Starts all nodes at once and blocks until they are ready. */
+  public void startNodes(Consumer<String> progress) {
+    progress.accept(
+        "starting " + regions.stream().mapToInt(r -> r.nodes().size()).sum() + " nodes");
+    for (RegionPlan region : regions) {
+      region.nodes().forEach(node -> launch(region, node));
+    }
+    nodes.values().forEach(node -> node.awaitReady(READY_LIMIT));
+  }
+
+  private void launch(RegionPlan region, NodePlan node) {
+    List<String> arguments = arguments(region, node);
+    Path log = log(node.id());
+    begin(log, nodes.containsKey(node.id()));
+    ClusterTuning.NodeExtras extras = tuning.special(node.id());
+    List<String> command = java.command(arguments, extras.jvm());
+    nodes.put(node.id(), NodeProcess.launch(node, command, extras.environment(), log));
+  }
+
+  /** Returns a node's log file, which covers all its restarts in this cluster. */
+  public Path log(NodeId node) {
+    return file("logs", node + ".log");
+  }
+
+  private static void begin(Path log, boolean again) {
+    try {
+      if (again) {
+        Files.writeString(log, STARTED_AGAIN + "\n", StandardOpenOption.APPEND);
+      } else {
+        Files.deleteIfExists(log);
+      }
+    } catch (IOException e) {
+      throw unwritable(log, e);
+    }
+  }
+
+  private List<String> arguments(RegionPlan region, NodePlan node) {
+    List<String> arguments = new ArrayList<>();
+    arguments.addAll(List.of("--config", configOf(region, node).toString()));
+    region
+        .settings()
+        .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
+    return arguments;
+  }
+
+  /** Starts a node and blocks until it is ready. The node need not be in the region's plan. */
+  public void start(RegionPlan region, NodePlan node) {
+    launch(region, node);
+    process(node.id()).awaitReady(READY_LIMIT);
+  }
+
+  /** Kills a node (SIGKILL). */
+  public void kill(NodeId node) {
+    process(node).kill();
+  }
+
+  /** Freezes a node (SIGSTOP). */
+  public void pause(NodeId node) {
+    process(node).signal("STOP");
+  }
+
+  /** Resumes a frozen node (SIGCONT). */
+  public void resume(NodeId node) {
+    process(node).signal("CONT");
+  }
+
+  /** Kills all running nodes of a region at nearly the same time (SIGKILL). */
+  public void killNodes(RegionPlan region) {
+    alive(region).forEach(node -> node.signal("KILL"));
+    alive(region).forEach(NodeProcess::kill);
+  }
+
+  /** Starts a region's stopped nodes and blocks until they are ready. */
+  public void startNodes(RegionPlan region) {
+    Set<NodeId> running =
+        alive(region).stream().map(node -> node.plan().id()).collect(Collectors.toSet());
+    List<NodePlan> missing =
+        region.nodes().stream().filter(node -> !running.contains(node.id())).toList();
+    missing.forEach(node -> launch(region, node));
+    missing.forEach(node -> process(node.id()).awaitReady(READY_LIMIT));
+  }
+
+  private List<NodeProcess> alive(RegionPlan region) {
+    return region.nodes().stream()
+        .map(node -> nodes.get(node.id()))
+        .filter(Objects::nonNull)
+        .filter(NodeProcess::isAlive)
+        .toList();
+  }
+
+  /** Whether a node's process runs, frozen or not. */
+  public boolean isRunning(NodeId node) {
+    return process(node).isAlive();
+  }
+
+  /** Kills a region's database (SIGKILL); returns when it is gone. */
+  public void killDatabase(RegionPlan region) {
+    database.kill(memberOf(region));
+  }
+
+  /**
+   * Starts a region's database on its existing data, unless it is running. Blocks until it is ready
+   * and sees the other members.
+   */
+  public void startDatabase(RegionPlan region) {
+    if (!isDatabaseRunning(region)) {
+      database.restart(memberOf(region));
+    }
+  }
+
+  /** Whether a region's database runs, frozen or not. */
+  public boolean isDatabaseRunning(RegionPlan region) {
+    return database.isRunning(memberOf(region));
+  }
+
+  /** Returns the process id of a region's running database. */
+  public long databasePid(RegionPlan region) {
+    return database.pid(memberOf(region));
+  }
+
+  public long pid(NodeId node) {
+    return process(node).pid();
+  }
+
+  /** Runs a full garbage collection in a node. Blocks. */
+  public void collectGarbage(NodeId node) {
+    JvmCommand.run(process(node).pid(), "GC.run");
+  }
+
+  /** Counts a node's open file descriptors. */
+  public int openFiles(NodeId node) {
+    return OpenFiles.count(process(node).pid());
+  }
+
+  /** Limits a node's file descriptors. Those already open stay open. */
+  public void limitFiles(NodeId node, int most) {
+    OpenFiles.limit(process(node).pid(), most);
+  }
+
+  /** Freezes a region's database (SIGSTOP): what it is asked waits. */
+  public void pauseDatabase(RegionPlan region) {
+    Signals.send("STOP", database.pid(memberOf(region)));
+  }
+
+  /** Lets a frozen database go on (SIGCONT). */
+  public void resumeDatabase(RegionPlan region) {
+    Signals.send("CONT", database.pid(memberOf(region)));
+  }
+
+  /** Limits a region's database to a share of one processor until the quota is closed. */
+  public CpuQuota limitDatabase(RegionPlan region, double share) {
+    return CpuQuota.of(database.pid(memberOf(region)), share);
+  }
+
+  /** Stops a node gracefully, like SIGTERM, and blocks until it has exited. */
+  public void stop(NodeId node) {
+    process(node).requestStop();
+    process(node).awaitEnd(STOP_LIMIT);
+  }
+
+  private NodeProcess process(NodeId node) {
+    NodeProcess process = nodes.get(node);
+    if (process == null) {
+      throw WeirException.invalid("no node %s; there are %s".formatted(node, nodes.keySet()));
+    }
+    return process;
+  }
+
+  private static String memberOf(RegionPlan region) {
+    return region.database().name();
+  }
+
+  /** Describes each running process in one line. */
+  public List<String> inventory() {
+    List<String> lines = new ArrayList<>();
+    for (RegionPlan region : regions) {
+      if (isDatabaseRunning(region)) {
+        lines.add(
+            "%-8s %-9s pid %-7d CQL %s:%d"
+                .formatted(
+                    region.region(),
+                    "database",
+                    database.pid(memberOf(region)),
+                    region.databaseAddress(),
+                    CassandraMember.CQL_PORT));
+      }
+      for (NodeProcess node : nodes.values()) {
+        if (region.nodes().contains(node.plan()) && node.isAlive()) {
+          lines.add(
+              "%-8s %-9s pid %-7d clients %s, operators http://%s/readyz?verbose"
+                  .formatted(
+                      region.region(),
+                      node.plan().id(),
+                      node.pid(),
+                      node.plan().listen(),
+                      node.plan().admin()));
+        }
+      }
+    }
+    return lines;
+  }
+
+  /** Returns the directory of data, configuration and logs. */
+  public Path directory() {
+    return directory;
+  }
+
+  @Override
+  public void close() {
+    nodes.values().forEach(NodeProcess::requestStop);
+    nodes.values().forEach(node -> node.awaitEnd(STOP_LIMIT));
+    database.close();
+  }
+
+  private Path configOf(RegionPlan region, NodePlan node) {
+    Path path = file("nodes", node.id() + ".yaml");
+    try {
+      return Files.writeString(path, NodeYaml.of(regions, region, node));
+    } catch (IOException e) {
+      throw unwritable(path, e);
+    }
+  }
+
+  private Path file(String folder, String name) {
+    Path path = directory.resolve(folder).resolve(name);
+    try {
+      Files.createDirectories(path.getParent());
+      return path;
+    } catch (IOException e) {
+      throw unwritable(path, e);
+    }
+  }
+
+  private static WeirException unwritable(Path path, IOException cause) {
+    return new WeirException(
+        ErrorCode.FILE_UNREADABLE,
+        "cannot write %s: %s".formatted(path, FileErrors.reason(cause)),
+        cause);
+  }
+}

@@ -1,0 +1,127 @@
+package dev.weir.chaos.cluster;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.StartupCacheFile;
+import dev.weir.node.embedded.WorkDirectories;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds the command line of a node process from this process's JDK and jars. Uses an ahead-of-time
+ * cache if one was trained, which halves the start-up time.
+ */
+final class NodeCommandLine {
+
+  private static final String JARS = ".jar";
+
+  private final List<String> jvm;
+  private final String classPath;
+  private final boolean onlyJars;
+
+  /**
+   * Creates the builder.
+   *
+   * @param jvm JVM flags; a cache is valid only for the flags it was trained with
+   * @param patchedClasses class directories that precede the class path
+   */
+  NodeCommandLine(List<String> jvm, List<Path> patchedClasses) {
+    this.jvm = List.copyOf(jvm);
+    String own = System.getProperty("java.class.path");
+    List<String> jars =
+        Arrays.stream(own.split(File.pathSeparator)).filter(each -> each.endsWith(JARS)).toList();
+    // The cache works only with jars, and nodes need no test classes.
+    boolean isBuilt =
+        jars.stream()
+            .anyMatch(jar -> Path.of(jar).getFileName().toString().startsWith("weir-node-"));
+    onlyJars = isBuilt && patchedClasses.isEmpty();
+    classPath =
+        Stream.concat(
+                patchedClasses.stream().map(Path::toString),
+                Stream.of(isBuilt ? String.join(File.pathSeparator, jars) : own))
+            .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  NodeCommandLine(List<String> jvm) {
+    this(jvm, List.of());
+  }
+
+  /**
+   * Returns the command that starts a node.
+   *
+   * @param more JVM flags for this node only
+   */
+  List<String> command(List<String> arguments, List<String> more) {
+    Path cache = cache();
+    List<String> flags = new ArrayList<>(more);
+    if (onlyJars && Files.exists(cache)) {
+      flags.add("-XX:AOTCache=" + cache);
+    }
+    return java(flags, arguments);
+  }
+
+  List<String> command(List<String> arguments) {
+    return command(arguments, List.of());
+  }
+
+  /** Returns the command of a training run, which writes the cache to {@code output} on exit. */
+  List<String> training(Path output, List<String> arguments) {
+    return java(List.of("-XX:AOTCacheOutput=" + output), arguments);
+  }
+
+  /** Whether a cache is possible but missing. */
+  boolean isUntrained() {
+    return onlyJars && new StartupCacheFile(cache()).needsTraining(InstantSource.system());
+  }
+
+  private List<String> java(List<String> more, List<String> arguments) {
+    List<String> flags = new ArrayList<>(jvm);
+    flags.addAll(more);
+    flags.add("-Dweir.home=" + System.getProperty("weir.home", "."));
+    List<String> all = new ArrayList<>(List.of("node", "--until-input-ends"));
+    all.addAll(arguments);
+    return JavaCommand.of(flags, classPath, JavaCommand.WEIR, all);
+  }
+
+  /** Returns the cache's path for these jars, flags and JDK. The file may not exist. */
+  Path cache() {
+    return WorkDirectories.writable(
+            Path.of(System.getProperty("weir.home", "."), "chaos-tests", "target", "start-up"))
+        .resolve("node-" + key() + ".aot");
+  }
+
+  private String key() {
+    String inputs =
+        Arrays.stream(classPath.split(File.pathSeparator))
+            .map(NodeCommandLine::stamp)
+            .collect(Collectors.joining("\n", System.getProperty("java.vm.version") + jvm, ""));
+    try {
+      byte[] digest =
+          MessageDigest.getInstance("SHA-256").digest(inputs.getBytes(StandardCharsets.UTF_8));
+      return HexFormat.of().formatHex(digest, 0, 8);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+
+  private static String stamp(String jar) {
+    try {
+      Path path = Path.of(jar);
+      return "%s %d %s".formatted(jar, Files.size(path), Files.getLastModifiedTime(path));
+    } catch (IOException e) {
+      throw new WeirException(ErrorCode.FILE_UNREADABLE, "cannot read " + jar, e);
+    }
+  }
+}

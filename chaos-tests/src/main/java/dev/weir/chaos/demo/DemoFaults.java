@@ -1,0 +1,280 @@
+package dev.weir.chaos.demo;
+
+import dev.weir.chaos.cluster.BlockingTasks;
+import dev.weir.chaos.cluster.CqlPing;
+import dev.weir.chaos.cluster.LocalCluster;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.demo.PromptCommand.Target;
+import dev.weir.chaos.nemesis.DatabaseFaultProxy;
+import dev.weir.chaos.nemesis.HealingWatchdog;
+import dev.weir.chaos.nemesis.ProcessThrottle;
+import dev.weir.chaos.nemesis.RegionHosts;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraMember;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Injects faults into a demo's cluster, and heals them. Blocking and thread-safe. */
+final class DemoFaults implements AutoCloseable {
+
+  /** A watchdog resumes a frozen process after this time, even if the demo was killed. */
+  private static final Duration LONGEST = Duration.ofHours(1);
+
+  /** Too low to open a breaker, which takes 50 %, but high enough to exhaust the retry budget. */
+  private static final double ERROR_SHARE = 0.25;
+
+  private static final Duration GUARDIAN_LIMIT = Duration.ofSeconds(10);
+
+  private final LocalCluster cluster;
+  private final List<RegionPlan> regions;
+  private final Optional<RegionHosts> hosts;
+  private final Map<Integer, DatabaseFaultProxy> proxies;
+  private final List<ProcessThrottle> slow = new ArrayList<>();
+  private final List<HealingWatchdog> watchdogs = new ArrayList<>();
+  private final Set<String> frozen = new LinkedHashSet<>();
+  private final List<Runnable> thaws = new ArrayList<>();
+  private final Set<RegionPlan> spoilt = new LinkedHashSet<>();
+  private PromptCommand.@Nullable Cut cut;
+
+  DemoFaults(LocalCluster cluster, DemoTopology topology) {
+    this.cluster = cluster;
+    this.regions = topology.regions();
+    this.hosts = topology.hosts();
+    this.proxies = topology.proxies();
+  }
+
+  synchronized void kill(Target target) {
+    switch (target) {
+      case Target.WholeRegion whole -> {
+        killDatabase(whole.region());
+        cluster.killNodes(whole.region());
+      }
+      case Target.Database database -> killDatabase(database.region());
+      case Target.Node node -> cluster.kill(node.node().id());
+    }
+  }
+
+  private void killDatabase(RegionPlan region) {
+    if (cluster.isDatabaseRunning(region)) {
+      cluster.killDatabase(region);
+    }
+  }
+
+  /** Throttles the target's processes to a tenth of the time. */
+  synchronized void slow(Target target) {
+    for (Process each : processes(target)) {
+      guard(each);
+      slow.add(new ProcessThrottle(each.pause(), each.resume()));
+    }
+  }
+
+  synchronized void freeze(Target target) {
+    for (Process each : processes(target)) {
+      guard(each);
+      each.pause().run();
+      frozen.add(each.name());
+      thaws.add(each.resume());
+    }
+  }
+
+  private void guard(Process process) {
+    watchdogs.add(
+        HealingWatchdog.watch(
+            LONGEST,
+            "kill -CONT " + process.pid(),
+            GUARDIAN_LIMIT,
+            cluster.directory().resolve("guardian.log").toFile()));
+  }
+
+  /** A running node or database. */
+  private record Process(String name, long pid, Runnable pause, Runnable resume) {}
+
+  private List<Process> processes(Target target) {
+    List<Process> all = new ArrayList<>();
+    switch (target) {
+      case Target.WholeRegion whole -> {
+        all.addAll(processes(new Target.Database(whole.region())));
+        whole.region().nodes().forEach(node -> all.addAll(processes(new Target.Node(node))));
+      }
+      case Target.Database database -> {
+        RegionPlan region = database.region();
+        if (cluster.isDatabaseRunning(region)) {
+          all.add(
+              new Process(
+                  target.word(),
+                  cluster.databasePid(region),
+                  () -> cluster.pauseDatabase(region),
+                  () -> cluster.resumeDatabase(region)));
+        }
+      }
+      case Target.Node each -> {
+        NodePlan node = each.node();
+        if (cluster.isRunning(node.id())) {
+          all.add(
+              new Process(
+                  target.word(),
+                  cluster.pid(node.id()),
+                  () -> cluster.pause(node.id()),
+                  () -> cluster.resume(node.id())));
+        }
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Makes a region's database fail {@value #ERROR_SHARE} of its statements with a transient error.
+   *
+   * @throws WeirException {@code UNAVAILABLE} if the database has no proxy
+   */
+  synchronized void spoil(Target target) {
+    if (!(target instanceof Target.Database(RegionPlan region))) {
+      throw WeirException.invalid("say spoil and a database, such as eu-db");
+    }
+    DatabaseFaultProxy proxy = proxies.get(region.number());
+    if (proxy == null) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE,
+          "nodes ask their databases directly, which make no errors: start it with weir demo"
+              + " --proxied");
+    }
+    proxy.refuse(ERROR_SHARE);
+    spoilt.add(region);
+  }
+
+  /** Restarts the target's nodes gracefully, one at a time. Returns when all serve again. */
+  synchronized void restart(Target target) {
+    for (RegionPlan region : regions) {
+      for (NodePlan node : region.nodes()) {
+        boolean isMeant =
+            target instanceof Target.WholeRegion(RegionPlan whole)
+                ? whole.equals(region)
+                : target instanceof Target.Node(NodePlan one) && one.equals(node);
+        if (isMeant) {
+          cluster.stop(node.id());
+          cluster.start(region, node);
+        }
+      }
+    }
+  }
+
+  /**
+   * Drops all packets between two targets.
+   *
+   * @throws WeirException {@code UNAVAILABLE} if all processes use loopback
+   */
+  synchronized void cut(PromptCommand.Cut asked) {
+    RegionHosts all =
+        hosts.orElseThrow(() ->
+            new WeirException(
+                ErrorCode.UNAVAILABLE,
+                "all is on one host, whose links cannot be cut: start it with weir demo --apart"));
+    all.cut(hostsOf(all, asked.from()), hostsOf(all, asked.to()));
+    if (asked.bothWays()) {
+      all.cut(hostsOf(all, asked.to()), hostsOf(all, asked.from()));
+    }
+    cut = asked;
+  }
+
+  private static List<Integer> hostsOf(RegionHosts all, Target target) {
+    return switch (target) {
+      case Target.WholeRegion whole -> all.of(whole.region());
+      case Target.Database database -> all.of(database.region()).subList(0, 1);
+      case Target.Node node -> List.of(all.of(node.node()));
+    };
+  }
+
+  /** Ends all faults, and blocks until all databases and nodes serve. */
+  synchronized void heal() {
+    close();
+    // A starting node waits for its database.
+    BlockingTasks.both(
+        () -> regions.forEach(cluster::startDatabase), () -> regions.forEach(cluster::startNodes));
+  }
+
+  /** Probes the cluster and describes the active faults. */
+  synchronized String status() {
+    List<String> status = new ArrayList<>();
+    for (RegionPlan region : regions) {
+      if (!cluster.isDatabaseRunning(region)) {
+        status.add(region.region() + "-db is dead");
+      } else if (!CqlPing.answers(region)) {
+        status.add(region.region() + "-db does not answer");
+      }
+      for (NodePlan node : region.nodes()) {
+        if (!cluster.isRunning(node.id())) {
+          status.add(node.id() + " is dead");
+        }
+      }
+    }
+    frozen.forEach(name -> status.add(name + " is frozen"));
+    spoilt.forEach(region -> status.add(describeErrors(region)));
+    if (!slow.isEmpty()) {
+      status.add("%d in slow motion".formatted(slow.size()));
+    }
+    if (cut != null) {
+      status.add(describeCut(cut));
+    }
+    return status.isEmpty() ? "all is well" : String.join(", ", status);
+  }
+
+  private String describeErrors(RegionPlan region) {
+    DatabaseFaultProxy proxy = proxies.get(region.number());
+    return "%s-db told %d errors".formatted(region.region(), proxy == null ? 0 : proxy.injected());
+  }
+
+  private String describeCut(PromptCommand.Cut asked) {
+    RegionHosts all = hosts.orElseThrow();
+    int from = hostsOf(all, asked.from()).getLast();
+    int to = hostsOf(all, asked.to()).getLast();
+    return "%s %s %s: %s"
+        .formatted(
+            asked.from().word(),
+            asked.bothWays() ? "and" : "to",
+            asked.to().word(),
+            all.isCut(from, to, port(asked.to())) ? "no connection" : "packets still pass");
+  }
+
+  /** Returns the port to probe on the target's last host. */
+  private static int port(Target target) {
+    return switch (target) {
+      case Target.WholeRegion whole -> whole.region().nodes().getLast().listen().port();
+      case Target.Database _ -> CassandraMember.CQL_PORT;
+      case Target.Node node -> node.node().listen().port();
+    };
+  }
+
+  /** Ends every fault except kills. */
+  @Override
+  public synchronized void close() {
+    slow.forEach(ProcessThrottle::close);
+    slow.clear();
+    thaws.forEach(DemoFaults::thaw);
+    thaws.clear();
+    frozen.clear();
+    watchdogs.forEach(HealingWatchdog::close);
+    watchdogs.clear();
+    spoilt.clear();
+    proxies.values().forEach(proxy -> proxy.refuse(0));
+    if (cut != null) {
+      hosts.ifPresent(RegionHosts::heal);
+      cut = null;
+    }
+  }
+
+  private static void thaw(Runnable resume) {
+    try {
+      resume.run();
+    } catch (RuntimeException _) {
+      // The process has exited.
+    }
+  }
+}

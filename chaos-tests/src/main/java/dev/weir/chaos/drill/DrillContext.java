@@ -1,0 +1,47 @@
+package dev.weir.chaos.drill;
+
+import dev.weir.chaos.cluster.AdminHttpClient;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.drill.injectors.FaultInjector;
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.chaos.drill.spec.RegionEndpoints;
+import java.util.List;
+
+/**
+ * The specification, cluster and fault injector of one drill run.
+ *
+ * @param sites all regions, in failover order
+ * @param firstChannel the first of the channels reserved for the drill
+ */
+record DrillContext(
+    DrillSpec spec,
+    List<DrillRegion> sites,
+    AdminHttpClient port,
+    FaultInjector hands,
+    long firstChannel) {
+
+  DrillContext {
+    sites = List.copyOf(sites);
+  }
+
+  List<RegionEndpoints> targets() {
+    return sites.stream().map(DrillRegion::target).toList();
+  }
+
+  /** Returns the region that gets the fault. */
+  DrillRegion affected() {
+    return sites.stream()
+        .filter(site -> site.name().equals(spec.scope().region()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the regions that take over. */
+  List<DrillRegion> others() {
+    return sites.stream().filter(site -> !site.name().equals(spec.scope().region())).toList();
+  }
+
+  List<NodePlan> nodes() {
+    return sites.stream().flatMap(site -> site.nodes().stream()).toList();
+  }
+}

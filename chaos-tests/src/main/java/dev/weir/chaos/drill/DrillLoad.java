@@ -1,0 +1,233 @@
+package dev.weir.chaos.drill;
+
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.chaos.drill.spec.LoadSpec;
+import dev.weir.chaos.drill.spec.RegionEndpoints;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.workload.ChatLoad;
+import dev.weir.chaos.workload.ChatLoadConfig;
+import dev.weir.chaos.workload.LoadStats;
+import dev.weir.chaos.workload.RegionalClient;
+import dev.weir.chaos.workload.SessionBehaviour;
+import dev.weir.chaos.workload.SessionLoad;
+import dev.weir.chaos.workload.SessionLoadConfig;
+import dev.weir.client.ClientConfig;
+import dev.weir.client.Elsewhere;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.Ticker;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** Generates and records a drill's load, with sessions in every region. */
+final class DrillLoad implements AutoCloseable {
+
+  /** The deadline of every request. */
+  static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private static final long OPERATIONS = 100_000_000;
+  private static final double PERCENT = 100;
+  private static final double REPEATS = 0.01;
+  private static final double HOT_APPENDS = 0.002;
+  private static final int UNIFORM_CHANNELS = 5_000;
+  private static final int PAGE = 20;
+  private static final int THREADS = 2;
+
+  private final DrillSpec spec;
+  private final List<RegionEndpoints> targets;
+  private final ClientConfig.Security security;
+  private final long firstChannel;
+  private final Ticker ticker;
+  private final List<WeirClient> clients = new ArrayList<>();
+  private final RecentOperations recent;
+  private final List<ChatLoad> extraLoads = new ArrayList<>();
+  private final RisingLoad surge;
+
+  /** Split once for each extra load. */
+  private final SplittableRandom random;
+
+  private final SessionLoad load;
+  private final ScheduledExecutorService scheduler =
+      Executors.newScheduledThreadPool(
+          THREADS, Thread.ofPlatform().daemon().name("drill-load").factory());
+  private boolean begun;
+  private boolean stopped;
+
+  /**
+   * Connects the clients without starting the load.
+   *
+   * @param firstChannel the first of the channels reserved for the drill
+   */
+  DrillLoad(
+      DrillSpec spec,
+      List<RegionEndpoints> targets,
+      ClientConfig.Security security,
+      long firstChannel,
+      Ticker ticker) {
+    this.security = security;
+    this.spec = spec;
+    this.targets = targets;
+    this.firstChannel = firstChannel;
+    this.ticker = ticker;
+    LoadSpec asked = spec.load();
+    random = new SplittableRandom(asked.seed());
+    List<RegionalClient> homes = new ArrayList<>();
+    for (RegionEndpoints target : targets) {
+      WeirClient client =
+          Eventually.untilAvailable(
+              spec.timing().patience(), () -> WeirClient.connect(config(target)), ticker);
+      clients.add(client);
+      homes.add(new RegionalClient(target.number(), client));
+    }
+    SessionBehaviour behaviour =
+        new SessionBehaviour(
+                0,
+                true,
+                asked.strongPercent() / PERCENT,
+                0,
+                asked.everyRegionPercent() / PERCENT,
+                asked.think())
+            .repeating(REPEATS);
+    load =
+        new SessionLoad(
+            homes,
+            new SessionLoadConfig(
+                asked.sessions(),
+                OPERATIONS,
+                firstChannel,
+                asked.channels(),
+                asked.seed(),
+                behaviour),
+            ticker,
+            ForkJoinPool.commonPool());
+    surge = new RisingLoad(asked.surge());
+    recent =
+        new RecentOperations(
+            spec.stop().window().plus(spec.timing().preconditions()).plus(TIMEOUT));
+    load.onRecorded(recent::add);
+  }
+
+  private ClientConfig config(RegionEndpoints home) {
+    ClientConfig config =
+        ClientConfig.of(home.clients()).withTimeout(TIMEOUT).withSecurity(security);
+    int place = targets.indexOf(home);
+    for (int i = 1; i < targets.size(); i++) {
+      RegionEndpoints other = targets.get((place + i) % targets.size());
+      config = config.withRegion(new Elsewhere(other.region(), other.clients()));
+    }
+    return config;
+  }
+
+  /** Connects a client to one region, without failover. */
+  WeirClient direct(RegionEndpoints only) {
+    return WeirClient.connect(
+        ClientConfig.of(only.clients()).withTimeout(TIMEOUT).withSecurity(security));
+  }
+
+  void start() {
+    begun = true;
+    load.start();
+  }
+
+  /** Starts reading one channel in every region, if {@code load.hot-reads} is set. */
+  void startHotReads() {
+    int reads = spec.load().hotReads();
+    if (reads > 0) {
+      ChatLoadConfig config = new ChatLoadConfig(reads, HOT_APPENDS, 2, 1, PAGE, TIMEOUT);
+      clients.forEach(client -> begin(client, config));
+    }
+  }
+
+  /** Adds load in the affected region unless it already sheds requests. Call once per second. */
+  void raiseSurge() {
+    LoadStats lately = new LoadStats();
+    extraLoads.forEach(each -> lately.add(each.interval()));
+    int rate = surge.rise(lately.reads(), lately.errors());
+    if (rate > 0) {
+      List<String> names = targets.stream().map(target -> target.region().name()).toList();
+      begin(
+          clients.get(names.indexOf(spec.scope().region())),
+          new ChatLoadConfig(rate, 0, UNIFORM_CHANNELS, 0, PAGE, TIMEOUT));
+    }
+  }
+
+  /** Extra loads use reserved channels above those that are checked. */
+  private void begin(WeirClient client, ChatLoadConfig config) {
+    long extra = firstChannel + spec.load().channels();
+    ChatLoad each =
+        new ChatLoad(client, config, new ChannelId(extra), extra + 1, random.split(), ticker);
+    extraLoads.add(each);
+    each.start(scheduler);
+  }
+
+  /** Returns the surge's current requests per second. */
+  int surge() {
+    return surge.perSecond();
+  }
+
+  /** Requests in flight still complete. */
+  void stopExtraLoad() {
+    extraLoads.forEach(ChatLoad::close);
+  }
+
+  /** Returns the totals of the hot reads and the surge. */
+  LoadStats extra() {
+    LoadStats all = new LoadStats();
+    extraLoads.forEach(each -> all.add(each.total()));
+    return all;
+  }
+
+  RecordedHistory history() {
+    return load.history();
+  }
+
+  long firstChannel() {
+    return firstChannel;
+  }
+
+  RecentOperations recent() {
+    return recent;
+  }
+
+  /** Summarises a home region's requests that need only one region. */
+  OperationStats stretch(int home, long fromNanos, long toNanos) {
+    return OperationStats.of(
+        load.history(),
+        fromNanos,
+        toNanos,
+        each -> each.terms().home() == home && OperationStats.needsOneRegion(each));
+  }
+
+  /** Stops the load and blocks until the last answer. */
+  void stop() throws InterruptedException {
+    if (begun && !stopped) {
+      stopped = true;
+      stopExtraLoad();
+      load.stop();
+    }
+  }
+
+  /** Returns the first error message for each error code. */
+  Map<String, String> failures() {
+    Map<String, String> failures = new TreeMap<>();
+    load.examples().forEach((code, said) -> failures.put(code.name(), said));
+    return failures;
+  }
+
+  @Override
+  public void close() {
+    stopExtraLoad();
+    load.finish();
+    scheduler.shutdownNow();
+    clients.forEach(WeirClient::close);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.weir.chaos.drill;
+
+import dev.weir.chaos.drill.report.DrillEvaluator;
+import dev.weir.chaos.drill.report.DrillRecording;
+import dev.weir.chaos.drill.report.DrillReport;
+import dev.weir.chaos.drill.report.Provenance;
+import dev.weir.chaos.drill.report.ReportFiles;
+import dev.weir.chaos.drill.report.ReportText;
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CliCommand;
+import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.Output;
+import dev.weir.node.logging.LogFormat;
+import dev.weir.node.logging.LogLevel;
+import dev.weir.node.logging.LogSetup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code weir drill run}. */
+@Command(
+    name = "run",
+    header = "Runs a drill, and writes its report.",
+    description = {
+      "On the demo that runs, or on one that it starts; or on the cluster that the file names."
+          + " Ctrl-C breaks it off, and heals first. If this process is killed, everything heals by"
+          + " itself.",
+      "",
+      "Status: 0 PASS, 1 DEVIATED, 3 ABORTED, 4 INCONCLUSIVE; 2 for mistakes, 69 if the cluster"
+          + " cannot be reached.",
+    },
+    footer = {
+      "  weir drill run region-loss --report loss",
+      "  weir drill run database-loss --set hold=30s --set objectives.rto=1s",
+      "  weir drill run staging.yaml --report nightly -o json",
+    })
+final class DrillRunCommand implements CliCommand {
+
+  private static final String POM = "/META-INF/maven/dev.weir/weir-node/pom.properties";
+
+  /** Time for an interrupted drill to heal and write its report. */
+  private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
+
+  /** Far above real channels. The start time separates the channels of different drills. */
+  private static final long FIRST_CHANNEL = 1L << 40;
+
+  private static final long CHANNELS_A_DRILL = 10_000;
+
+  @Mixin private DrillOptions options = new DrillOptions();
+
+  @Option(
+      names = "--report",
+      paramLabel = "DIR",
+      description =
+          "Write report.json, junit.xml and report.html there (default: in the build folder).")
+  private @Nullable Path report;
+
+  @Option(names = "--force", description = "Whatever the other regions can carry.")
+  private boolean force;
+
+  @Override
+  public int run(CommandContext context) throws IOException, InterruptedException {
+    LogSetup.configure(LogFormat.TEXT, LogLevel.ERROR);
+    DrillSpec spec = options.spec();
+    Path state = RunningDrill.directory(context.home());
+    Path directory = report != null ? report : state.resolve(spec.name());
+    StopConditionMonitor stopMonitor =
+        new StopConditionMonitor(spec.stop(), RunningDrill.stopFile(state));
+    try (var _ = RunningDrill.claim(state);
+        var _ =
+            context
+                .onInterrupt(() -> stopMonitor.requestStop("interrupted"), LONGEST_STOP)
+                .keepingStatus()) {
+      keep(state, spec, "start");
+      DrillReport written = ReportFiles.write(directory, report(context, spec, state, stopMonitor));
+      ReportText.print(context.output(), written);
+      context.output().note("report: " + directory.resolve(ReportFiles.PAGE).toAbsolutePath());
+      return written.outcome().status();
+    }
+  }
+
+  private static void keep(Path state, DrillSpec spec, String phase) {
+    new RunningDrill(ProcessHandle.current().pid(), spec.name(), phase).save(state);
+  }
+
+  private DrillReport report(
+      CommandContext context, DrillSpec spec, Path state, StopConditionMonitor stopMonitor)
+      throws IOException, InterruptedException {
+    Output output = context.output();
+    Instant started = context.clock().instant();
+    long begun = context.ticker().nanos();
+    DrillLog log = new DrillLog(context.ticker(), step -> output.note("  " + step));
+    try (DrillCluster cluster =
+        DrillCluster.connectOrStart(
+            spec,
+            options.port(context, spec),
+            options.demo(context),
+            options.demoOptions(),
+            context.ticker(),
+            step -> output.note("  demo: " + step))) {
+      cluster.requireRegion();
+      long channel = FIRST_CHANNEL + started.getEpochSecond() * CHANNELS_A_DRILL;
+      DrillContext drillContext = cluster.scene(channel, force, state, context.ticker());
+      DrillRecording recording;
+      try (var _ = drillContext.hands()) {
+        requireCapacity(spec, cluster, stopMonitor, log, context.ticker());
+        recording =
+            new DrillRun(
+                    drillContext,
+                    context.ticker(),
+                    stopMonitor,
+                    log,
+                    phase -> keep(state, spec, phase))
+                .run();
+      }
+      double seconds = (context.ticker().nanos() - begun) / 1e9;
+      return new DrillEvaluator(spec, recording).report(provenance(spec, started, seconds));
+    }
+  }
+
+  private void requireCapacity(
+      DrillSpec spec,
+      DrillCluster cluster,
+      StopConditionMonitor stopMonitor,
+      DrillLog log,
+      Ticker ticker) {
+    CapacityCheck capacity =
+        CapacityCheck.awaited(
+            spec, cluster::regions, () -> force || stopMonitor.isStopRequested(), ticker);
+    log.add("pre-flight", capacity.explained());
+    if (!force && !stopMonitor.isStopRequested() && capacity.refusal().isPresent()) {
+      throw new WeirException(
+          ErrorCode.EVACUATION_REFUSED,
+          "%s: %s; --force goes all the same"
+              .formatted(capacity.refusal().get(), capacity.explained()));
+    }
+  }
+
+  private Provenance provenance(DrillSpec spec, Instant started, double seconds)
+      throws IOException {
+    Map<String, String> versions = new LinkedHashMap<>();
+    versions.put("weir", version());
+    versions.put("java", Runtime.version().toString());
+    versions.put("system", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+    return new Provenance(
+        started.toString(),
+        seconds,
+        versions,
+        spec.hash(),
+        spec.load().seed(),
+        options.command(report == null ? Path.of("report") : report, force));
+  }
+
+  private static String version() throws IOException {
+    try (InputStream pom = DrillRunCommand.class.getResourceAsStream(POM)) {
+      Properties properties = new Properties();
+      if (pom != null) {
+        properties.load(pom);
+      }
+      return properties.getProperty("version", "(not packaged)");
+    }
+  }
+}

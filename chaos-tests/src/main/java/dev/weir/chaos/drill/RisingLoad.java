@@ -1,0 +1,43 @@
+package dev.weir.chaos.drill;
+
+/**
+ * The rate of a surge. It rises by a quarter per step until more than 2 % of the requests fail. A
+ * cluster of any size thus ends up slightly overloaded. Not thread-safe.
+ */
+final class RisingLoad {
+
+  private static final int FIRST = 64;
+  private static final int STEPS = 4;
+  private static final double HARDLY_ANY = 0.02;
+
+  private final int most;
+  private int perSecond;
+
+  /**
+   * Starts at zero.
+   *
+   * @param most maximum requests per second
+   */
+  RisingLoad(int most) {
+    this.most = most;
+  }
+
+  /**
+   * Returns the requests per second to add; 0 if the rate is high enough.
+   *
+   * @param answered requests answered since the last call, a second ago
+   * @param refused requests failed in that time
+   */
+  int rise(long answered, long refused) {
+    if (refused > HARDLY_ANY * (answered + refused)) {
+      return 0;
+    }
+    int more = Math.min(most - perSecond, Math.max(Math.ceilDiv(most, FIRST), perSecond / STEPS));
+    perSecond += more;
+    return more;
+  }
+
+  int perSecond() {
+    return perSecond;
+  }
+}

@@ -1,0 +1,23 @@
+package dev.weir.chaos.drill.injectors;
+
+import dev.weir.chaos.evidence.FaultEvidence;
+
+/** Injects, verifies and heals a drill's fault. */
+public interface FaultInjector extends AutoCloseable {
+
+  /** Injects the fault. It ends by itself after the drill's expiry, or when this process exits. */
+  FaultEvidence inject();
+
+  /** Checks whether the fault is in effect. */
+  FaultEvidence check();
+
+  /** Removes the fault. Idempotent. */
+  FaultEvidence heal();
+
+  /** Restarts the nodes of the other regions. */
+  FaultEvidence restartSurvivors();
+
+  /** Heals any remaining fault. */
+  @Override
+  void close();
+}

@@ -1,0 +1,19 @@
+package dev.weir.chaos.drill.report;
+
+/**
+ * One second of one region's requests, for plotting.
+ *
+ * @param second time since the fault; negative before it
+ * @param region the callers' home region
+ * @param goodput answered requests
+ * @param away requests answered from a remote region's database
+ */
+public record PerSecondStats(
+    long second,
+    String region,
+    long goodput,
+    long failed,
+    long away,
+    long degraded,
+    double p50Millis,
+    double p99Millis) {}

@@ -1,0 +1,185 @@
+package dev.weir.chaos.drill.report;
+
+import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.history.OperationStats;
+import dev.weir.chaos.history.RecordedHistory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How long the fault affected the region's callers, in milliseconds.
+ *
+ * @param detection from the fault until a circuit breaker opened or a remote region answered; empty
+ *     if neither happened
+ * @param rerouting from the detection until the recovery; empty without either
+ * @param total from the fault until the last failed or slow request before a healthy second; empty
+ *     without a recovery before the heal
+ * @param channels percentiles of the recovery time per channel
+ */
+public record RecoveryTimes(
+    Optional<Double> detection,
+    Optional<Double> rerouting,
+    Optional<Double> total,
+    Map<String, Double> channels) {
+
+  private static final long STEP = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long WINDOW = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int LEAST = 3;
+  private static final Map<String, Double> PERCENTILES =
+      Map.of("p50", 0.5, "p90", 0.9, "p99", 0.99);
+
+  /**
+   * Computes the times from a history.
+   *
+   * @param opened ticker time at which a circuit breaker first opened for the region
+   * @param limitMillis a request that takes longer counts as slow
+   */
+  static RecoveryTimes of(
+      RecordedHistory history,
+      int home,
+      PhaseTimes times,
+      OptionalLong opened,
+      double limitMillis) {
+    List<Operation> operations = asked(history, home, times);
+    OptionalLong well = wellFrom(operations, times, limitMillis);
+    if (well.isEmpty()) {
+      return new RecoveryTimes(
+          detection(operations, times, opened), Optional.empty(), Optional.empty(), Map.of());
+    }
+    List<Operation> bad =
+        operations.stream()
+            .filter(each -> each.span().startedNanos() - well.getAsLong() < 0)
+            .filter(each -> isBad(each, limitMillis))
+            .toList();
+    double total = ended(bad, operations, times);
+    Optional<Double> detection =
+        detection(operations, times, opened).map(at -> Math.min(at, total));
+    return new RecoveryTimes(
+        detection,
+        detection.map(at -> total - at),
+        Optional.of(total),
+        channels(bad, operations, times));
+  }
+
+  /** Returns the operations that overlap the fault, ordered by start time. */
+  private static List<Operation> asked(RecordedHistory history, int home, PhaseTimes times) {
+    List<Operation> asked = new ArrayList<>();
+    for (int i = 0; i < history.size(); i++) {
+      Operation each = history.operation(i);
+      if (each.channel() != Operation.EVERY_CHANNEL
+          && each.terms().home() == home
+          && OperationStats.needsOneRegion(each)
+          && each.span().endedNanos() - times.fault() >= 0
+          && each.span().startedNanos() - times.heal() < 0) {
+        asked.add(each);
+      }
+    }
+    asked.sort(Comparator.comparingLong(each -> each.span().startedNanos() - times.fault()));
+    return asked;
+  }
+
+  private static OptionalLong wellFrom(
+      List<Operation> operations, PhaseTimes times, double limitMillis) {
+    for (long at = times.fault(); at + 2 * WINDOW - times.heal() <= 0; at += STEP) {
+      OptionalLong next = goodWindowEnd(operations, at, limitMillis);
+      if (next.isPresent()
+          && goodWindowEnd(operations, next.getAsLong(), limitMillis).isPresent()) {
+        return OptionalLong.of(at);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /**
+   * The end of the window that begins at {@code from}; empty if a request in it was bad. With few
+   * callers the window grows until it holds {@value #LEAST} requests.
+   */
+  private static OptionalLong goodWindowEnd(
+      List<Operation> operations, long from, double limitMillis) {
+    long length = WINDOW;
+    int requests = 0;
+    for (Operation each : operations) {
+      long offset = each.span().startedNanos() - from;
+      if (offset >= length && requests >= LEAST) {
+        break;
+      }
+      if (offset >= 0) {
+        if (isBad(each, limitMillis)) {
+          return OptionalLong.empty();
+        }
+        requests++;
+        length = Math.max(length, offset + 1);
+      }
+    }
+    return requests >= LEAST ? OptionalLong.of(from + length) : OptionalLong.empty();
+  }
+
+  private static boolean isBad(Operation operation, double limitMillis) {
+    double millis = (operation.span().endedNanos() - operation.span().startedNanos()) / 1e6;
+    return !operation.isOk() || millis > limitMillis;
+  }
+
+  /** Returns when the last bad request ended. Without one, returns the first request's latency. */
+  private static double ended(List<Operation> bad, List<Operation> all, PhaseTimes times) {
+    return bad.isEmpty()
+        ? all.stream()
+            .filter(each -> each.span().startedNanos() - times.fault() >= 0)
+            .min(Comparator.comparingLong(each -> each.span().startedNanos()))
+            .map(each -> (each.span().endedNanos() - each.span().startedNanos()) / 1e6)
+            .orElse(0.0)
+        : bad.stream().mapToDouble(each -> millis(each.span().endedNanos(), times)).max().orElse(0);
+  }
+
+  private static Optional<Double> detection(
+      List<Operation> operations, PhaseTimes times, OptionalLong opened) {
+    OptionalLong away =
+        operations.stream()
+            .filter(each -> each.isOk() && each.span().startedNanos() - times.fault() >= 0)
+            .filter(each -> each.metadata().region() >= 0)
+            .filter(each -> each.metadata().region() != each.terms().home())
+            .mapToLong(each -> each.span().endedNanos())
+            .min();
+    if (opened.isEmpty() && away.isEmpty()) {
+      return Optional.empty();
+    }
+    long first = Math.min(opened.orElse(Long.MAX_VALUE), away.orElse(Long.MAX_VALUE));
+    return Optional.of(Math.max(0, millis(first, times)));
+  }
+
+  private static Map<String, Double> channels(
+      List<Operation> bad, List<Operation> all, PhaseTimes times) {
+    Map<Integer, List<Operation>> every = byChannel(all);
+    Map<Integer, List<Operation>> worse = byChannel(bad);
+    double[] millis =
+        every.entrySet().stream()
+            .mapToDouble(entry ->
+                ended(worse.getOrDefault(entry.getKey(), List.of()), entry.getValue(), times))
+            .sorted()
+            .toArray();
+    if (millis.length == 0) {
+      return Map.of();
+    }
+    Map<String, Double> percentiles = new HashMap<>();
+    PERCENTILES.forEach((name, share) ->
+        percentiles.put(name, millis[Math.max(0, (int) Math.ceil(share * millis.length) - 1)]));
+    percentiles.put("max", millis[millis.length - 1]);
+    return percentiles;
+  }
+
+  private static Map<Integer, List<Operation>> byChannel(List<Operation> operations) {
+    Map<Integer, List<Operation>> channels = new HashMap<>();
+    operations.forEach(
+        each -> channels.computeIfAbsent(each.channel(), _ -> new ArrayList<>()).add(each));
+    return channels;
+  }
+
+  private static double millis(long nanos, PhaseTimes times) {
+    return (nanos - times.fault()) / 1e6;
+  }
+}

@@ -1,0 +1,40 @@
+package dev.weir.chaos.drill.spec;
+
+import java.util.Locale;
+
+/** The part of a region that gets the fault. */
+public record FaultScope(String region, Part part) {
+
+  /** The parts that a drill can select. */
+  public enum Part {
+    /** The region's database and all its nodes. */
+    REGION,
+    /** The region's database. */
+    DATABASE,
+    /** The databases of all regions. */
+    DATABASES,
+    /** All nodes of the region. A partition separates them from each other. */
+    NODES,
+    /** The node that owns most of the drill's channels. */
+    OWNER,
+    /** The network link to the other regions. */
+    LINK;
+
+    /** Returns the name in a drill file. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return switch (part) {
+      case REGION -> "all of " + region;
+      case DATABASE -> "the database of " + region;
+      case DATABASES -> "the databases of all regions";
+      case NODES -> "the nodes of " + region;
+      case OWNER -> "the node of " + region + " that owns most of the drill's channels";
+      case LINK -> "the link between " + region + " and the other regions";
+    };
+  }
+}

@@ -1,0 +1,9 @@
+package dev.weir.chaos.evidence;
+
+/**
+ * The peak usage of a configured limit (I11).
+ *
+ * @param name such as {@code limits.in-flight}
+ * @param where such as a node's name
+ */
+public record LimitUsage(String name, String where, long configured, long highest) {}

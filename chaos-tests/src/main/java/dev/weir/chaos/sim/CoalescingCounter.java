@@ -1,0 +1,36 @@
+package dev.weir.chaos.sim;
+
+import dev.weir.chaos.evidence.Period;
+import dev.weir.chaos.evidence.ReadCounts;
+import dev.weir.messages.Explanation;
+import dev.weir.messages.Explanation.Role;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Counts the reads that needed their own query, from the explanations of their answers. Only
+ * simultaneous reads count, because a lone read has no query to share.
+ */
+final class CoalescingCounter {
+
+  private static final Set<Role> OWN_QUERY = EnumSet.of(Role.LED, Role.ALONE);
+
+  /** Minimum simultaneous reads: more than all nodes have flights for one page. */
+  private static final int MANY = 16;
+
+  private final TreeMap<Long, ReadCounts> byMoment = new TreeMap<>();
+
+  void answered(Explanation how, long askedNanos) {
+    boolean began = OWN_QUERY.contains(how.steps().getFirst().role());
+    boolean asked = how.steps().stream().allMatch(step -> OWN_QUERY.contains(step.role()));
+    byMoment.merge(askedNanos, new ReadCounts(1, began ? 1 : 0, asked ? 1 : 0), ReadCounts::and);
+  }
+
+  /** The counts of the large groups of simultaneous reads in the period. */
+  ReadCounts in(Period period) {
+    return byMoment.subMap(period.fromNanos(), period.toNanos()).values().stream()
+        .filter(counts -> counts.asked() >= MANY)
+        .reduce(ReadCounts.NONE, ReadCounts::and);
+  }
+}

@@ -1,0 +1,55 @@
+package dev.weir.chaos.sim;
+
+import dev.weir.chaos.evidence.RetryCounts;
+
+/**
+ * Finds the period in which a node overspent its retry budget most (I17). Totals would let a long
+ * healthy period hide a retry storm.
+ */
+final class RetryAmplification {
+
+  /** First tries that earn one retry. */
+  private static final int COST = 10;
+
+  /** Counts of first tries and retries. */
+  private record Tries(long first, long repeated) {
+
+    static final Tries NONE = new Tries(0, 0);
+
+    Tries since(Tries before) {
+      return new Tries(first - before.first, repeated - before.repeated);
+    }
+
+    long unpaid() {
+      return COST * repeated - first;
+    }
+  }
+
+  private Tries begin = Tries.NONE;
+  private Tries worst = Tries.NONE;
+
+  /** Call when the node restarts, because its counters return to zero. */
+  void restarted() {
+    begin = Tries.NONE;
+  }
+
+  /** Takes the counters since the node's start. */
+  void sample(long first, long repeated) {
+    Tries now = new Tries(first, repeated);
+    Tries stretch = now.since(begin);
+    if (stretch.unpaid() <= 0) {
+      begin = now;
+    } else if (stretch.unpaid() > worst.unpaid()) {
+      worst = stretch;
+    }
+  }
+
+  /**
+   * Returns the counts of the worst period.
+   *
+   * @param credit retries allowed before any first try
+   */
+  RetryCounts worstCounts(String node, int credit) {
+    return new RetryCounts(node, worst.repeated, worst.first, credit);
+  }
+}

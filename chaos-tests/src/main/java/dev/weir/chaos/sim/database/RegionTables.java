@@ -1,0 +1,33 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.node.overrides.RegionOverride;
+import dev.weir.node.store.LeaseRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A region's tables of worker leases and overrides. Each is a single copy, so its changes are
+ * serial.
+ */
+final class RegionTables {
+
+  private final Map<Integer, LeaseRow> leases = new TreeMap<>();
+  private final List<String> shared = new ArrayList<>();
+  private final List<RegionOverride> overrides = new ArrayList<>();
+
+  /** The mutable lease rows, by worker number. */
+  Map<Integer, LeaseRow> leases() {
+    return leases;
+  }
+
+  /** Descriptions of overlapping leases of one worker number. */
+  List<String> shared() {
+    return shared;
+  }
+
+  List<RegionOverride> overrides() {
+    return overrides;
+  }
+}

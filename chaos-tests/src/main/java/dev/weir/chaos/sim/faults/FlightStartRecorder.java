@@ -1,0 +1,41 @@
+package dev.weir.chaos.sim.faults;
+
+import dev.weir.chaos.evidence.FlightStart;
+import dev.weir.chaos.sim.cluster.SimCluster;
+import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.messages.Explanation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+
+/** Records the node and epoch of each flight from the explanations of answers (I10). */
+public final class FlightStartRecorder implements ObjLongConsumer<Explanation> {
+
+  private final SimCluster cluster;
+  private final List<FlightStart> flightStarts = new ArrayList<>();
+
+  public FlightStartRecorder(SimCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  @Override
+  public void accept(Explanation how, long askedNanos) {
+    Explanation.Step last = how.steps().getLast();
+    // The ages add up, because a joined flight may itself have joined an older one.
+    long ageMicros = how.steps().stream().mapToLong(Explanation.Step::ageMicros).sum();
+    long nanos = askedNanos - TimeUnit.MICROSECONDS.toNanos(ageMicros);
+    for (SimNode node : cluster.nodes()) {
+      if (node.config().identity().node().equals(last.node()) && node.startedNanos() < nanos) {
+        last.epoch()
+            .ifPresent(epoch ->
+                flightStarts.add(new FlightStart(cluster.incarnation(node), epoch, nanos)));
+      }
+    }
+  }
+
+  /** The flights, each with its earliest possible start time. */
+  public List<FlightStart> all() {
+    return List.copyOf(flightStarts);
+  }
+}

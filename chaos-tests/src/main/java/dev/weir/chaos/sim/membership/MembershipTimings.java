@@ -1,0 +1,14 @@
+package dev.weir.chaos.sim.membership;
+
+import java.time.Duration;
+
+/**
+ * Time scales of the membership protocol. Each actual delay is random.
+ *
+ * @param crash to detect a killed process
+ * @param silence to detect an unreachable or frozen process
+ * @param merge to merge views after a partition
+ * @param spread to deliver a view to all members
+ */
+public record MembershipTimings(
+    Duration crash, Duration silence, Duration merge, Duration spread) {}

@@ -1,6 +1,0 @@
-package dev.weir.chaos.workload;
-
-import dev.weir.client.WeirClient;
-
-/** A client and the number of its home region. */
-public record Home(int region, WeirClient client) {}

@@ -1,0 +1,31 @@
+package dev.weir.chaos.workload;
+
+import dev.weir.chaos.history.Action;
+import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.history.Outcome;
+import dev.weir.chaos.history.RequestOptions;
+import dev.weir.chaos.history.ResponseMetadata;
+import dev.weir.chaos.history.TimeSpan;
+
+/**
+ * A started operation that has not been recorded yet.
+ *
+ * @param unanswered the action to record on failure
+ */
+record PendingOperation(
+    int session, int channel, Action unanswered, long startedNanos, RequestOptions terms) {
+
+  Operation answered(Action action, long endedNanos, ResponseMetadata metadata) {
+    return ended(action, Outcome.OK, endedNanos, metadata);
+  }
+
+  Operation unanswered(Outcome outcome, long endedNanos, ResponseMetadata metadata) {
+    return ended(unanswered, outcome, endedNanos, metadata);
+  }
+
+  private Operation ended(
+      Action action, Outcome outcome, long endedNanos, ResponseMetadata metadata) {
+    return new Operation(
+        session, channel, action, outcome, new TimeSpan(startedNanos, endedNanos), terms, metadata);
+  }
+}

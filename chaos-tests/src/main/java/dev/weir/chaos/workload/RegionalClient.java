@@ -1,0 +1,6 @@
+package dev.weir.chaos.workload;
+
+import dev.weir.client.WeirClient;
+
+/** A client and the number of its home region. */
+public record RegionalClient(int region, WeirClient client) {}

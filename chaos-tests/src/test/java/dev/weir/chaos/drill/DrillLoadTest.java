@@ -1,0 +1,96 @@
+package dev.weir.chaos.drill;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.chaos.drill.spec.RegionEndpoints;
+import dev.weir.chaos.drill.spec.ShippedDrills;
+import dev.weir.client.ClientConfig;
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.History;
+import dev.weir.messages.HybridClock;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.server.ConnectionAcceptor;
+import dev.weir.node.server.NodeIdentity;
+import dev.weir.node.server.ServerConfig;
+import dev.weir.node.server.ServerServices;
+import dev.weir.node.server.WeirServer;
+import dev.weir.node.store.InMemoryStore;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+
+final class DrillLoadTest {
+  private static final long FIRST_CHANNEL = 1L << 40;
+
+  private final Set<Long> channels = ConcurrentHashMap.newKeySet();
+
+  @Test
+  void stormAndSurge_keepToTheChannelsOfTheDrill() {
+    DrillSpec spec =
+        DrillSpec.read(
+            ShippedDrills.file("hot-channel-storm"),
+            Map.of("load.hot-reads", "200", "load.surge", "6400"));
+    try (WeirServer node = new WeirServer(acceptor())) {
+      RegionEndpoints eu =
+          new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
+      try (DrillLoad drillLoad =
+          new DrillLoad(
+              spec, List.of(eu), ClientConfig.Security.NONE, FIRST_CHANNEL, System::nanoTime)) {
+        drillLoad.startHotReads();
+        await().until(() -> !channels.isEmpty());
+        drillLoad.raiseSurge();
+        await().until(() -> channels.size() > 10);
+      }
+    }
+    assertThat(channels)
+        .allSatisfy(
+            channel -> assertThat(channel).isBetween(FIRST_CHANNEL, FIRST_CHANNEL + 10_000));
+  }
+
+  private ConnectionAcceptor acceptor() {
+    InMemoryStore store =
+        new InMemoryStore(InstantSource.system(), System::nanoTime, Duration.ofMinutes(1));
+    Room recording =
+        new Room() {
+          @Override
+          public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+            if (request instanceof History read) {
+              channels.add(read.channel().value());
+            }
+            return Room.of(store).pass(request, call);
+          }
+        };
+    ServerServices services =
+        new ServerServices(
+            recording,
+            _ -> MessageId.MIN,
+            (_, _) -> new CompletableFuture<>(),
+            _ -> Optional.empty(),
+            () -> 0,
+            (_, _, _) -> {});
+    return new ConnectionAcceptor(
+        ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
+        new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
+        services,
+        ClientAuthenticator.open(),
+        new HybridClock(InstantSource.system()),
+        System::nanoTime);
+  }
+}

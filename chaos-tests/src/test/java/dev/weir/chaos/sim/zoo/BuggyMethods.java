@@ -1,0 +1,174 @@
+package dev.weir.chaos.sim.zoo;
+
+import dev.weir.messages.Answer;
+import dev.weir.messages.Append;
+import dev.weir.messages.Body;
+import dev.weir.messages.Call;
+import dev.weir.messages.Degraded;
+import dev.weir.messages.Durability;
+import dev.weir.messages.Found;
+import dev.weir.messages.Get;
+import dev.weir.messages.History;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Messages;
+import dev.weir.messages.Page;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Receipt;
+import dev.weir.messages.Request;
+import dev.weir.messages.Room;
+import dev.weir.messages.Served;
+import dev.weir.node.store.RowCells;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Replacement methods that mutants call. Static state is safe because each mutant has its own class
+ * loader and one thread. Package-private types are passed as {@code Object}.
+ */
+public final class BuggyMethods {
+
+  private static final Map<Object, Boolean> SENT = new IdentityHashMap<>();
+
+  private static boolean somebodyLeft;
+  private static Object failing = "";
+
+  private BuggyMethods() {}
+
+  /** Resets the state for a new run. */
+  static void forget() {
+    SENT.clear();
+    somebodyLeft = false;
+    failing = "";
+  }
+
+  /** Drops the session tokens from a call. */
+  public static Call withoutTokens(Call call, Object tokens) {
+    return call;
+  }
+
+  /** Leaves a forwarded call unmarked, like a first hop. */
+  public static Call asItWas(Call call) {
+    return call;
+  }
+
+  /** Lowers every durability to REGION. */
+  public static Call keptInOne(Call call, Durability wanted) {
+    return call.kept(Durability.REGION);
+  }
+
+  /** Returns wall time in place of hybrid time. */
+  public static long wallMicros(Object clock) {
+    return (long) ReflectiveAccess.call(clock, "wallMicros");
+  }
+
+  /** {@code Math.max}: the first of two. */
+  public static long first(long one, long other) {
+    return one;
+  }
+
+  /** Compares read levels as if STRONG were SESSION. */
+  public static int strongIsSession(ReadLevel one, Object other) {
+    int most = ReadLevel.SESSION.ordinal();
+    return Math.min(one.ordinal(), most) - Math.min(((ReadLevel) other).ordinal(), most);
+  }
+
+  /** Expires waiters and records whether any expired. */
+  public static void leave(Object flight, long nowNanos, List<?> over) {
+    int before = over.size();
+    ReflectiveAccess.call(flight, "takeOver", nowNanos, over);
+    somebodyLeft = over.size() > before;
+  }
+
+  /** Abandons a flight as soon as any waiter has expired. */
+  public static boolean hasLost(Object flight) {
+    return somebodyLeft || (boolean) ReflectiveAccess.call(flight, "isOfNoUse");
+  }
+
+  /** Returns the younger flight in place of the older one. */
+  public static Object younger(Object flight) {
+    return ReflectiveAccess.call(flight, "younger");
+  }
+
+  /** Records the request of a failing flight. */
+  public static Object failing(Object airspace, Object channel, Object flight) {
+    failing = ReflectiveAccess.field(flight, "request");
+    return ReflectiveAccess.call(airspace, "fail", channel, flight);
+  }
+
+  /** Answers a waiter with an empty result in place of the failure. */
+  public static boolean foundNothing(Object waiter, Throwable failure) {
+    @SuppressWarnings("unchecked")
+    CompletableFuture<Object> stage = (CompletableFuture<Object>) waiter;
+    return stage.complete(
+        failing instanceof Get
+            ? Served.of(new Found(Optional.empty()), Receipt.NONE)
+            : Served.of(Page.EMPTY, Receipt.NONE));
+  }
+
+  /** Takes the session token at the start of a read. */
+  public static CompletionStage<?> tokenAtStart(Object origin, Request<?> request, Call call) {
+    Receipt receipt = (Receipt) ReflectiveAccess.call(origin, "receipt", request, call);
+    Messages store = (Messages) ReflectiveAccess.field(origin, "store");
+    return request.ask(store, call).thenApply(answer -> Served.of(answer, receipt));
+  }
+
+  /** Gives a retried append a new id. */
+  public static CompletionStage<?> renamed(Room room, Request<?> request, Call call) {
+    boolean again = SENT.put(request, true) != null;
+    return request instanceof Append append && again
+        ? room.pass(
+            new Append(
+                append.channel(),
+                new MessageId(append.id().value() + 1),
+                append.author(),
+                append.body()),
+            call)
+        : room.pass(request, call);
+  }
+
+  /** Marks answers to SESSION reads as degraded. */
+  public static CompletionStage<?> saidToBeDegraded(Room room, Request<?> request, Call call) {
+    boolean read = request instanceof History || request instanceof Get;
+    return read && call.level() == ReadLevel.SESSION
+        ? room.pass(request, call).thenApply(BuggyMethods::degraded)
+        : room.pass(request, call);
+  }
+
+  private static <A extends Answer> Served<A> degraded(Served<A> served) {
+    Receipt receipt = served.receipt();
+    Degraded said = new Degraded(Degraded.Reason.OTHER_REGION, Degraded.SEVERAL_REGIONS, 1);
+    return Served.of(
+        served.answer(), new Receipt(receipt.token(), Optional.of(said), receipt.explanation()));
+  }
+
+  /** Matches every answer to the oldest request in flight. */
+  public static Optional<?> oldest(Object window, long id) {
+    Map<?, ?> inFlight = (Map<?, ?>) ReflectiveAccess.field(window, "inFlight");
+    return inFlight.containsKey(id)
+        ? Optional.of(ReflectiveAccess.call(inFlight.values().iterator().next(), "errand"))
+        : Optional.empty();
+  }
+
+  /** {@code Runnable.run}: twice. */
+  public static void runTwice(Runnable task) {
+    task.run();
+    task.run();
+  }
+
+  /** {@code Math.max}: the second of two. */
+  public static long second(long one, long other) {
+    return other;
+  }
+
+  /** {@code Cells.edited}: with an author. */
+  public static RowCells editedWithAuthor(Body body, long atMicros) {
+    return new RowCells(
+        Optional.of(new RowCells.Author(0, atMicros)),
+        Optional.of(new RowCells.Text(body, Optional.of(atMicros), atMicros)),
+        RowCells.NEVER);
+  }
+}
