@@ -161,8 +161,8 @@ public final class Tls {
     }
     SSLContext context =
         new TlsMaterial(
-                new ReloadingKeyManager(() -> loaded().material().keys()),
-                new ReloadingTrustManager(() -> loaded().material().trust()),
+                new ReloadingKeys(() -> loaded().material().keys()),
+                new ReloadingTrust(() -> loaded().material().trust()),
                 Optional.empty())
             .context();
     context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);

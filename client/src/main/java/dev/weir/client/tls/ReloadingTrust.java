@@ -8,11 +8,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Delegates to the most recently loaded certificate authorities. */
-final class ReloadingTrustManager extends X509ExtendedTrustManager {
+final class ReloadingTrust extends X509ExtendedTrustManager {
 
   private final Supplier<X509ExtendedTrustManager> latest;
 
-  ReloadingTrustManager(Supplier<X509ExtendedTrustManager> latest) {
+  ReloadingTrust(Supplier<X509ExtendedTrustManager> latest) {
     this.latest = latest;
   }
 

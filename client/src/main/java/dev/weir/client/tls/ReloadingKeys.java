@@ -9,11 +9,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Delegates to the most recently loaded keys. */
-final class ReloadingKeyManager extends X509ExtendedKeyManager {
+final class ReloadingKeys extends X509ExtendedKeyManager {
 
   private final Supplier<X509ExtendedKeyManager> latest;
 
-  ReloadingKeyManager(Supplier<X509ExtendedKeyManager> latest) {
+  ReloadingKeys(Supplier<X509ExtendedKeyManager> latest) {
     this.latest = latest;
   }
 
