@@ -38,7 +38,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, formats",
               971,
-              "055d667c373b062dc043bb8e3afd8ebf2b847f5d41c60ee487f2d5f37d17b805"));
+              "055d667c373b062dc043bb8e3afd8ebf2b847f5d41c60ee487f2d5f37d17b805"),
+          new Seal(
+              "2026-12-25, gradual return",
+              979,
+              "668513124d0c03b742b7d8d676b9a8b8521226dc24ed0abf0e50ca81524d662e"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {
