@@ -41,7 +41,7 @@ public final class NodeConfigKeys {
           "127.0.0.1:7400",
           "HOST:PORT",
           "Where clients connect. Anything but loopback needs server.tls, and auth.keys or"
-              + " server.tls.authorities: see docs/security.md.",
+              + " server.tls.authorities: see docs/operations/security.md.",
           NodeAddress::parse);
 
   static final ConfigKey<Optional<NodeAddress>> ADVERTISE =

@@ -69,7 +69,8 @@ class KubernetesGuideTest {
 
   @BeforeEach
   void read() throws Exception {
-    String page = Files.readString(Path.of(System.getProperty("weir.home"), "docs/kubernetes.md"));
+    String page =
+        Files.readString(Path.of(System.getProperty("weir.home"), "docs/operations/kubernetes.md"));
     Matcher blocks = BLOCK.matcher(page);
     while (blocks.find()) {
       for (Object document : new Yaml().loadAll(blocks.group(1))) {

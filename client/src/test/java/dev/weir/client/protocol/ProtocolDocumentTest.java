@@ -87,7 +87,7 @@ class ProtocolDocumentTest {
 
   @Test
   void refusalsThatKeepNothing_areAllNamed() {
-    String sentence = document.replaceFirst("(?s).*A write was kept nowhere([^.]*).*", "$1");
+    String sentence = document.replaceFirst("(?s).*A write was not stored([^.]*).*", "$1");
     assertThat(
             Pattern.compile("[A-Z_]{2,}")
                 .matcher(sentence)

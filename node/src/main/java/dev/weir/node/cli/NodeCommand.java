@@ -151,7 +151,8 @@ final class NodeCommand implements CliCommand {
             ? "  insecure: no encryption, no authentication; for closed test networks only"
             : config.isProtected()
                 ? "  protected by TLS, for those who prove who they are"
-                : "  reachable from this machine alone (loopback); see docs/security.md");
+                : "  reachable from this machine alone (loopback); see"
+                      + " docs/operations/security.md");
   }
 
   private static void awaitEndOfInput(CommandContext context, CountDownLatch stop) {

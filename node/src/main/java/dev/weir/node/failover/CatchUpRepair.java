@@ -200,7 +200,7 @@ public final class CatchUpRepair implements Room {
     if (incomplete) {
       log.warn(
           "some channels were not compared with other regions after an outage; if a database node"
-              + " was killed meanwhile, repair the keyspace: see docs/failover.md");
+              + " was killed meanwhile, repair the keyspace: see docs/operations/runbooks.md");
     }
   }
 

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/** Writes the payload that docs/import-and-export.md describes. */
+/** Writes the payload that docs/operations/import-and-export.md describes. */
 final class PayloadEncoder {
 
   private static final List<String> URL_KEYS = List.of("url_private", "path");
