@@ -6,8 +6,6 @@ import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
@@ -107,7 +105,7 @@ final class PendingRequest {
     return query instanceof Query.Ask ask
         && !ask.forwarded()
         && ask.level() != ReadLevel.STRONG
-        && (ask.request() instanceof History || ask.request() instanceof Get);
+        && ask.request().isRead();
   }
 
   boolean isWrite() {

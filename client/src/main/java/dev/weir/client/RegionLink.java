@@ -27,6 +27,7 @@ import java.util.concurrent.Executor;
  * <p>Requests never wait for a connection, because the caller can try other regions. If a
  * connection breaks, drains or stalls, the request is retried once on another node.
  */
+@SuppressWarnings("deprecation") // Existing programs use this class as a Room.
 public final class RegionLink implements Room, AutoCloseable {
 
   private final Region region;
@@ -84,11 +85,23 @@ public final class RegionLink implements Room, AutoCloseable {
    * </ul>
    */
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     Query query = Query.Ask.of(request, call.stay());
     return WeirClient.mapped(
         core.submit(query, call.deadline(), callbacks),
         reply -> WeirClient.servedOf(request, reply));
+  }
+
+  /**
+   * Calls {@link #handle}.
+   *
+   * @deprecated use {@link #handle}
+   */
+  @Deprecated
+  @Override
+  @SuppressWarnings("InlineMeSuggester")
+  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    return handle(request, call);
   }
 
   /**

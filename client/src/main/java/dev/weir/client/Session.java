@@ -3,8 +3,6 @@ package dev.weir.client;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Degraded;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
@@ -50,6 +48,7 @@ import java.util.function.Consumer;
  * <p>Thread-safe; requests may overlap. A session needs no closing and uses bounded memory. Users
  * who share a session see each other's writes, but fewer of their reads are coalesced.
  */
+@SuppressWarnings("deprecation") // Existing programs use this class as a Room.
 public final class Session implements Room {
 
   private final WeirClient client;
@@ -97,9 +96,21 @@ public final class Session implements Room {
    * receipts. The call's own tokens are sent too.
    */
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     SentRequest sent = asked(request, call);
-    return client.pass(request, sent.call(), receipt -> received(sent, receipt));
+    return client.send(request, sent.call(), receipt -> received(sent, receipt));
+  }
+
+  /**
+   * Calls {@link #handle}.
+   *
+   * @deprecated use {@link #handle}
+   */
+  @Deprecated
+  @Override
+  @SuppressWarnings("InlineMeSuggester")
+  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    return handle(request, call);
   }
 
   /** Sends a request and blocks for the answer. */
@@ -117,7 +128,7 @@ public final class Session implements Room {
 
   private SentRequest asked(Request<?> request, Call call) {
     Optional<ChannelId> channel = request.routingKey();
-    boolean isRead = request instanceof History || request instanceof Get;
+    boolean isRead = request.isRead();
     if (channel.isEmpty() || (isRead && call.level() == ReadLevel.EVENTUAL)) {
       return new SentRequest(channel, Tokens.NONE, call);
     }

@@ -67,6 +67,7 @@ import java.util.random.RandomGenerator;
  * itself, or it is batched with others. Stages complete on {@link ClientConfig#callbacks}, so
  * callbacks may block without delaying other requests.
  */
+@SuppressWarnings("deprecation") // Existing programs use this class as a Room.
 public final class WeirClient implements Room, AutoCloseable {
 
   /** Independent of the request timeout, because no caller waits for a lease. */
@@ -135,8 +136,20 @@ public final class WeirClient implements Room, AutoCloseable {
    * Failures arrive as a {@link WeirException}, no later than the deadline.
    */
   @Override
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    return send(request, call, receipt -> {});
+  }
+
+  /**
+   * Calls {@link #handle}.
+   *
+   * @deprecated use {@link #handle}
+   */
+  @Deprecated
+  @Override
+  @SuppressWarnings("InlineMeSuggester")
   public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    return pass(request, call, receipt -> {});
+    return handle(request, call);
   }
 
   /** Returns call options whose deadline is the configured timeout from now. */
@@ -217,8 +230,8 @@ public final class WeirClient implements Room, AutoCloseable {
     core.close();
   }
 
-  /** As {@link #pass(Request, Call)}; {@code receipts} runs before the stage completes. */
-  <A extends Answer> CompletionStage<Served<A>> pass(
+  /** As {@link #handle(Request, Call)}; {@code receipts} runs before the stage completes. */
+  <A extends Answer> CompletionStage<Served<A>> send(
       Request<A> request, Call call, Consumer<Receipt> receipts) {
     return mapped(
         submit(request, call, config.callbacks(), receipts),

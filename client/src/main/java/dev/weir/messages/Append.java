@@ -26,4 +26,9 @@ public record Append(ChannelId channel, MessageId id, long author, Body body)
   public Class<Acknowledged> answerType() {
     return Acknowledged.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.WRITE;
+  }
 }

@@ -55,4 +55,9 @@ public record AppendAll(ChannelId channel, List<Message> messages)
   public Class<Acknowledged> answerType() {
     return Acknowledged.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.BULK_WRITE;
+  }
 }

@@ -35,4 +35,9 @@ public record Channels(Optional<ChannelId> after, int limit) implements Request<
   public Class<ChannelPage> answerType() {
     return ChannelPage.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.LISTING;
+  }
 }

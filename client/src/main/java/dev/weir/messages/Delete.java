@@ -30,4 +30,9 @@ public record Delete(ChannelId channel, MessageId id, long atMicros)
   public Class<Acknowledged> answerType() {
     return Acknowledged.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.WRITE;
+  }
 }

@@ -57,4 +57,9 @@ public record DeleteBulk(ChannelId channel, Selection selection, long atMicros)
   public Class<BulkProgress> answerType() {
     return BulkProgress.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.BULK_WRITE;
+  }
 }

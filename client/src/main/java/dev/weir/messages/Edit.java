@@ -30,4 +30,9 @@ public record Edit(ChannelId channel, MessageId id, Body body, long atMicros)
   public Class<Acknowledged> answerType() {
     return Acknowledged.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.WRITE;
+  }
 }

@@ -21,4 +21,9 @@ public record Get(ChannelId channel, MessageId id) implements Request<Found> {
   public Class<Found> answerType() {
     return Found.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.READ;
+  }
 }

@@ -31,4 +31,9 @@ public record GetChannelNames(List<ChannelId> channels) implements Request<Chann
   public Class<ChannelNames> answerType() {
     return ChannelNames.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.LISTING;
+  }
 }

@@ -34,4 +34,9 @@ public record History(ChannelId channel, Slice slice, int limit) implements Requ
   public Class<Page> answerType() {
     return Page.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.READ;
+  }
 }

@@ -42,4 +42,9 @@ public record ImportChannels(UUID importId, List<ChannelId> channels)
   public Class<ChannelPage> answerType() {
     return ChannelPage.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.BULK_WRITE;
+  }
 }

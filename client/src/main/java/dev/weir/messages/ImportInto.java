@@ -30,4 +30,9 @@ public record ImportInto(ChannelId channel, UUID importId, MessageId from)
   public Class<ImportDeletions> answerType() {
     return ImportDeletions.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.BULK_WRITE;
+  }
 }

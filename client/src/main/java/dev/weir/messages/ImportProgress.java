@@ -39,4 +39,9 @@ public record ImportProgress(UUID importId, Optional<UUID> previous, long done, 
   public Class<Acknowledged> answerType() {
     return Acknowledged.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.WRITE;
+  }
 }

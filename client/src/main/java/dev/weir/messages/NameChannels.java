@@ -32,4 +32,9 @@ public record NameChannels(Map<ChannelId, String> names) implements Request<Ackn
   public Class<Acknowledged> answerType() {
     return Acknowledged.class;
   }
+
+  @Override
+  public Kind kind() {
+    return Kind.BULK_WRITE;
+  }
 }

@@ -1,103 +1,26 @@
 package dev.weir.messages;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A request handler: a {@link Messages} that serves all requests through one method and returns
- * receipts. The client and every stage of a node's pipeline implement it.
+ * A {@link RequestHandler} whose method is named {@code pass}.
+ *
+ * @deprecated use {@link RequestHandler}
  */
-public interface Room extends Messages {
+@Deprecated
+public interface Room extends RequestHandler, Messages {
 
-  /** Handles any request. All methods of {@link Messages} delegate here. */
+  /** Same as {@link RequestHandler#handle}. */
   <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call);
 
-  /** Adapts {@code messages}, with empty receipts. */
+  @Override
+  default <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    return pass(request, call);
+  }
+
+  /** Same as {@link RequestHandler#of}. */
   static Room of(Messages messages) {
-    return new Room() {
-      @Override
-      public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-        return request.ask(messages, call).thenApply(answer -> Served.of(answer, Receipt.NONE));
-      }
-    };
-  }
-
-  private <A extends Answer> CompletionStage<A> answer(Request<A> request, Call call) {
-    CompletableFuture<A> answer = new CompletableFuture<>();
-    CompletionStage<Served<A>> unused =
-        pass(request, call)
-            .whenComplete((served, failure) -> {
-              if (failure == null) {
-                answer.complete(served.answer());
-              } else {
-                answer.completeExceptionally(WeirException.of(failure));
-              }
-            });
-    return answer;
-  }
-
-  @Override
-  default CompletionStage<Page> history(History request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Found> get(Get request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Acknowledged> append(Append request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Acknowledged> edit(Edit request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Acknowledged> delete(Delete request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<ChannelPage> channels(Channels request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<ImportDeletions> importInto(ImportInto request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
-    return answer(request, call);
-  }
-
-  @Override
-  default CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
-    return answer(request, call);
+    RequestHandler handler = RequestHandler.of(messages);
+    return handler::handle;
   }
 }

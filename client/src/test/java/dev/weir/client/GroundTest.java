@@ -216,7 +216,7 @@ class GroundTest {
     assertThat(link.isReachable()).isTrue();
     Call call = Call.by(Deadline.in(Duration.ofSeconds(1), ground.ticker()));
     TimedOutcome ofPeer = new TimedOutcome(time, peers.ask(new NodeId("eu-2"), append(1), call));
-    TimedOutcome ofLink = new TimedOutcome(time, link.pass(append(2), call));
+    TimedOutcome ofLink = new TimedOutcome(time, link.handle(append(2), call));
     time.passMillis(10);
     assertThat(ofPeer.isGood()).isTrue();
     assertThat(ofLink.isGood()).isTrue();

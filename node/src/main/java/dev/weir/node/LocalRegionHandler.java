@@ -1,6 +1,6 @@
 package dev.weir.node;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.node.failover.RegionTarget;
 import dev.weir.topology.Region;
 import java.util.function.BooleanSupplier;
@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param reachable whether a connection to the database stands; quick
  */
-record LocalRegionHandler(Region region, Room handler, BooleanSupplier reachable)
+record LocalRegionHandler(Region region, RequestHandler handler, BooleanSupplier reachable)
     implements RegionTarget {
 
   @Override

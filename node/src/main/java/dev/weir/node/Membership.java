@@ -6,7 +6,7 @@ import dev.weir.client.protocol.Spread;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.node.budget.RetryBudget;
@@ -122,20 +122,20 @@ final class Membership implements AutoCloseable {
    * @param door takes the requests that no peer could be reached for
    * @param budget limits the retries
    */
-  Room route(Room here, Supplier<Room> door, RetryBudget budget) {
+  RequestHandler route(RequestHandler here, Supplier<RequestHandler> door, RetryBudget budget) {
     OwnerRouting ownerRouting =
         new OwnerRouting(self, here, door, this::sendToPeer, ownership::table, this::took);
     return new StandbyRetry(ownerRouting, self, this::sendToPeer, ownership::table, budget);
   }
 
   /** Returns a handler that counts the reads from clients. */
-  Room countClients(Room next) {
+  RequestHandler countClients(RequestHandler next) {
     return new ReadCounting(
         next, count("clients", clientReads), (read, call) -> !call.forwarded() && !isProbe(read));
   }
 
   /** Returns a handler that counts the reads sent to the database. */
-  Room countDatabase(Room next) {
+  RequestHandler countDatabase(RequestHandler next) {
     return new ReadCounting(next, count("database", databaseReads), (read, _) -> !isProbe(read));
   }
 

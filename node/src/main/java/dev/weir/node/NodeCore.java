@@ -2,7 +2,7 @@ package dev.weir.node;
 
 import dev.weir.messages.Deadline;
 import dev.weir.messages.HybridClock;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.admin.ReadinessCheck;
@@ -187,7 +187,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the first handler of the pipeline. */
-  Room room() {
+  RequestHandler room() {
     return requestPipeline.door();
   }
 

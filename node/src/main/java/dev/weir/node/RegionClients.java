@@ -3,7 +3,7 @@ package dev.weir.node;
 import dev.weir.client.Ground;
 import dev.weir.client.RegionLink;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.node.failover.CrossRegionBatching;
 import dev.weir.node.failover.OtherRegion;
@@ -29,7 +29,7 @@ final class RegionClients implements AutoCloseable {
     }
 
     @Override
-    public Room handler() {
+    public RequestHandler handler() {
       return batching;
     }
 

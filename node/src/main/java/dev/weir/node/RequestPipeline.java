@@ -1,6 +1,6 @@
 package dev.weir.node;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.InFlightLimitHandler;
@@ -60,7 +60,7 @@ final class RequestPipeline implements AutoCloseable {
   /** What a read for somebody who was in another region may take longer than others. */
   private static final Duration EVERYWHERE_LIMIT = Duration.ofMillis(500);
 
-  private final Room door;
+  private final RequestHandler door;
   private final Coalescer coalescer;
   private final InFlightLimitHandler work;
   private final Failover failover;
@@ -72,7 +72,7 @@ final class RequestPipeline implements AutoCloseable {
   private final ScheduledExecutorService sweeper;
 
   private RequestPipeline(
-      Room door,
+      RequestHandler door,
       Coalescer coalescer,
       InFlightLimitHandler work,
       Failover failover,
@@ -114,32 +114,32 @@ final class RequestPipeline implements AutoCloseable {
         new OwnershipView(config.identity().node(), pipelineDependencies.membership()::table);
     RetryBudget budget = new RetryBudget(config.failover().retryCredit());
     int region = config.workerRegion();
-    Room database = database(config, pipelineDependencies, ownership);
+    RequestHandler database = database(config, pipelineDependencies, ownership);
     boolean alone = pipelineDependencies.regionClients().targets().isEmpty();
     Coalescer home = shared(database, config, ownership, ticker);
     CrossRegionReads everywhere = everywhere(alone ? database : home, config, pipelineDependencies);
     AdmissionControl limited = limited(everywhere, config, pipelineDependencies);
     Failover failover = failover(config, pipelineDependencies, limited, budget);
     CatchUpRepair repair = repair(failover, pipelineDependencies);
-    Room durable =
+    RequestHandler durable =
         new MultiRegionWrites(
             repair,
             region,
             pipelineDependencies.regionClients().others(),
             pipelineDependencies.orders()::lost,
             config.store().durability());
-    AtomicReference<Room> back = new AtomicReference<>(durable);
+    AtomicReference<RequestHandler> back = new AtomicReference<>(durable);
     InFlightLimitHandler work =
         new InFlightLimitHandler(
             pipelineDependencies.membership().route(durable, back::get, budget),
             config.limits().inFlight());
     Coalescer coalescer =
         new Coalescer(work, region, ownership, config.flights(), budget, ticker, meter);
-    Room door = alone ? coalescer : new CrossRegionBypass(coalescer, work);
+    RequestHandler door = alone ? coalescer : new CrossRegionBypass(coalescer, work);
     back.set(work.reentryAt(door));
     meter.watch(coalescer);
     watch(work, budget, pipelineDependencies.registry());
-    Room admission =
+    RequestHandler admission =
         new RequestValidation(
             pipelineDependencies.membership().countClients(door),
             config.limits(),
@@ -175,7 +175,7 @@ final class RequestPipeline implements AutoCloseable {
 
   /** Where reads of this region meet those that other regions sent. */
   private static Coalescer shared(
-      Room database, NodeConfig config, OwnershipView ownership, Ticker ticker) {
+      RequestHandler database, NodeConfig config, OwnershipView ownership, Ticker ticker) {
     return new Coalescer(
         database,
         config.workerRegion(),
@@ -196,7 +196,7 @@ final class RequestPipeline implements AutoCloseable {
   }
 
   /** From where a query of its own is certain, to the database. */
-  private static Room database(
+  private static RequestHandler database(
       NodeConfig config, PipelineDependencies pipelineDependencies, OwnershipView ownership) {
     Store store = pipelineDependencies.store();
     TokenStamping tokenStamping =
@@ -212,7 +212,7 @@ final class RequestPipeline implements AutoCloseable {
 
   /** Gives the database what it can take; the others wait. */
   private static AdmissionControl limited(
-      Room database, NodeConfig config, PipelineDependencies pipelineDependencies) {
+      RequestHandler database, NodeConfig config, PipelineDependencies pipelineDependencies) {
     AdmissionMetrics meter = new AdmissionMetrics(pipelineDependencies.registry());
     AdmissionControl limited =
         new AdmissionControl(
@@ -230,7 +230,7 @@ final class RequestPipeline implements AutoCloseable {
 
   /** For those who have seen another region. */
   private static CrossRegionReads everywhere(
-      Room here, NodeConfig config, PipelineDependencies pipelineDependencies) {
+      RequestHandler here, NodeConfig config, PipelineDependencies pipelineDependencies) {
     Ticker ticker = pipelineDependencies.ticker();
     return new CrossRegionReads(
         here,
@@ -243,7 +243,10 @@ final class RequestPipeline implements AutoCloseable {
   }
 
   private static Failover failover(
-      NodeConfig config, PipelineDependencies pipelineDependencies, Room home, RetryBudget budget) {
+      NodeConfig config,
+      PipelineDependencies pipelineDependencies,
+      RequestHandler home,
+      RetryBudget budget) {
     Store store = pipelineDependencies.store();
     FailoverMetrics meter =
         new FailoverMetrics(
@@ -310,7 +313,7 @@ final class RequestPipeline implements AutoCloseable {
   }
 
   /** The first one. */
-  Room door() {
+  RequestHandler door() {
     return door;
   }
 

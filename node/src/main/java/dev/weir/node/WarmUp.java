@@ -4,7 +4,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.History;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.node.eventloops.EventLoops;
@@ -37,12 +37,12 @@ final class WarmUp {
   /** A slower database is left alone. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
-  private final Room room;
+  private final RequestHandler room;
   private final EventLoops loops;
   private final Ticker ticker;
   private final AtomicInteger reads = new AtomicInteger();
 
-  WarmUp(Room room, EventLoops loops, Ticker ticker) {
+  WarmUp(RequestHandler room, EventLoops loops, Ticker ticker) {
     this.room = room;
     this.loops = loops;
     this.ticker = ticker;
@@ -72,7 +72,7 @@ final class WarmUp {
   }
 
   private List<ChannelId> channels() {
-    return room.pass(new Channels(Optional.empty(), CHANNELS), call())
+    return room.handle(new Channels(Optional.empty(), CHANNELS), call())
         .thenApply(served -> served.answer().channels())
         .exceptionally(failure -> List.of())
         .toCompletableFuture()
@@ -109,7 +109,7 @@ final class WarmUp {
         return;
       }
       ChannelId channel = channels.get(reads.getAndIncrement() % channels.size());
-      room.pass(new History(channel, Slice.newest(), PAGE), call())
+      room.handle(new History(channel, Slice.newest(), PAGE), call())
           .whenCompleteAsync(
               (page, failure) -> {
                 if (failure == null) {

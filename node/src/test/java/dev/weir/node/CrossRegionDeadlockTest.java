@@ -10,7 +10,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
@@ -79,12 +79,12 @@ class CrossRegionDeadlockTest {
   }
 
   /** A database that answers when the test says so. */
-  private static final class Database implements Room {
+  private static final class Database implements RequestHandler {
     private List<CompletableFuture<Served<Answer>>> asked = new ArrayList<>();
 
     @Override
     @SuppressWarnings("unchecked") // The test supplies an answer of the right type.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Served<Answer>> outcome = new CompletableFuture<>();
       asked.add(outcome);
       return (CompletionStage<Served<A>>) (CompletionStage<?>) outcome;
@@ -112,7 +112,7 @@ class CrossRegionDeadlockTest {
     private final Region region;
     private final int number;
     private final Database database = new Database();
-    private Optional<Room> door = Optional.empty();
+    private Optional<RequestHandler> door = Optional.empty();
 
     Site(String name, int number) {
       this.region = new Region(name);
@@ -136,7 +136,7 @@ class CrossRegionDeadlockTest {
       door = Optional.of(new CrossRegionBypass(coalescer(failover), failover));
     }
 
-    private Coalescer coalescer(Room next) {
+    private Coalescer coalescer(RequestHandler next) {
       return new Coalescer(
           next,
           number,
@@ -149,7 +149,7 @@ class CrossRegionDeadlockTest {
 
     CompletableFuture<Served<Page>> read() {
       Call call = Call.by(new Deadline(TICKER.nanos() + 1_000_000_000));
-      return door.orElseThrow().pass(LATEST, call).toCompletableFuture();
+      return door.orElseThrow().handle(LATEST, call).toCompletableFuture();
     }
 
     @Override
@@ -158,12 +158,12 @@ class CrossRegionDeadlockTest {
     }
 
     @Override
-    public Room handler() {
+    public RequestHandler handler() {
       // As on a real link, a request from a remote region does not fail over again.
-      return new Room() {
+      return new RequestHandler() {
         @Override
-        public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-          return door.orElseThrow().pass(request, call.stay());
+        public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+          return door.orElseThrow().handle(request, call.stay());
         }
       };
     }

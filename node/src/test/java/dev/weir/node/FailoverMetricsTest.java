@@ -6,7 +6,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.Clocks;
@@ -27,10 +27,10 @@ class FailoverMetricsTest {
   private static final Region EU = new Region("eu");
 
   /** Never called. */
-  private static final Room NOBODY =
-      new Room() {
+  private static final RequestHandler NOBODY =
+      new RequestHandler() {
         @Override
-        public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+        public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
           return new CompletableFuture<>();
         }
       };

@@ -94,7 +94,7 @@ class FollowersMissNothingIT {
       Set<MessageId> acknowledged,
       ScheduledExecutorService timer) {
     client
-        .pass(new Append(CHANNEL, id, 7, Body.of("x")), client.call())
+        .handle(new Append(CHANNEL, id, 7, Body.of("x")), client.call())
         .whenComplete((done, failure) -> {
           if (failure == null) {
             acknowledged.add(id);

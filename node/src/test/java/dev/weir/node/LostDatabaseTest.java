@@ -118,7 +118,7 @@ class LostDatabaseTest {
       CompletableFuture<?> answer =
           node.core()
               .room()
-              .pass(
+              .handle(
                   kind.apply(new ChannelId(channel)),
                   Call.by(Deadline.in(Duration.ofSeconds(3), time)))
               .toCompletableFuture();

@@ -10,7 +10,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.eventloops.EventLoops;
@@ -34,7 +34,7 @@ class WarmUpTest {
   private final AtomicLong nanos = new AtomicLong();
 
   /** Each read takes a millisecond of the test's time. */
-  private final class Database implements Room {
+  private final class Database implements RequestHandler {
 
     private final List<ChannelId> channels;
     private final boolean readable;
@@ -47,7 +47,7 @@ class WarmUpTest {
 
     @Override
     @SuppressWarnings({"unchecked", "rawtypes"}) // Each answer has its request's type.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       if (request instanceof Channels) {
         return (CompletionStage) answer(new ChannelPage(channels, Optional.empty()));
       }

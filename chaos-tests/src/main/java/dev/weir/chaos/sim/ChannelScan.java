@@ -56,7 +56,7 @@ final class ChannelScan {
     History history = new History(channel, slice, LIMIT);
     var unused =
         client
-            .pass(history, client.call().at(level))
+            .handle(history, client.call().at(level))
             .whenComplete((served, failure) -> {
               if (failure == null && isOfRegion(served.receipt())) {
                 took(channel, number, served.answer());

@@ -60,7 +60,7 @@ public final class ChannelContentsReader {
   private Page page(History history) {
     Call call = new Call(Deadline.in(TIMEOUT, ticker), level);
     try {
-      return client.pass(history, call).toCompletableFuture().join().answer();
+      return client.handle(history, call).toCompletableFuture().join().answer();
     } catch (CompletionException e) {
       throw WeirException.of(e);
     }

@@ -136,13 +136,13 @@ public final class ChatLoad implements AutoCloseable {
           LoadStats::appended);
     } else {
       History history = new History(channel(), Slice.newest(), config.pageLimit());
-      count(client.pass(history, call()), dueNanos, LoadStats::read);
+      count(client.handle(history, call()), dueNanos, LoadStats::read);
     }
   }
 
   private CompletionStage<Served<Acknowledged>> append(Append append) {
     return client
-        .pass(append, call())
+        .handle(append, call())
         .thenApply(done -> {
           acknowledged.accept(append);
           return done;

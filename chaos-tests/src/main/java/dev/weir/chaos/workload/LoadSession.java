@@ -329,7 +329,7 @@ final class LoadSession {
     PendingOperation begun = begin(unanswered, startedNanos, terms, call);
     current
         .session()
-        .pass(
+        .handle(
             request,
             terms.durability() == Durability.EVERY_REGION
                 ? call.kept(Durability.EVERY_REGION)

@@ -43,7 +43,7 @@ final class OverlappingRead {
     pending.set(begun);
     var _ =
         session
-            .pass(history, call)
+            .handle(history, call)
             .whenComplete((served, failure) -> {
               if (!pending.compareAndSet(begun, null)) {
                 return;

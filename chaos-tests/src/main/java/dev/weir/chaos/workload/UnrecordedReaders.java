@@ -73,7 +73,7 @@ public final class UnrecordedReaders {
     begun();
     var unused =
         client
-            .pass(request, call)
+            .handle(request, call)
             .whenComplete((served, failure) -> {
               ended(failure);
               if (failure == null) {

@@ -13,7 +13,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.server.ConnectionAcceptor;
@@ -67,14 +67,15 @@ final class DrillLoadTest {
   private ConnectionAcceptor acceptor() {
     InMemoryStore store =
         new InMemoryStore(InstantSource.system(), System::nanoTime, Duration.ofMinutes(1));
-    Room recording =
-        new Room() {
+    RequestHandler recording =
+        new RequestHandler() {
           @Override
-          public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+          public <A extends Answer> CompletionStage<Served<A>> handle(
+              Request<A> request, Call call) {
             if (request instanceof History read) {
               channels.add(read.channel().value());
             }
-            return Room.of(store).pass(request, call);
+            return RequestHandler.of(store).handle(request, call);
           }
         };
     ServerServices services =

@@ -45,11 +45,15 @@ final class ClientApi {
 
   private final Set<String> lines = new LinkedHashSet<>();
 
-  private ClientApi() {}
+  private final Set<String> released;
+
+  private ClientApi(Set<String> released) {
+    this.released = released;
+  }
 
   /** Reads the class files. */
-  static Collection<String> read() throws Exception {
-    ClientApi api = new ClientApi();
+  static Collection<String> read(Set<String> released) throws Exception {
+    ClientApi api = new ClientApi(released);
     for (Class<?> inside : MODULES) {
       Path home = Path.of(inside.getProtectionDomain().getCodeSource().getLocation().toURI());
       for (ModuleReference module : ModuleFinder.of(home).findAll()) {
@@ -105,7 +109,20 @@ final class ClientApi {
     for (Field field : visible(type.getDeclaredFields()).toList()) {
       parts.add(field.toGenericString() + value(field));
     }
+    inheritedDefaults(type).filter(released::contains).forEach(parts::add);
     lines.addAll(parts);
+  }
+
+  /** A default method may move to a supertype: callers still compile and link (JLS 13.4.12). */
+  private static Stream<String> inheritedDefaults(Class<?> type) {
+    return Arrays.stream(type.getMethods())
+        .filter(Method::isDefault)
+        .map(method -> {
+          String name = "." + method.getName() + "(";
+          return method
+              .toGenericString()
+              .replace(method.getDeclaringClass().getName() + name, type.getName() + name);
+        });
   }
 
   private static String components(Class<?> type) {

@@ -42,10 +42,14 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, gradual return",
               979,
-              "668513124d0c03b742b7d8d676b9a8b8521226dc24ed0abf0e50ca81524d662e"));
+              "668513124d0c03b742b7d8d676b9a8b8521226dc24ed0abf0e50ca81524d662e"),
+          new Seal(
+              "2026-12-25, request handler",
+              1024,
+              "90730b3322f4f8086676bc1239adf6343c6c319d52e70c80f632e8963f6a4f38"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {
-    LIST.check(ClientApi.read());
+    LIST.check(ClientApi.read(LIST.lines()));
   }
 }

@@ -154,7 +154,7 @@ class OverridesTest {
       for (int channel = 1; channel <= CHANNELS; channel++) {
         History read = new History(new ChannelId(-channel), Slice.newest(), 1);
         regions.add(
-            outcome(client.pass(read, client.call()))
+            outcome(client.handle(read, client.call()))
                 .join()
                 .receipt()
                 .token()

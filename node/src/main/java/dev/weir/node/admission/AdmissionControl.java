@@ -1,19 +1,12 @@
 package dev.weir.node.admission;
 
 import dev.weir.messages.Answer;
-import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;
-import dev.weir.messages.Channels;
-import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.GetChannelNames;
-import dev.weir.messages.ImportChannels;
-import dev.weir.messages.ImportInto;
-import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -42,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Higher priorities go first; within a priority, clients take turns. A request starts on the
  * thread that freed its slot. Thread-safe; the lock is held for about a microsecond.
  */
-public final class AdmissionControl implements Room {
+public final class AdmissionControl implements RequestHandler {
 
   /**
    * Queued requests are refused this long before they expire, so the refusal reaches the client.
@@ -54,7 +47,7 @@ public final class AdmissionControl implements Room {
 
   private static final Priority[] PRIORITIES = Priority.values();
 
-  private final Room next;
+  private final RequestHandler next;
   private final int region;
   private final int maxWaiting;
   private final ConcurrencyLimit limit;
@@ -90,7 +83,11 @@ public final class AdmissionControl implements Room {
    * @param timeout the database's request timeout, from which the target latency is derived
    */
   public AdmissionControl(
-      Room next, int region, AdmissionLimits limits, Duration timeout, Dependencies dependencies) {
+      RequestHandler next,
+      int region,
+      AdmissionLimits limits,
+      Duration timeout,
+      Dependencies dependencies) {
     this.next = next;
     this.region = region;
     this.maxWaiting = limits.inFlight();
@@ -148,7 +145,7 @@ public final class AdmissionControl implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     QueuedRequest<A> queued = new QueuedRequest<>(request, call);
     QueuedCaller.onQueued(call.caller());
     if (tryEnqueue(queued)) {
@@ -290,7 +287,7 @@ public final class AdmissionControl implements Room {
 
   private <A extends Answer> CompletionStage<Served<A>> callNext(QueuedRequest<A> queued) {
     try {
-      return next.pass(queued.request, queued.call);
+      return next.handle(queued.request, queued.call);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }
@@ -321,13 +318,7 @@ public final class AdmissionControl implements Room {
    * Whether the request's latency reflects database load rather than its size or remote regions.
    */
   private boolean isMeasured(Request<?> request, Call call) {
-    return !(request instanceof Channels
-            || request instanceof AppendAll
-            || request instanceof DeleteBulk
-            || request instanceof ImportInto
-            || request instanceof ImportChannels
-            || request instanceof NameChannels
-            || request instanceof GetChannelNames)
+    return !request.isBulk()
         && call.level() != ReadLevel.STRONG
         && (call.level() == ReadLevel.EVENTUAL || call.tokens().outside(region).isEmpty())
         && call.durability().filter(Durability.EVERY_REGION::equals).isEmpty();

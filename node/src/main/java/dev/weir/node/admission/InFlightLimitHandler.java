@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
@@ -16,17 +16,17 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Limits unanswered requests to the database and to other nodes. Waiters cost no work and have
  * their own limits.
  */
-public final class InFlightLimitHandler implements Room {
+public final class InFlightLimitHandler implements RequestHandler {
 
   /** The retry-after time of a refusal. */
   static final Duration BACK_OFF = Duration.ofMillis(100);
 
-  private final Room next;
+  private final RequestHandler next;
   private final int max;
   private final AtomicInteger inFlight = new AtomicInteger();
   private final AtomicInteger reentered = new AtomicInteger();
 
-  public InFlightLimitHandler(Room next, int max) {
+  public InFlightLimitHandler(RequestHandler next, int max) {
     this.next = next;
     this.max = max;
   }
@@ -37,12 +37,12 @@ public final class InFlightLimitHandler implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     if (inFlight.incrementAndGet() > max) {
       inFlight.decrementAndGet();
       return refused();
     }
-    return next.pass(request, call).whenComplete((served, failure) -> inFlight.decrementAndGet());
+    return next.handle(request, call).whenComplete((served, failure) -> inFlight.decrementAndGet());
   }
 
   private <T> CompletionStage<T> refused() {
@@ -59,17 +59,17 @@ public final class InFlightLimitHandler implements Room {
    * except for requests that finish simultaneously. Re-entered requests have an equal limit of
    * their own, which ends routing loops.
    */
-  public Room reentryAt(Room entry) {
-    return new Room() {
+  public RequestHandler reentryAt(RequestHandler entry) {
+    return new RequestHandler() {
       @Override
-      public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+      public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
         if (reentered.incrementAndGet() > max) {
           reentered.decrementAndGet();
           return refused();
         }
         inFlight.decrementAndGet();
         return entry
-            .pass(request, call)
+            .handle(request, call)
             .whenComplete((served, failure) -> {
               inFlight.incrementAndGet();
               reentered.decrementAndGet();

@@ -1,19 +1,7 @@
 package dev.weir.node.admission;
 
-import dev.weir.messages.Append;
-import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;
-import dev.weir.messages.Channels;
-import dev.weir.messages.Delete;
-import dev.weir.messages.DeleteBulk;
-import dev.weir.messages.Edit;
-import dev.weir.messages.Get;
-import dev.weir.messages.GetChannelNames;
-import dev.weir.messages.History;
-import dev.weir.messages.ImportChannels;
-import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
-import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 
@@ -36,24 +24,14 @@ public enum Priority {
   }
 
   static Priority of(Request<?> request, Call call) {
-    return switch (request) {
-      case Channels _,
-          AppendAll _,
-          DeleteBulk _,
-          ImportInto _,
-          ImportProgress _,
-          ImportChannels _,
-          NameChannels _,
-          GetChannelNames _ ->
-          DEFERRABLE;
-      case History _, Get _ ->
-          call.level() == ReadLevel.EVENTUAL ? DEFERRABLE : byRegion(call.regional());
-      case Append _, Edit _, Delete _ -> byRegion(call.regional());
-    };
-  }
-
-  private static Priority byRegion(boolean regional) {
-    return regional ? OTHER_REGION : HOME;
+    boolean deferrable =
+        request.isBulk()
+            || request instanceof ImportProgress
+            || (request.isRead() && call.level() == ReadLevel.EVENTUAL);
+    if (deferrable) {
+      return DEFERRABLE;
+    }
+    return call.regional() ? OTHER_REGION : HOME;
   }
 
   /** Requests of this priority start only while less than this fraction of the limit is in use. */

@@ -20,7 +20,7 @@ import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
 import dev.weir.messages.NameChannels;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
@@ -37,12 +37,12 @@ import java.util.concurrent.CompletionStage;
  * <p>A write's timestamp does not advance the node's clock. Every response carries that clock, so
  * one writer's wrong time would spread to all clients.
  */
-public final class RequestValidation implements Room {
+public final class RequestValidation implements RequestHandler {
 
   /** Odd, so that different sequences give different products. */
   private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
 
-  private final Room next;
+  private final RequestHandler next;
   private final AdmissionLimits limits;
   private final HybridClock clock;
   private final Duration drift;
@@ -52,7 +52,8 @@ public final class RequestValidation implements Room {
    *
    * @param drift how far a session token may be ahead of the clock
    */
-  public RequestValidation(Room next, AdmissionLimits limits, HybridClock clock, Duration drift) {
+  public RequestValidation(
+      RequestHandler next, AdmissionLimits limits, HybridClock clock, Duration drift) {
     this.next = next;
     this.limits = limits;
     this.clock = clock;
@@ -60,26 +61,12 @@ public final class RequestValidation implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     Optional<WeirException> refusal = refusal(request);
     if (refusal.isPresent()) {
       return CompletableFuture.failedFuture(refusal.get());
     }
-    return switch (request) {
-      case History _, Get _ -> next.pass(request, isolateFutureTokens(call));
-      case Channels _,
-          Append _,
-          AppendAll _,
-          Edit _,
-          Delete _,
-          DeleteBulk _,
-          ImportInto _,
-          ImportProgress _,
-          ImportChannels _,
-          NameChannels _,
-          GetChannelNames _ ->
-          next.pass(request, call);
-    };
+    return next.handle(request, request.isRead() ? isolateFutureTokens(call) : call);
   }
 
   private Optional<WeirException> refusal(Request<?> request) {

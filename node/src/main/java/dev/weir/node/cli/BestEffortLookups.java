@@ -28,7 +28,7 @@ record BestEffortLookups(CliClient connection) {
   /** The answer, unless the request fails or the answer is degraded. */
   <A extends Answer> Optional<A> tryExecute(Request<A> request) {
     try {
-      Served<A> served = Await.await(connection.messages().pass(request, connection.call()));
+      Served<A> served = Await.await(connection.messages().handle(request, connection.call()));
       return served.receipt().degraded().isPresent()
           ? Optional.empty()
           : Optional.of(served.answer());

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WeirException;
 import dev.weir.node.importer.Await;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 public interface CliClient extends AutoCloseable {
 
   /** Returns the handler for requests. Reads through it see the writes through it. */
-  Room messages();
+  RequestHandler messages();
 
   /** Returns call options whose deadline is the user's timeout from now. */
   Call call();

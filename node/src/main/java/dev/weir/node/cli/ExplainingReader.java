@@ -44,7 +44,7 @@ final class ExplainingReader {
   <A extends Answer> A read(Request<A> request) {
     Call call = client.call().at(level);
     Served<A> served =
-        Await.await(client.messages().pass(request, explain ? call.explain() : call));
+        Await.await(client.messages().handle(request, explain ? call.explain() : call));
     served.receipt().explanation().ifPresent(this::collect);
     served.receipt().degraded().ifPresent(this::collect);
     return served.answer();

@@ -5,7 +5,7 @@ import dev.weir.client.Session;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
@@ -47,7 +47,7 @@ record SessionCliClient(WeirClient client, Session session) implements CliClient
   }
 
   @Override
-  public Room messages() {
+  public RequestHandler messages() {
     return session;
   }
 

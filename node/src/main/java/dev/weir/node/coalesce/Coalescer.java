@@ -5,12 +5,11 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation.Role;
-import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
@@ -41,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nothing is cached: no answer, failure or absence outlives its flight.
  */
-public final class Coalescer implements Room {
+public final class Coalescer implements RequestHandler {
 
   /** Waiters expire earlier, by their own deadlines. */
   private static final Duration FLIGHT_TIMEOUT = Deadline.MAX;
@@ -49,7 +48,7 @@ public final class Coalescer implements Room {
   private static final Role[] ROLES = Role.values();
   private static final Duration BACK_OFF = Duration.ofMillis(100);
 
-  private final Room next;
+  private final RequestHandler next;
   private final int region;
   private final OwnershipView ownership;
   private final FlightTable table;
@@ -65,7 +64,7 @@ public final class Coalescer implements Room {
    *     the failover stage
    */
   public Coalescer(
-      Room next,
+      RequestHandler next,
       int region,
       OwnershipView ownership,
       FlightSettings settings,
@@ -82,13 +81,13 @@ public final class Coalescer implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     Optional<ChannelId> channel = request.routingKey();
     if (channel.isEmpty()) {
-      return next.pass(request, call);
+      return next.handle(request, call);
     }
-    if (!(request instanceof History || request instanceof Get)) {
-      return next.pass(request, call)
+    if (!request.isRead()) {
+      return next.handle(request, call)
           .whenComplete((served, failure) -> sealAfterWrite(channel.get(), served));
     }
     if (call.level() == ReadLevel.STRONG) {
@@ -156,7 +155,7 @@ public final class Coalescer implements Room {
   /** Runs a read outside any flight. Its token is still observed. */
   private <A extends Answer> CompletionStage<Served<A>> readAlone(
       Request<A> request, ChannelId channel, Call call) {
-    return next.pass(request, call)
+    return next.handle(request, call)
         .whenComplete((served, failure) -> {
           count(Role.ALONE, 1);
           if (served != null) {
@@ -206,7 +205,7 @@ public final class Coalescer implements Room {
             true,
             flight);
     var _ =
-        next.pass(flight.request, call)
+        next.handle(flight.request, call)
             .whenComplete((served, failure) -> {
               if (served != null) {
                 succeeded(flight, served);

@@ -2,10 +2,8 @@ package dev.weir.node.coalesce;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import java.util.concurrent.CompletionStage;
 
@@ -14,10 +12,10 @@ import java.util.concurrent.CompletionStage;
  * would wait for the other for ever. Further on, where only this region's database is asked, they
  * meet those of this region.
  */
-public final class CrossRegionBypass implements Room {
+public final class CrossRegionBypass implements RequestHandler {
 
-  private final Room shared;
-  private final Room straight;
+  private final RequestHandler shared;
+  private final RequestHandler straight;
 
   /**
    * A room before both.
@@ -25,14 +23,16 @@ public final class CrossRegionBypass implements Room {
    * @param shared for everybody else, and for writes, which have flights to close
    * @param straight the room behind {@code shared}
    */
-  public CrossRegionBypass(Room shared, Room straight) {
+  public CrossRegionBypass(RequestHandler shared, RequestHandler straight) {
     this.shared = shared;
     this.straight = straight;
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    boolean isRead = request instanceof History || request instanceof Get;
-    return isRead && call.regional() ? straight.pass(request, call) : shared.pass(request, call);
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    boolean isRead = request.isRead();
+    return isRead && call.regional()
+        ? straight.handle(request, call)
+        : shared.handle(request, call);
   }
 }

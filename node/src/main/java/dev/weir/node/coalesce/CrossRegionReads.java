@@ -8,7 +8,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.Token;
@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. One thread calls {@link #tick} every few milliseconds.
  */
-public final class CrossRegionReads implements Room {
+public final class CrossRegionReads implements RequestHandler {
 
-  private final Room next;
+  private final RequestHandler next;
   private final int region;
   private final AllRegionsGate gate;
   private final ReplicationProgress progress;
@@ -67,7 +67,12 @@ public final class CrossRegionReads implements Room {
    * @param limit the longest wait for all replicas
    */
   public CrossRegionReads(
-      Room next, int region, AllRegionsGate gate, int channels, Duration limit, Ticker ticker) {
+      RequestHandler next,
+      int region,
+      AllRegionsGate gate,
+      int channels,
+      Duration limit,
+      Ticker ticker) {
     this.next = next;
     this.region = region;
     this.gate = gate;
@@ -77,11 +82,11 @@ public final class CrossRegionReads implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     List<Token> remoteTokens =
         call.level() == ReadLevel.SESSION ? call.tokens().outside(region) : List.of();
     if (remoteTokens.isEmpty()) {
-      return next.pass(request, call);
+      return next.handle(request, call);
     }
     return progress
         .from(request, call.tokens())
@@ -92,7 +97,7 @@ public final class CrossRegionReads implements Room {
   /** Reads local replicas, which have caught up on ids from {@code from} upwards. */
   private <A extends Answer> CompletionStage<Served<A>> readLocally(
       Request<A> request, Call call, List<Token> remoteTokens, MessageId from) {
-    return next.pass(request, call.after(call.tokens().within(region)))
+    return next.handle(request, call.after(call.tokens().within(region)))
         .thenCompose(served ->
             ReplicationProgress.isWithin(from, served.answer())
                 ? CompletableFuture.completedStage(served)
@@ -116,7 +121,7 @@ public final class CrossRegionReads implements Room {
     }
     ReplicationProgress.RepairRead repairRead = progress.look(request, call.tokens());
     var _ =
-        next.pass(request, call.at(ReadLevel.STRONG))
+        next.handle(request, call.at(ReadLevel.STRONG))
             .whenComplete((served, failure) -> {
               if (served != null) {
                 progress.recordRepair(repairRead, request, served.answer());
@@ -174,7 +179,7 @@ public final class CrossRegionReads implements Room {
   private <A extends Answer> CompletionStage<Served<A>> degraded(
       Request<A> request, Call call, List<Token> remoteTokens) {
     Degraded degraded = lacking(remoteTokens);
-    return next.pass(request, call.after(call.tokens().within(region)))
+    return next.handle(request, call.after(call.tokens().within(region)))
         .thenApply(served -> {
           Receipt receipt = served.receipt();
           return Served.of(

@@ -7,7 +7,7 @@ import dev.weir.messages.Messages;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
  * write ends, so anything that starts later sees at least as much. A read's start time would be
  * wrong, because the read may see newer writes.
  */
-public final class TokenStamping implements Room {
+public final class TokenStamping implements RequestHandler {
 
   private final Messages store;
   private final int region;
@@ -54,7 +54,7 @@ public final class TokenStamping implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     return request.ask(store, call).thenApply(answer -> Served.of(answer, receipt(request, call)));
   }
 

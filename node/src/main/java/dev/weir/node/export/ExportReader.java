@@ -11,7 +11,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -34,7 +34,7 @@ public final class ExportReader {
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
-  private final Room nodes;
+  private final RequestHandler nodes;
   private final Supplier<Call> calls;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile boolean missedNames;
@@ -44,7 +44,7 @@ public final class ExportReader {
    *
    * @param calls supplies the deadline and read level of each attempt
    */
-  public ExportReader(Room nodes, Supplier<Call> calls) {
+  public ExportReader(RequestHandler nodes, Supplier<Call> calls) {
     this.nodes = nodes;
     this.calls = calls;
   }
@@ -91,7 +91,7 @@ public final class ExportReader {
     Duration pause = Duration.ZERO;
     for (int tries = 1; !isStoppedWithin(pause); tries++) {
       try {
-        return requireComplete(nodes.pass(request, calls.get()).toCompletableFuture().join());
+        return requireComplete(nodes.handle(request, calls.get()).toCompletableFuture().join());
       } catch (CompletionException e) {
         WeirException failure = WeirException.of(e);
         if (tries == MAX_TRIES || !isTransient(failure.code())) {

@@ -13,7 +13,7 @@ import dev.weir.messages.Messages;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.topology.ChannelId;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. One thread calls {@link #tick} every few milliseconds.
  */
-public final class CatchUpRepair implements Room {
+public final class CatchUpRepair implements RequestHandler {
 
   private static final Logger log = LoggerFactory.getLogger(CatchUpRepair.class);
 
@@ -79,7 +79,7 @@ public final class CatchUpRepair implements Room {
   /** A database outage, with the lowest id that may be missing. */
   private record Outage(MessageId from, long endedNanos) {}
 
-  private final Room next;
+  private final RequestHandler next;
   private final LocalDatabase database;
   private final Clocks clocks;
 
@@ -97,18 +97,18 @@ public final class CatchUpRepair implements Room {
 
   private long nextNanos;
 
-  public CatchUpRepair(Room next, LocalDatabase database, Clocks clocks) {
+  public CatchUpRepair(RequestHandler next, LocalDatabase database, Clocks clocks) {
     this.next = next;
     this.database = database;
     this.clocks = clocks;
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     if (active) {
       request.routingKey().ifPresent(channel -> plan(channel, request));
     }
-    return next.pass(request, call);
+    return next.handle(request, call);
   }
 
   private synchronized void plan(ChannelId channel, Request<?> request) {

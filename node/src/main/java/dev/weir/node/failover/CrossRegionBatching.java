@@ -2,10 +2,8 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.topology.ChannelId;
@@ -26,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Thread-safe. One thread calls {@link #tick} every few milliseconds.
  */
-public final class CrossRegionBatching implements Room {
+public final class CrossRegionBatching implements RequestHandler {
 
   /** A read within this time of the channel's previous read is delayed. */
   private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
@@ -47,24 +45,24 @@ public final class CrossRegionBatching implements Room {
   /** Guarded by this. */
   private final List<DelayedRead> waiting = new ArrayList<>();
 
-  private final Room remote;
+  private final RequestHandler remote;
   private final Ticker ticker;
 
-  public CrossRegionBatching(Room remote, Ticker ticker) {
+  public CrossRegionBatching(RequestHandler remote, Ticker ticker) {
     this.remote = remote;
     this.ticker = ticker;
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    boolean isRead = request instanceof History || request instanceof Get;
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    boolean isRead = request.isRead();
     Optional<ChannelId> channel = isRead ? request.routingKey() : Optional.empty();
     CompletableFuture<Served<A>> later = new CompletableFuture<>();
     Runnable send =
         () -> {
           var _ =
               remote
-                  .pass(request, call)
+                  .handle(request, call)
                   .whenComplete((served, failure) -> {
                     if (failure == null) {
                       later.complete(served);
@@ -74,7 +72,7 @@ public final class CrossRegionBatching implements Room {
                   });
         };
     return channel.isEmpty() || sendsNow(new DelayedRead(channel.get(), send))
-        ? remote.pass(request, call)
+        ? remote.handle(request, call)
         : later;
   }
 

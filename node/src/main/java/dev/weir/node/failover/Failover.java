@@ -3,7 +3,7 @@ package dev.weir.node.failover;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.budget.RetryBudget;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import java.util.function.IntSupplier;
  * <p>Thread-safe and non-blocking. One thread calls {@link #tick} every few milliseconds; that
  * interval is the precision of all timeouts.
  */
-public final class Failover implements Room {
+public final class Failover implements RequestHandler {
 
   private final FailoverContext context;
   private final FailoverTargets targets;
@@ -68,7 +68,7 @@ public final class Failover implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     context.budget().deposit();
     RequestTraits traits =
         RequestTraits.of(request, call, targets.number(), context.settings().durability());

@@ -140,7 +140,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
   private void sendAttempt(RegionAttempt attempt) {
     CompletionStage<Served<A>> answer;
     try {
-      answer = attempt.target.handler().pass(request, attempt.call);
+      answer = attempt.target.handler().handle(request, attempt.call);
     } catch (RuntimeException e) {
       answer = CompletableFuture.failedStage(e);
     }

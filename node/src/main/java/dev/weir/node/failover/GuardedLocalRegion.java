@@ -1,6 +1,6 @@
 package dev.weir.node.failover;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
 import dev.weir.topology.Region;
 import io.github.resilience4j.bulkhead.Bulkhead;
@@ -60,7 +60,7 @@ final class GuardedLocalRegion implements GuardedRegion {
   }
 
   @Override
-  public Room handler() {
+  public RequestHandler handler() {
     return target.handler();
   }
 

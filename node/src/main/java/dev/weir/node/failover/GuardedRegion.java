@@ -1,6 +1,6 @@
 package dev.weir.node.failover;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.topology.Region;
 
 /**
@@ -11,7 +11,7 @@ sealed interface GuardedRegion permits GuardedLocalRegion, GuardedRemoteRegion {
 
   Region region();
 
-  Room handler();
+  RequestHandler handler();
 
   /** Whether an attempt would probably be admitted now. */
   boolean isUsable();

@@ -1,7 +1,7 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Deadline;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
 import dev.weir.topology.Region;
 import io.github.resilience4j.bulkhead.Bulkhead;
@@ -85,7 +85,7 @@ final class GuardedRemoteRegion implements GuardedRegion {
   }
 
   @Override
-  public Room handler() {
+  public RequestHandler handler() {
     return target.handler();
   }
 

@@ -9,7 +9,7 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import java.util.ArrayList;
@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * level for "every region but one". This stage therefore sends one write to each remaining region
  * and waits for all of them. The response names the region that was left out.
  */
-public final class MultiRegionWrites implements Room {
+public final class MultiRegionWrites implements RequestHandler {
 
-  private final Room next;
+  private final RequestHandler next;
   private final int region;
   private final List<OtherRegion> others;
   private final Supplier<Set<Integer>> lost;
@@ -43,7 +43,7 @@ public final class MultiRegionWrites implements Room {
    * @param defaultDurability for writes that specify no durability
    */
   public MultiRegionWrites(
-      Room next,
+      RequestHandler next,
       int region,
       List<OtherRegion> others,
       Supplier<Set<Integer>> lost,
@@ -56,15 +56,15 @@ public final class MultiRegionWrites implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     if (!request.isWrite()) {
-      return next.pass(request, call);
+      return next.handle(request, call);
     }
     // Make the durability explicit, because a remote region may have another default.
     Durability durability = call.durability().orElse(defaultDurability);
     Set<Integer> without = durability == Durability.EVERY_REGION ? lost.get() : Set.of();
     return without.isEmpty()
-        ? next.pass(request, call.kept(durability))
+        ? next.handle(request, call.kept(durability))
         : writeWithout(without, request, call);
   }
 
@@ -73,11 +73,11 @@ public final class MultiRegionWrites implements Room {
     Call one = call.kept(Durability.REGION).stay();
     List<CompletableFuture<Served<A>>> writes = new ArrayList<>();
     if (!without.contains(region)) {
-      writes.add(next.pass(request, one).toCompletableFuture());
+      writes.add(next.handle(request, one).toCompletableFuture());
     }
     for (OtherRegion other : others) {
       if (!without.contains(other.number())) {
-        writes.add(other.handler().pass(request, one).toCompletableFuture());
+        writes.add(other.handler().handle(request, one).toCompletableFuture());
       }
     }
     if (writes.isEmpty()) {

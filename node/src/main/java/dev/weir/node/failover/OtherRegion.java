@@ -1,6 +1,6 @@
 package dev.weir.node.failover;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 
 /**
  * Another region.
@@ -8,4 +8,4 @@ import dev.weir.messages.Room;
  * @param number in message ids and tokens, 0 to 7
  * @param handler its nodes
  */
-public record OtherRegion(int number, Room handler) {}
+public record OtherRegion(int number, RequestHandler handler) {}

@@ -2,7 +2,7 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.topology.Region;
 import java.util.concurrent.CompletionStage;
 
@@ -14,11 +14,11 @@ public interface RegionTarget {
 
   Region region();
 
-  Room handler();
+  RequestHandler handler();
 
   /** Probes the region's database. Does not block; completes by {@code deadline}. */
   default CompletionStage<?> probe(Deadline deadline) {
-    return handler().pass(HealthProbe.NOTHING, Call.by(deadline).stay());
+    return handler().handle(HealthProbe.NOTHING, Call.by(deadline).stay());
   }
 
   /** Whether a connection is up. Fast, thread-safe and non-blocking. */

@@ -1,16 +1,8 @@
 package dev.weir.node.failover;
 
-import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;
-import dev.weir.messages.Channels;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
-import dev.weir.messages.Get;
-import dev.weir.messages.GetChannelNames;
-import dev.weir.messages.History;
-import dev.weir.messages.ImportChannels;
-import dev.weir.messages.ImportInto;
-import dev.weir.messages.NameChannels;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.topology.ChannelId;
@@ -44,7 +36,7 @@ record RequestTraits(
    * @param usual the durability of writes that specify none
    */
   static RequestTraits of(Request<?> request, Call call, int localRegion, Durability usual) {
-    boolean read = request instanceof History || request instanceof Get;
+    boolean read = request.isRead();
     boolean write = request.isWrite();
     boolean allRegions =
         write
@@ -52,14 +44,7 @@ record RequestTraits(
             : call.level() == ReadLevel.STRONG;
     boolean crossRegion =
         read && call.level() == ReadLevel.SESSION && !call.tokens().outside(localRegion).isEmpty();
-    boolean bulk =
-        request instanceof AppendAll
-            || request instanceof DeleteBulk
-            || request instanceof ImportInto
-            || request instanceof ImportChannels
-            || request instanceof NameChannels
-            || request instanceof GetChannelNames
-            || request instanceof Channels;
+    boolean bulk = request.isBulk();
     return new RequestTraits(
         request.routingKey(),
         write,

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
@@ -29,11 +29,11 @@ import java.util.function.Supplier;
  *       on it.
  * </ol>
  */
-public final class OwnerRouting implements Room {
+public final class OwnerRouting implements RequestHandler {
 
   private final NodeId self;
-  private final Room next;
-  private final Supplier<Room> reentry;
+  private final RequestHandler next;
+  private final Supplier<RequestHandler> reentry;
   private final PeerCalls peers;
   private final Supplier<Optional<RangeTable>> table;
   private final Consumer<RouteOutcome> outcomes;
@@ -47,8 +47,8 @@ public final class OwnerRouting implements Room {
    */
   public OwnerRouting(
       NodeId self,
-      Room next,
-      Supplier<Room> reentry,
+      RequestHandler next,
+      Supplier<RequestHandler> reentry,
       PeerCalls peers,
       Supplier<Optional<RangeTable>> table,
       Consumer<RouteOutcome> outcomes) {
@@ -61,7 +61,7 @@ public final class OwnerRouting implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     Optional<ChannelId> channel = request.routingKey();
     Optional<RangeTable> now = table.get();
     if (channel.isEmpty() || now.isEmpty()) {
@@ -88,7 +88,7 @@ public final class OwnerRouting implements Room {
   private <A extends Answer> CompletionStage<Served<A>> serve(
       Request<A> request, Call call, RouteOutcome outcome) {
     outcomes.accept(outcome);
-    return next.pass(request, call);
+    return next.handle(request, call);
   }
 
   /** All nodes pick the same standby, so their reads still coalesce. */
@@ -103,7 +103,7 @@ public final class OwnerRouting implements Room {
 
   private <A extends Answer> CompletionStage<Served<A>> fallBack(Request<A> request, Call call) {
     outcomes.accept(RouteOutcome.FALLEN_BACK);
-    return reentry.get().pass(request, call.forward());
+    return reentry.get().handle(request, call.forward());
   }
 
   private <A extends Answer> CompletionStage<Served<A>> forwardTo(

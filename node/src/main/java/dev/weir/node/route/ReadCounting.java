@@ -2,10 +2,8 @@ package dev.weir.node.route;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.topology.ChannelId;
 import java.util.concurrent.CompletionStage;
@@ -13,9 +11,9 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** Counts the reads that pass, channel by channel. */
-public final class ReadCounting implements Room {
+public final class ReadCounting implements RequestHandler {
 
-  private final Room next;
+  private final RequestHandler next;
   private final Consumer<ChannelId> reads;
   private final BiPredicate<Request<?>, Call> counts;
 
@@ -25,17 +23,18 @@ public final class ReadCounting implements Room {
    * @param reads told of each read's channel; must be quick
    * @param counts which reads to count
    */
-  public ReadCounting(Room next, Consumer<ChannelId> reads, BiPredicate<Request<?>, Call> counts) {
+  public ReadCounting(
+      RequestHandler next, Consumer<ChannelId> reads, BiPredicate<Request<?>, Call> counts) {
     this.next = next;
     this.reads = reads;
     this.counts = counts;
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    if ((request instanceof History || request instanceof Get) && counts.test(request, call)) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    if (request.isRead() && counts.test(request, call)) {
       request.routingKey().ifPresent(reads);
     }
-    return next.pass(request, call);
+    return next.handle(request, call);
   }
 }

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.QueuedCaller;
@@ -21,9 +21,9 @@ import java.util.function.Supplier;
  * owner may be the only node that has lost the database. The budget of second attempts pays,
  * because a database that no node reaches fails every request twice.
  */
-public final class StandbyRetry implements Room {
+public final class StandbyRetry implements RequestHandler {
 
-  private final Room next;
+  private final RequestHandler next;
   private final NodeId self;
   private final PeerCalls peers;
   private final Supplier<Optional<RangeTable>> table;
@@ -35,7 +35,7 @@ public final class StandbyRetry implements Room {
    * @param table that the node serves by; asked after each failure
    */
   public StandbyRetry(
-      Room next,
+      RequestHandler next,
       NodeId self,
       PeerCalls peers,
       Supplier<Optional<RangeTable>> table,
@@ -48,8 +48,8 @@ public final class StandbyRetry implements Room {
   }
 
   @Override
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    CompletionStage<Served<A>> answer = next.pass(request, call);
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    CompletionStage<Served<A>> answer = next.handle(request, call);
     return request.routingKey().isEmpty()
         ? answer
         : answer.exceptionallyCompose(failure -> again(request, call, WeirException.of(failure)));
@@ -74,7 +74,7 @@ public final class StandbyRetry implements Room {
     }
     CompletionStage<Served<A>> second =
         standby.get().equals(self)
-            ? next.pass(request, call.forward())
+            ? next.handle(request, call.forward())
             : peers.forward(standby.get(), request, call.forward());
     return second.exceptionallyCompose(again ->
         CompletableFuture.failedStage(

@@ -119,7 +119,7 @@ final class ConnectionRequests implements Caller {
             ask.explained(),
             this);
     Request<?> request = ask.request();
-    (frame.left().isZero() ? LATE : serverContext.services().messages().pass(request, call))
+    (frame.left().isZero() ? LATE : serverContext.services().messages().handle(request, call))
         .whenComplete(new PendingResponse(frame.id(), request, nowNanos));
   }
 

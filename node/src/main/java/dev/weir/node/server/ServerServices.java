@@ -2,7 +2,7 @@ package dev.weir.node.server;
 
 import dev.weir.client.protocol.Spread;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,7 +21,7 @@ import java.util.function.LongFunction;
  * @param timer records the latency of each pipeline request
  */
 public record ServerServices(
-    Room messages,
+    RequestHandler messages,
     LongFunction<MessageId> naming,
     LeaseHandler leaseHandler,
     Function<ChannelId, Optional<Spread>> spreading,

@@ -20,7 +20,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -82,10 +82,10 @@ class AdmissionControlTest {
   }
 
   /** Keeps each request until the test answers it. */
-  private final class Waiting implements Room {
+  private final class Waiting implements RequestHandler {
     @Override
     @SuppressWarnings("unchecked") // The answer is never inspected.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Object> stage = new CompletableFuture<>();
       if (failsAtOnce) {
         stage.completeExceptionally(new WeirException(ErrorCode.UNAVAILABLE, "no node"));
@@ -97,7 +97,7 @@ class AdmissionControlTest {
   }
 
   private CompletableFuture<?> ask(Call call) {
-    return work.pass(GET, call).toCompletableFuture();
+    return work.handle(GET, call).toCompletableFuture();
   }
 
   /** Sends requests and returns how many start at once. */
@@ -217,7 +217,7 @@ class AdmissionControlTest {
     DeleteBulk delete = new DeleteBulk(CHANNEL, new DeleteBulk.Before(ID), 1L << 60);
     meet();
     for (int i = 0; i < 250; i++) {
-      work.pass(delete, bulk);
+      work.handle(delete, bulk);
     }
     for (int i = 0; i < 50; i++) {
       nowNanos += 5_000 * MILLI;
@@ -237,7 +237,7 @@ class AdmissionControlTest {
     begun(CALL, 64);
     Append large = new Append(CHANNEL, ID, 1, Body.of("x".repeat(1_000_000)));
     for (int i = 0; i < 100; i++) {
-      work.pass(large, CALL);
+      work.handle(large, CALL);
     }
     assertThat(work.waiting()).isEqualTo(33);
     assertThat(ask(CALL)).isNotDone();
@@ -245,7 +245,7 @@ class AdmissionControlTest {
       answer();
     }
     begun(CALL, 64);
-    assertThat(work.pass(large, CALL).toCompletableFuture()).isNotDone();
+    assertThat(work.handle(large, CALL).toCompletableFuture()).isNotDone();
   }
 
   /** Immediate retries must not recurse either. */
@@ -260,7 +260,7 @@ class AdmissionControlTest {
           ask(CALL)
               .exceptionallyCompose(failure -> {
                 deepest[0] = Math.max(deepest[0], new Throwable().getStackTrace().length);
-                return work.pass(GET, CALL).thenApply(served -> null);
+                return work.handle(GET, CALL).thenApply(served -> null);
               }));
     }
     failsAtOnce = true;
@@ -305,12 +305,12 @@ class AdmissionControlTest {
   @Test
   void clientsThatFillTheQueue_leaveRoomForAnother() {
     work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
-    Room node = new InFlightLimitHandler(work, 4_096);
+    RequestHandler node = new InFlightLimitHandler(work, 4_096);
     List<Call> greedy = Stream.generate(() -> CALL.with(new Named())).limit(8).toList();
     for (int i = 0; i < 1_024; i++) {
-      greedy.forEach(call -> node.pass(GET, call));
+      greedy.forEach(call -> node.handle(GET, call));
     }
-    assertThat(node.pass(GET, CALL.with(new Named())).toCompletableFuture()).isNotDone();
+    assertThat(node.handle(GET, CALL.with(new Named())).toCompletableFuture()).isNotDone();
   }
 
   @Test

@@ -12,7 +12,7 @@ import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.route.OwnerRouting;
@@ -43,10 +43,10 @@ class InFlightLimitHandlerTest {
   private final InFlightLimitHandler inFlight = new InFlightLimitHandler(new Waiting(), 2);
 
   /** Keeps each request until the test answers it. */
-  private final class Waiting implements Room {
+  private final class Waiting implements RequestHandler {
     @Override
     @SuppressWarnings("unchecked") // The answer is never inspected.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Object> stage = new CompletableFuture<>();
       behind.add(stage);
       return (CompletionStage<Served<A>>) (CompletionStage<?>) stage;
@@ -84,7 +84,7 @@ class InFlightLimitHandlerTest {
     NodeId owner = new NodeId("owner");
     Member lost = new Member(owner, new NodeAddress("127.0.0.1", 1));
     RangeTable table = RangeTable.ofOne(new Region("eu"), new Epoch(1, owner), lost, 64);
-    AtomicReference<Room> back = new AtomicReference<>();
+    AtomicReference<RequestHandler> back = new AtomicReference<>();
     OwnerRouting ownerRouting =
         new OwnerRouting(
             new NodeId("self"),
@@ -97,11 +97,11 @@ class InFlightLimitHandlerTest {
     back.set(limit.reentryAt(limit));
     List<CompletableFuture<?>> taken = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      taken.add(limit.pass(GET, CALL).toCompletableFuture());
+      taken.add(limit.handle(GET, CALL).toCompletableFuture());
     }
     assertThat(taken).noneMatch(CompletableFuture::isDone);
     assertThat(limit.count()).isEqualTo(10);
-    assertThat(limit.pass(GET, CALL).toCompletableFuture()).isCompletedExceptionally();
+    assertThat(limit.handle(GET, CALL).toCompletableFuture()).isCompletedExceptionally();
 
     behind.forEach(answer -> answer.complete(Served.of(new Found(Optional.empty()), Receipt.NONE)));
     assertThat(taken).allMatch(CompletableFuture::isDone);
@@ -111,19 +111,19 @@ class InFlightLimitHandlerTest {
   /** Each node considers the other the owner, so the request would loop forever. */
   @Test
   void requestThatGoesInCircles_isRefused() {
-    AtomicReference<Room> back = new AtomicReference<>();
+    AtomicReference<RequestHandler> back = new AtomicReference<>();
     InFlightLimitHandler limit =
         new InFlightLimitHandler(
-            new Room() {
+            new RequestHandler() {
               @Override
-              public <A extends Answer> CompletionStage<Served<A>> pass(
+              public <A extends Answer> CompletionStage<Served<A>> handle(
                   Request<A> request, Call call) {
-                return back.get().pass(request, call);
+                return back.get().handle(request, call);
               }
             },
             10);
     back.set(limit.reentryAt(limit));
-    assertThatThrownBy(limit.pass(GET, CALL).toCompletableFuture()::join)
+    assertThatThrownBy(limit.handle(GET, CALL).toCompletableFuture()::join)
         .cause()
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
@@ -141,6 +141,6 @@ class InFlightLimitHandlerTest {
   }
 
   private CompletableFuture<?> ask() {
-    return inFlight.pass(GET, CALL).toCompletableFuture();
+    return inFlight.handle(GET, CALL).toCompletableFuture();
   }
 }

@@ -137,7 +137,7 @@ class OverloadTest {
       long begun = database.nowNanos();
       asked++;
       var _ =
-          work.pass(GET, call.within(new Deadline(begun + patience.toNanos())))
+          work.handle(GET, call.within(new Deadline(begun + patience.toNanos())))
               .whenComplete((served, failure) -> {
                 long took = database.nowNanos() - begun;
                 if (failure != null) {

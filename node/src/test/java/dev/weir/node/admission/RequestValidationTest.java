@@ -19,7 +19,7 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
@@ -51,10 +51,10 @@ class RequestValidationTest {
       new RequestValidation(new Waiting(), LIMITS, clock, Duration.ofSeconds(60));
 
   /** Keeps each request until the test answers it. */
-  private final class Waiting implements Room {
+  private final class Waiting implements RequestHandler {
     @Override
     @SuppressWarnings("unchecked") // The test answers what the request asks for.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Answer> stage = new CompletableFuture<>();
       behind.add(stage);
       calls.add(call);
@@ -67,7 +67,7 @@ class RequestValidationTest {
   }
 
   private <A extends Answer> CompletableFuture<Served<A>> ask(Request<A> request) {
-    return validation.pass(request, call()).toCompletableFuture();
+    return validation.handle(request, call()).toCompletableFuture();
   }
 
   private static void assertRefused(CompletableFuture<?> stage, ErrorCode code) {
@@ -106,17 +106,17 @@ class RequestValidationTest {
     long now = clock.latestMicros();
     Get read = new Get(CHANNEL, ID);
     Call within = call().after(Tokens.of(new Token(1, 7, now + 60_000_000)));
-    var _ = validation.pass(read, within);
+    var _ = validation.handle(read, within);
     assertThat(calls).containsExactly(within);
     Call beyond = call().after(Tokens.of(new Token(1, 7, now + 60_000_001)));
-    var _ = validation.pass(read, beyond);
+    var _ = validation.handle(read, beyond);
     Tokens isolated = calls.getLast().tokens();
     assertThat(calls.getLast().level()).isEqualTo(ReadLevel.SESSION);
     assertThat(isolated.within(1).listed()).hasSize(1);
     assertThat(isolated.covers(within.tokens())).isFalse();
-    var _ = validation.pass(read, beyond);
+    var _ = validation.handle(read, beyond);
     assertThat(calls.getLast().tokens()).as("equal tokens share a query").isEqualTo(isolated);
-    var _ = validation.pass(read, call().after(Tokens.of(new Token(1, 7, now + 60_000_002))));
+    var _ = validation.handle(read, call().after(Tokens.of(new Token(1, 7, now + 60_000_002))));
     assertThat(calls.getLast().tokens().covers(isolated)).isFalse();
   }
 

@@ -6,7 +6,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
  * A database in virtual time, with a fixed number of workers and an unbounded queue. Like a real
  * one, it finishes work that its caller has abandoned.
  */
-final class SimulatedDatabase implements Room {
+final class SimulatedDatabase implements RequestHandler {
 
   static final long TIMEOUT_NANOS = 1_000_000_000L;
 
@@ -102,7 +102,7 @@ final class SimulatedDatabase implements Room {
 
   @Override
   @SuppressWarnings("unchecked") // Every request is a Get.
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     CompletableFuture<Found> work = new CompletableFuture<>();
     after(
         TIMEOUT_NANOS,

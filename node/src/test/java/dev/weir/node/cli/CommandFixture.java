@@ -7,7 +7,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WeirException;
 import dev.weir.node.importer.FakeNode;
 import dev.weir.topology.ChannelId;
@@ -119,7 +119,7 @@ final class CommandFixture {
     }
     return new CliClient() {
       @Override
-      public Room messages() {
+      public RequestHandler messages() {
         return node;
       }
 

@@ -14,7 +14,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
@@ -36,7 +36,7 @@ import java.util.stream.LongStream;
  * A coalescer whose queries the test completes one by one. Counting the queries shows which reads
  * joined.
  */
-final class CoalescerFixture implements Room {
+final class CoalescerFixture implements RequestHandler {
 
   static final int REGION = 1;
   static final ChannelId CHANNEL = new ChannelId(42);
@@ -101,7 +101,7 @@ final class CoalescerFixture implements Room {
 
   @Override
   @SuppressWarnings("unchecked") // The test answers what was asked.
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     budget.deposit();
     CompletableFuture<Served<Answer>> outcome = new CompletableFuture<>();
     queries.add(new Query(request, call, outcome));
@@ -109,7 +109,7 @@ final class CoalescerFixture implements Room {
   }
 
   <A extends Answer> CompletableFuture<Served<A>> send(Request<A> request, Call call) {
-    return coalescer.pass(request, call).toCompletableFuture();
+    return coalescer.handle(request, call).toCompletableFuture();
   }
 
   <A extends Answer> CompletableFuture<Served<A>> send(Request<A> request) {

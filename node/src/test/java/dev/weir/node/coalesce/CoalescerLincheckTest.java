@@ -12,7 +12,7 @@ import dev.weir.messages.Get;
 import dev.weir.messages.Message;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.node.budget.RetryBudget;
@@ -42,13 +42,13 @@ import org.junit.jupiter.api.Test;
 class CoalescerLincheckTest {
 
   /** A message whose author field counts the writes. Each answer gets a fresh token. */
-  static final class Counter implements Room {
+  static final class Counter implements RequestHandler {
     private final AtomicInteger writes = new AtomicInteger();
     private final AtomicLong sequence = new AtomicLong();
 
     @Override
     @SuppressWarnings("unchecked") // The answer type matches the request.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       Answer answer = request instanceof Get ? found(writes.get()) : written();
       Receipt receipt = Receipt.of(new Token(1, 1, sequence.incrementAndGet()));
       return CompletableFuture.completedStage(Served.of((A) answer, receipt));
@@ -67,20 +67,20 @@ class CoalescerLincheckTest {
   }
 
   /** Every read joins the running one, as in Guava and Caffeine. */
-  static final class Unfenced implements Room {
-    private final Room next;
+  static final class Unfenced implements RequestHandler {
+    private final RequestHandler next;
     private final ConcurrentMap<Request<?>, CompletableFuture<Served<Answer>>> underWay =
         new ConcurrentHashMap<>();
 
-    Unfenced(Room next) {
+    Unfenced(RequestHandler next) {
       this.next = next;
     }
 
     @Override
     @SuppressWarnings("unchecked") // Equal requests have the same answer type.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       if (!(request instanceof Get)) {
-        return next.pass(request, call);
+        return next.handle(request, call);
       }
       CompletableFuture<Served<A>> own = new CompletableFuture<>();
       CompletableFuture<?> before =
@@ -89,7 +89,7 @@ class CoalescerLincheckTest {
       if (before != null) {
         return (CompletionStage<Served<A>>) (CompletionStage<?>) before;
       }
-      own.complete(next.pass(request, call).toCompletableFuture().join());
+      own.complete(next.handle(request, call).toCompletableFuture().join());
       underWay.remove(request);
       return own;
     }
@@ -97,22 +97,22 @@ class CoalescerLincheckTest {
 
   /** The operations under test. */
   abstract static class Register {
-    private final Room room;
+    private final RequestHandler room;
 
-    Register(Room room) {
+    Register(RequestHandler room) {
       this.room = room;
     }
 
     @Operation
     public long read() {
       Get get = new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(1));
-      Served<Found> served = room.pass(get, call()).toCompletableFuture().join();
+      Served<Found> served = room.handle(get, call()).toCompletableFuture().join();
       return served.answer().message().orElseThrow().author();
     }
 
     @Operation
     public void write() {
-      var _ = room.pass(CoalescerFixture.append(), call()).toCompletableFuture().join();
+      var _ = room.handle(CoalescerFixture.append(), call()).toCompletableFuture().join();
     }
 
     private static Call call() {

@@ -284,7 +284,7 @@ final class ConformanceScenarios {
 
   private static <A extends Answer> CompletableFuture<Served<A>> ask(
       TwoRegionFixture regions, Member node, Request<A> request, Call call) {
-    return regions.node(node).pass(request, call).toCompletableFuture();
+    return regions.node(node).handle(request, call).toCompletableFuture();
   }
 
   private static Token token(CompletableFuture<? extends Served<?>> served) {

@@ -158,7 +158,7 @@ class CrossRegionReadsTest {
   @Test
   void noMoreThanTheLimit_isGivenToOtherRegions() {
     Call patient = Call.by(new Deadline(database.nowNanos + 60_000_000_000L));
-    var _ = room.pass(CoalescerFixture.LATEST, patient.after(Tokens.of(SEEN)));
+    var _ = room.handle(CoalescerFixture.LATEST, patient.after(Tokens.of(SEEN)));
     assertWaitsFor(800_000_000);
   }
 
@@ -197,7 +197,7 @@ class CrossRegionReadsTest {
   }
 
   private CompletableFuture<Served<Page>> read(Tokens tokens, ReadLevel level) {
-    return room.pass(CoalescerFixture.LATEST, database.call().after(tokens).at(level))
+    return room.handle(CoalescerFixture.LATEST, database.call().after(tokens).at(level))
         .toCompletableFuture();
   }
 

@@ -10,7 +10,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
@@ -55,10 +55,10 @@ class FlightsOfManyThreadsTest {
           FlightEvents.NONE);
 
   /** Queries that any thread may end. */
-  private final class Queries implements Room {
+  private final class Queries implements RequestHandler {
     @Override
     @SuppressWarnings("unchecked") // The answer type matches the request.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Served<A>> outcome = new CompletableFuture<>();
       Answer answer = request instanceof History ? CoalescerFixture.page(3, 1) : new Acknowledged();
       queries.add(() -> {
@@ -112,7 +112,7 @@ class FlightsOfManyThreadsTest {
 
   private void ask(Request<?> request, RandomGenerator dice) {
     Deadline deadline = new Deadline(nowNanos.get() + 1_000_000L * dice.nextInt(200));
-    stages.add(coalescer.pass(request, Call.by(deadline)).toCompletableFuture());
+    stages.add(coalescer.handle(request, Call.by(deadline)).toCompletableFuture());
   }
 
   private static Slice anySlice(RandomGenerator dice) {

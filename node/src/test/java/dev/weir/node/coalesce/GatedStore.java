@@ -4,13 +4,12 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.Messages;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -28,7 +27,7 @@ import java.util.concurrent.CompletionStage;
  * An in-memory store where the test controls when a read executes and when its answer arrives.
  * Coalescing could hide a write that falls in between.
  */
-final class GatedStore implements Room {
+final class GatedStore implements RequestHandler {
 
   private static final Call NO_HURRY = Call.by(new Deadline(Long.MAX_VALUE));
 
@@ -75,8 +74,8 @@ final class GatedStore implements Room {
 
   @Override
   @SuppressWarnings("unchecked") // The answer type matches the request.
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-    if (!holdsWrites && !(request instanceof History || request instanceof Get)) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    if (!holdsWrites && !request.isRead()) {
       return request.ask(store, NO_HURRY).thenApply(done -> Served.of(done, Receipt.NONE));
     }
     Pending query = new Pending(store, request);

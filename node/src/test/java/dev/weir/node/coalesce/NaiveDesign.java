@@ -2,12 +2,11 @@ package dev.weir.node.coalesce;
 
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
-import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
@@ -48,30 +47,31 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
   }
 
   @Override
-  public Room origin(GatedStore store, int region, long incarnation, LongSupplier sequence) {
-    Room tokens = new Tokening(store, region, incarnation, sequence);
+  public RequestHandler origin(
+      GatedStore store, int region, long incarnation, LongSupplier sequence) {
+    RequestHandler tokens = new Tokening(store, region, incarnation, sequence);
     return flaw == Flaw.OTHER_REGIONS_IGNORED
         ? tokens
         : new CrossRegionReads(tokens, region, new NoRemoteRegions(), 64, Duration.ZERO, () -> 0);
   }
 
   @Override
-  public Room retrying(Room origin) {
+  public RequestHandler retrying(RequestHandler origin) {
     return flaw == Flaw.ERRORS_FANNED_OUT ? origin : TwoRegionFixture.Design.super.retrying(origin);
   }
 
   @Override
-  public Room sharing(Room next, int region, OwnershipView ownership) {
+  public RequestHandler sharing(RequestHandler next, int region, OwnershipView ownership) {
     return new Sharing(next, region, ownership);
   }
 
-  private final class Tokening implements Room {
-    private final Room next;
+  private final class Tokening implements RequestHandler {
+    private final RequestHandler next;
     private final int region;
     private final long incarnation;
     private final LongSupplier sequence;
 
-    Tokening(Room next, int region, long incarnation, LongSupplier sequence) {
+    Tokening(RequestHandler next, int region, long incarnation, LongSupplier sequence) {
       this.next = next;
       this.region = region;
       this.incarnation = incarnation;
@@ -79,9 +79,9 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
     }
 
     @Override
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       long start = sequence.getAsLong();
-      return next.pass(request, call)
+      return next.handle(request, call)
           .thenApply(served -> {
             boolean early = flaw == Flaw.TOKEN_OF_THE_START && request instanceof History;
             long point = early ? start : sequence.getAsLong();
@@ -97,14 +97,14 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
     Tokens claims = Tokens.NONE;
   }
 
-  private final class Sharing implements Room {
-    private final Room next;
+  private final class Sharing implements RequestHandler {
+    private final RequestHandler next;
     private final int region;
     private final OwnershipView ownership;
     private final Map<Key, Run> runs = new HashMap<>();
     private Tokens witnessed = Tokens.NONE;
 
-    Sharing(Room next, int region, OwnershipView ownership) {
+    Sharing(RequestHandler next, int region, OwnershipView ownership) {
       this.next = next;
       this.region = region;
       this.ownership = ownership;
@@ -112,13 +112,13 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
 
     @Override
     @SuppressWarnings("unchecked") // Equal requests have the same answer type.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
-      if (!(request instanceof History || request instanceof Get)) {
-        return next.pass(request, call).thenApply(this::written);
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+      if (!request.isRead()) {
+        return next.handle(request, call).thenApply(this::written);
       }
       boolean foreign = !call.tokens().outside(region).isEmpty();
       if (call.level() == ReadLevel.STRONG || (foreign && flaw != Flaw.OTHER_REGIONS_IGNORED)) {
-        return next.pass(request, call).thenApply(this::witness);
+        return next.handle(request, call).thenApply(this::witness);
       }
       boolean here = call.forwarded() || ownership.isHere(request.routingKey().orElseThrow());
       boolean apart = here && flaw != Flaw.SENT_ON_IN_CIRCLES;
@@ -151,7 +151,7 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
       Tokens demanded = flaw == Flaw.TOKENS_NOT_SENT_ON ? Tokens.NONE : run.claims;
       Call sent = call.after(demanded);
       var _ =
-          next.pass(request, sent)
+          next.handle(request, sent)
               .whenComplete((served, failure) -> {
                 if (flaw == Flaw.REMOVED_BY_KEY_ALONE) {
                   runs.remove(key);

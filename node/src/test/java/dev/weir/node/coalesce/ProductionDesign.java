@@ -1,6 +1,6 @@
 package dev.weir.node.coalesce;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.node.budget.RetryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +24,8 @@ final class ProductionDesign implements TwoRegionFixture.Design {
   }
 
   @Override
-  public Room origin(GatedStore store, int region, long incarnation, LongSupplier sequence) {
+  public RequestHandler origin(
+      GatedStore store, int region, long incarnation, LongSupplier sequence) {
     TokenStamping tokenStamping =
         new TokenStamping(
             store,
@@ -48,7 +49,7 @@ final class ProductionDesign implements TwoRegionFixture.Design {
   }
 
   @Override
-  public Room sharing(Room next, int region, OwnershipView ownership) {
+  public RequestHandler sharing(RequestHandler next, int region, OwnershipView ownership) {
     Coalescer coalescer =
         new Coalescer(
             next,

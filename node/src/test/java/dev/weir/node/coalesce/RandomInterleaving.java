@@ -174,7 +174,7 @@ final class RandomInterleaving {
 
   private <A extends Answer> CompletionStage<Served<A>> ask(
       Member node, Request<A> request, Call call) {
-    CompletionStage<Served<A>> stage = cluster.node(node).pass(request, call);
+    CompletionStage<Served<A>> stage = cluster.node(node).handle(request, call);
     stages.add(stage);
     return stage;
   }
@@ -302,7 +302,7 @@ final class RandomInterleaving {
   }
 
   private static boolean isRead(Request<?> request) {
-    return request instanceof History || request instanceof Get;
+    return request.isRead();
   }
 
   private Member anyNode() {

@@ -1,6 +1,6 @@
 package dev.weir.node.coalesce;
 
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.Clocks;
@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Failover without remote regions, which only retries a failed read once. */
-record SingleRegion(Region region, Room handler) implements RegionTarget {
+record SingleRegion(Region region, RequestHandler handler) implements RegionTarget {
 
-  static Failover before(Room origin, Ticker ticker, RetryBudget budget) {
+  static Failover before(RequestHandler origin, Ticker ticker, RetryBudget budget) {
     return new Failover(
         new FailoverTargets(
             new SingleRegion(new Region("eu"), origin),

@@ -32,11 +32,11 @@ class TailReadDeadlockTest {
         List.of(
             regions
                 .node(TwoRegionFixture.A)
-                .pass(after(2), TwoRegionFixture.call())
+                .handle(after(2), TwoRegionFixture.call())
                 .toCompletableFuture(),
             regions
                 .node(TwoRegionFixture.B)
-                .pass(after(1), TwoRegionFixture.call())
+                .handle(after(1), TwoRegionFixture.call())
                 .toCompletableFuture());
     regions.deliver();
     regions.home.arriveAll();

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.route.OwnerRouting;
@@ -35,7 +35,7 @@ final class ThreeNodeFixture {
   final List<CompletableFuture<Void>> ways = new ArrayList<>();
 
   private final Map<NodeId, RangeTable> tables = new HashMap<>();
-  private final Map<NodeId, Room> nodes = new HashMap<>();
+  private final Map<NodeId, RequestHandler> nodes = new HashMap<>();
   private long sequence = 1_000;
 
   ThreeNodeFixture(TwoRegionFixture.Design design) {
@@ -43,7 +43,8 @@ final class ThreeNodeFixture {
     for (Member member : MEMBERS) {
       NodeId self = member.node();
       believe(member, TwoRegionFixture.A);
-      Room origin = design.origin(store, TwoRegionFixture.HOME, nodes.size() + 1, () -> ++sequence);
+      RequestHandler origin =
+          design.origin(store, TwoRegionFixture.HOME, nodes.size() + 1, () -> ++sequence);
       OwnerRouting ownerRouting =
           new OwnerRouting(
               self,
@@ -57,7 +58,7 @@ final class ThreeNodeFixture {
     }
   }
 
-  Room node(Member member) {
+  RequestHandler node(Member member) {
     return nodes.get(member.node());
   }
 
@@ -77,7 +78,7 @@ final class ThreeNodeFixture {
     public <A extends Answer> CompletionStage<Served<A>> forward(
         NodeId node, Request<A> request, Call call) {
       return way()
-          .thenCompose(arrived -> nodes.get(node).pass(request, call))
+          .thenCompose(arrived -> nodes.get(node).handle(request, call))
           .thenCompose(served -> way().thenApply(arrived -> served));
     }
 

@@ -63,7 +63,7 @@ class TransientFailureTest {
   @Test
   void write_isNotTriedAgain() {
     CompletableFuture<?> write =
-        coalescer.pass(CoalescerFixture.append(), database.call()).toCompletableFuture();
+        coalescer.handle(CoalescerFixture.append(), database.call()).toCompletableFuture();
     database.fail(database.queries.getFirst(), ErrorCode.UNAVAILABLE);
     CoalescerTest.assertFailed(write, ErrorCode.UNAVAILABLE);
     assertThat(database.queries).hasSize(1);
@@ -86,7 +86,7 @@ class TransientFailureTest {
   @Test
   void nobodyLeft_nothingIsTriedAgain() {
     boolean[] gone = {false};
-    coalescer.pass(CoalescerFixture.LATEST, database.call().with(() -> gone[0]));
+    coalescer.handle(CoalescerFixture.LATEST, database.call().with(() -> gone[0]));
     gone[0] = true;
     coalescer.expireWaiters();
     database.fail(database.queries.getFirst(), ErrorCode.UNAVAILABLE);
@@ -95,11 +95,11 @@ class TransientFailureTest {
 
   private CompletableFuture<?> readOf(ChannelId channel) {
     return coalescer
-        .pass(new History(channel, Slice.newest(), 50), database.call())
+        .handle(new History(channel, Slice.newest(), 50), database.call())
         .toCompletableFuture();
   }
 
   private CompletableFuture<?> read() {
-    return coalescer.pass(CoalescerFixture.LATEST, database.call()).toCompletableFuture();
+    return coalescer.handle(CoalescerFixture.LATEST, database.call()).toCompletableFuture();
   }
 }

@@ -73,7 +73,7 @@ class TwoNodesTest {
     @Override
     public <A extends Answer> CompletionStage<Served<A>> forward(
         NodeId node, Request<A> request, Call call) {
-      return nodes.get(node).pass(request, call);
+      return nodes.get(node).handle(request, call);
     }
   }
 
@@ -109,7 +109,7 @@ class TwoNodesTest {
     CompletableFuture<Served<Page>> reader =
         nodes
             .get(B.node())
-            .pass(CoalescerFixture.LATEST, database.call().after(Tokens.of(elsewhere)))
+            .handle(CoalescerFixture.LATEST, database.call().after(Tokens.of(elsewhere)))
             .toCompletableFuture();
     assertThat(database.queries).as("the owner's open flight does not do").hasSize(2);
     database.complete(database.queries.get(0), Page.EMPTY);
@@ -122,7 +122,7 @@ class TwoNodesTest {
   void write_throughTheOtherNode_closesTheFlightsOfBoth() {
     read(A);
     read(B);
-    nodes.get(B.node()).pass(CoalescerFixture.append(), database.call());
+    nodes.get(B.node()).handle(CoalescerFixture.append(), database.call());
     database.complete(database.queries.get(1), new Acknowledged());
     read(A);
     read(B);
@@ -135,7 +135,7 @@ class TwoNodesTest {
     CompletableFuture<Served<Page>> reader =
         nodes
             .get(B.node())
-            .pass(CoalescerFixture.LATEST, database.call().explain())
+            .handle(CoalescerFixture.LATEST, database.call().explain())
             .toCompletableFuture();
     database.complete(database.queries.getFirst(), Page.EMPTY);
     var steps = reader.join().receipt().explanation().orElseThrow().steps();
@@ -147,7 +147,7 @@ class TwoNodesTest {
   private CompletableFuture<Served<Page>> read(Member node) {
     return nodes
         .get(node.node())
-        .pass(CoalescerFixture.LATEST, database.call())
+        .handle(CoalescerFixture.LATEST, database.call())
         .toCompletableFuture();
   }
 

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.route.OwnerRouting;
@@ -34,15 +34,15 @@ final class TwoRegionFixture {
   interface Design {
 
     /** The token stamping stage. */
-    Room origin(GatedStore store, int region, long incarnation, LongSupplier sequence);
+    RequestHandler origin(GatedStore store, int region, long incarnation, LongSupplier sequence);
 
     /** The stage that retries. */
-    default Room retrying(Room origin) {
+    default RequestHandler retrying(RequestHandler origin) {
       return SingleRegion.before(origin, () -> 0, new RetryBudget(10));
     }
 
     /** The coalescing stage. */
-    Room sharing(Room next, int region, OwnershipView ownership);
+    RequestHandler sharing(RequestHandler next, int region, OwnershipView ownership);
   }
 
   static final Member A = member("a");
@@ -54,7 +54,7 @@ final class TwoRegionFixture {
   final GatedStore home = new GatedStore();
   final GatedStore crossRegion = new GatedStore();
   private final Map<NodeId, RangeTable> tables = new HashMap<>();
-  private final Map<NodeId, Room> nodes = new HashMap<>();
+  private final Map<NodeId, RequestHandler> nodes = new HashMap<>();
   private final Design design;
   private final List<Runnable> underWay = new ArrayList<>();
   private boolean slow;
@@ -71,7 +71,8 @@ final class TwoRegionFixture {
     NodeId self = member.node();
     tables.put(self, table);
     OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
-    Room origin = design.retrying(design.origin(store, region, nodes.size() + 1, () -> ++sequence));
+    RequestHandler origin =
+        design.retrying(design.origin(store, region, nodes.size() + 1, () -> ++sequence));
     OwnerRouting ownerRouting =
         new OwnerRouting(
             self,
@@ -100,7 +101,7 @@ final class TwoRegionFixture {
     underWay.forEach(Runnable::run);
   }
 
-  Room node(Member member) {
+  RequestHandler node(Member member) {
     return nodes.get(member.node());
   }
 
@@ -118,7 +119,7 @@ final class TwoRegionFixture {
       } else {
         arrival.complete(null);
       }
-      return arrival.thenCompose(arrived -> nodes.get(node).pass(request, call));
+      return arrival.thenCompose(arrived -> nodes.get(node).handle(request, call));
     }
   }
 

@@ -37,7 +37,7 @@ class WaiterAllocationTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     for (int i = 0; i < FOLLOWERS; i++) {
       followers[i] =
-          (CompletableFuture<Served<Page>>) fixture.coalescer.pass(CoalescerFixture.LATEST, call);
+          (CompletableFuture<Served<Page>>) fixture.coalescer.handle(CoalescerFixture.LATEST, call);
     }
     fixture.complete(fixture.queries.getFirst(), page);
     long allocated = threads.getCurrentThreadAllocatedBytes() - before;

@@ -15,7 +15,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -44,24 +44,24 @@ class CatchUpRepairTest {
   private int reads;
   private final Set<MessageId> repaired = new HashSet<>();
   private final Clocks clocks = new Clocks(() -> nowNanos, () -> START.plusNanos(nowNanos));
-  private final Room store =
-      Room.of(new InMemoryStore(clocks.wall(), clocks.ticker(), Duration.ofSeconds(60)));
+  private final RequestHandler store =
+      RequestHandler.of(new InMemoryStore(clocks.wall(), clocks.ticker(), Duration.ofSeconds(60)));
   private final CatchUpRepair repair =
       new CatchUpRepair(
           store,
           new CatchUpRepair.LocalDatabase(new RecordingReplicas(), () -> well, () -> true),
           clocks);
 
-  private final class RecordingReplicas implements Room {
+  private final class RecordingReplicas implements RequestHandler {
     @Override
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       assertThat(call.level()).isEqualTo(ReadLevel.STRONG);
       reads++;
       if (otherRegionIsAway) {
         return CompletableFuture.failedStage(new WeirException(ErrorCode.UNAVAILABLE, "away"));
       }
       return store
-          .pass(request, call)
+          .handle(request, call)
           .whenComplete((served, _) -> {
             if (request instanceof Get get) {
               repaired.add(get.id());
@@ -72,8 +72,8 @@ class CatchUpRepairTest {
     }
   }
 
-  private void ask(Room room, Request<?> request) {
-    room.pass(request, Call.by(Deadline.after(Duration.ofSeconds(1), nowNanos)))
+  private void ask(RequestHandler room, Request<?> request) {
+    room.handle(request, Call.by(Deadline.after(Duration.ofSeconds(1), nowNanos)))
         .toCompletableFuture()
         .join();
   }

@@ -14,7 +14,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -61,7 +61,7 @@ class CrossRegionBatchingTest {
   void writes_waitForNothing() {
     for (int i = 0; i < 3; i++) {
       MessageId id = MessageId.of(1_700_000_000_000L + i, 0, 0, 0);
-      var _ = batching.pass(new Append(new ChannelId(1), id, 1, Body.of("x")), CALL);
+      var _ = batching.handle(new Append(new ChannelId(1), id, 1, Body.of("x")), CALL);
     }
     assertThat(far.requests).hasSize(3);
   }
@@ -93,17 +93,17 @@ class CrossRegionBatchingTest {
 
   private CompletableFuture<Served<Page>> read(long channel) {
     return batching
-        .pass(new History(new ChannelId(channel), Slice.newest(), 50), CALL)
+        .handle(new History(new ChannelId(channel), Slice.newest(), 50), CALL)
         .toCompletableFuture();
   }
 
-  private static final class Far implements Room {
+  private static final class Far implements RequestHandler {
     private final List<Request<?>> requests = new ArrayList<>();
     private final List<CompletableFuture<Served<Answer>>> outcomes = new ArrayList<>();
 
     @Override
     @SuppressWarnings("unchecked") // The test answers what was asked.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Served<Answer>> outcome = new CompletableFuture<>();
       requests.add(request);
       outcomes.add(outcome);

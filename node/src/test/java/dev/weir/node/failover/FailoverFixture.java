@@ -13,7 +13,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -59,7 +59,7 @@ final class FailoverFixture implements FailoverEvents {
   }
 
   /** A region that answers when told, or at once. */
-  static final class FakeRegion implements RegionTarget, Room {
+  static final class FakeRegion implements RegionTarget, RequestHandler {
     final Region region;
     final List<Asked> asked = new ArrayList<>();
     boolean reachable = true;
@@ -76,7 +76,7 @@ final class FailoverFixture implements FailoverEvents {
 
     @Override
     @SuppressWarnings("unchecked") // The test answers what was asked.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       Asked one = new Asked(request, call, new CompletableFuture<>());
       asked.add(one);
       if (answers) {
@@ -115,7 +115,7 @@ final class FailoverFixture implements FailoverEvents {
     }
 
     @Override
-    public Room handler() {
+    public RequestHandler handler() {
       return this;
     }
 
@@ -233,7 +233,7 @@ final class FailoverFixture implements FailoverEvents {
   }
 
   <A extends Answer> CompletableFuture<Served<A>> send(Request<A> request, Call call) {
-    return failover.pass(request, call).toCompletableFuture();
+    return failover.handle(request, call).toCompletableFuture();
   }
 
   CompletableFuture<Served<Page>> read() {

@@ -18,7 +18,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
@@ -63,7 +63,7 @@ class MultiRegionWritesTest {
 
   @Test
   void durabilityOfADeployment_isNamed_becauseAnotherRegionMayHaveAnotherOne() {
-    var _ = roomWith(Durability.REGION).pass(APPEND, CALL);
+    var _ = roomWith(Durability.REGION).handle(APPEND, CALL);
     ask(new History(CHANNEL, Slice.newest(), 5), CALL);
     assertThat(regions.get(0).calls).containsExactly(CALL.kept(Durability.REGION), CALL);
   }
@@ -99,7 +99,7 @@ class MultiRegionWritesTest {
     lost.add(2);
     ask(APPEND, CALL.kept(Durability.REGION));
     ask(new History(CHANNEL, Slice.newest(), 5), CALL);
-    var _ = roomWith(Durability.REGION).pass(APPEND, CALL);
+    var _ = roomWith(Durability.REGION).handle(APPEND, CALL);
     assertThat(regions.get(0).calls).hasSize(3);
     assertThat(regions.get(1).calls).isEmpty();
   }
@@ -149,7 +149,7 @@ class MultiRegionWritesTest {
   }
 
   private <A extends Answer> CompletableFuture<Served<A>> ask(Request<A> request, Call call) {
-    return room.pass(request, call).toCompletableFuture();
+    return room.handle(request, call).toCompletableFuture();
   }
 
   private static void assertFailed(CompletableFuture<?> write, ErrorCode code) {
@@ -159,7 +159,7 @@ class MultiRegionWritesTest {
         .isInstanceOfSatisfying(WeirException.class, e -> assertThat(e.code()).isEqualTo(code));
   }
 
-  private static final class Region implements Room {
+  private static final class Region implements RequestHandler {
     private final int number;
     private final List<Call> calls = new ArrayList<>();
     private CompletableFuture<Served<Answer>> latest = new CompletableFuture<>();
@@ -170,7 +170,7 @@ class MultiRegionWritesTest {
 
     @Override
     @SuppressWarnings("unchecked") // The test answers what was asked.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       calls.add(call);
       latest = new CompletableFuture<>();
       return (CompletionStage<Served<A>>) (CompletionStage<?>) latest;

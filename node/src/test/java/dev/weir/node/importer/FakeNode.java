@@ -17,7 +17,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
@@ -34,7 +34,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** An in-memory store with a node's limits, a request log and fault injection. */
-public final class FakeNode implements Room {
+public final class FakeNode implements RequestHandler {
 
   private static final int MAX_CONTENT = 64 * 1024;
   private static final Call NO_HURRY = Call.by(new Deadline(Long.MAX_VALUE));
@@ -112,7 +112,7 @@ public final class FakeNode implements Room {
   }
 
   @Override
-  public synchronized <A extends Answer> CompletionStage<Served<A>> pass(
+  public synchronized <A extends Answer> CompletionStage<Served<A>> handle(
       Request<A> request, Call call) {
     calls.add(call);
     Receipt given = receipt;

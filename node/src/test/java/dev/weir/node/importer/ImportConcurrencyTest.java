@@ -14,7 +14,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
@@ -36,14 +36,14 @@ class ImportConcurrencyTest {
   private static final int WINDOW = 10;
 
   /** Answers appends when the test says so. */
-  private static final class SlowNode implements Room {
+  private static final class SlowNode implements RequestHandler {
     private record Open(AppendAll request, CompletableFuture<Acknowledged> answer) {}
 
     private final Queue<Open> open = new ConcurrentLinkedQueue<>();
 
     @Override
     @SuppressWarnings("unchecked") // Each request gets its own answer type.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       if (request instanceof AppendAll append) {
         CompletableFuture<Acknowledged> answer = new CompletableFuture<>();
         open.add(new Open(append, answer));

@@ -13,7 +13,7 @@ import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
@@ -135,10 +135,11 @@ class OwnerRoutingTest {
           ErrorCode code = node.equals(A.node()) ? owner : standby;
           return CompletableFuture.failedFuture(new WeirException(code, code.name()));
         };
-    Room nowhere =
-        new Room() {
+    RequestHandler nowhere =
+        new RequestHandler() {
           @Override
-          public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+          public <A extends Answer> CompletionStage<Served<A>> handle(
+              Request<A> request, Call call) {
             throw new AssertionError("the standby has answered");
           }
         };
@@ -152,7 +153,7 @@ class OwnerRoutingTest {
             outcome -> {});
     Delete delete = new Delete(new ChannelId(42), MessageId.MIN, 1);
     return ownerRouting
-        .pass(delete, CALL)
+        .handle(delete, CALL)
         .handle((served, failure) -> WeirException.of(failure).code())
         .toCompletableFuture()
         .join();
@@ -214,10 +215,10 @@ class OwnerRoutingTest {
         : CompletableFuture.completedFuture(new dev.weir.messages.Found(Optional.empty()));
   }
 
-  private Room here() {
-    return new Room() {
+  private RequestHandler here() {
+    return new RequestHandler() {
       @Override
-      public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+      public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
         served.add("here");
         Answer answer =
             request instanceof Get

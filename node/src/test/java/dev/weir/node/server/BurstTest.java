@@ -13,7 +13,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
@@ -40,7 +40,7 @@ class BurstTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 
   /** Answers on the event loop that reads the requests, as the database driver does. */
-  private static final class Database implements Room {
+  private static final class Database implements RequestHandler {
 
     private final CountDownLatch pause = new CountDownLatch(1);
     private final AtomicInteger underWay = new AtomicInteger();
@@ -48,7 +48,7 @@ class BurstTest {
 
     @Override
     @SuppressWarnings({"unchecked", "rawtypes"}) // Every request is a Get.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       sleepThroughThePause();
       most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
       CompletableFuture<Served<Answer>> stage = new CompletableFuture<>();

@@ -4,7 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /** Keeps each request until the test answers it. */
-final class FakeMessages implements Room {
+final class FakeMessages implements RequestHandler {
 
   /** A request that waits for its answer. */
   record Asked(Request<?> request, Call call, CompletableFuture<Served<Answer>> stage) {
@@ -47,7 +47,7 @@ final class FakeMessages implements Room {
 
   @Override
   @SuppressWarnings({"unchecked", "rawtypes"}) // The test answers what the request asks for.
-  public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     CompletableFuture<Served<Answer>> stage = new CompletableFuture<>();
     asked.add(new Asked(request, call, stage));
     return (CompletionStage) stage;

@@ -2,7 +2,7 @@ package dev.weir.node.server;
 
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.MessageId;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class FakeServices {
 
   private FakeServices() {}
 
-  static ServerServices of(Room messages, LongFunction<MessageId> naming) {
+  static ServerServices of(RequestHandler messages, LongFunction<MessageId> naming) {
     return new ServerServices(
         messages,
         naming,

@@ -24,7 +24,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.TestCertificateAuthority;
@@ -243,11 +243,11 @@ class TlsHandlersTest {
               new int[] {0},
               new int[] {-1}));
       await().until(() -> link.isReachable() && door.server.acceptor().connections() == 2);
-      for (Room room : List.of(link, new Peer(peers, node))) {
+      for (RequestHandler room : List.of(link, new Peer(peers, node))) {
         await()
             .until(() -> {
               CompletableFuture<Served<Found>> asked =
-                  room.pass(anywhere, call).toCompletableFuture();
+                  room.handle(anywhere, call).toCompletableFuture();
               door.messages
                   .takeUnless(asked::isDone)
                   .ifPresent(served -> served.answer(new Found(Optional.empty())));
@@ -257,9 +257,9 @@ class TlsHandlersTest {
     }
   }
 
-  private record Peer(Peers peers, NodeId node) implements Room {
+  private record Peer(Peers peers, NodeId node) implements RequestHandler {
     @Override
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       return peers.ask(node, request, call);
     }
   }

@@ -12,7 +12,7 @@ import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
@@ -43,13 +43,13 @@ class WaitingCostTest {
   private final AtomicInteger asked = new AtomicInteger();
 
   /** Returns one shared future that never completes. */
-  private final Room never =
-      new Room() {
+  private final RequestHandler never =
+      new RequestHandler() {
         private final CompletableFuture<Served<Answer>> stage = new CompletableFuture<>();
 
         @Override
         @SuppressWarnings({"unchecked", "rawtypes"}) // The future never completes.
-        public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+        public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
           asked.incrementAndGet();
           return (CompletionStage) stage;
         }

@@ -18,7 +18,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
@@ -248,7 +248,7 @@ final class TwoRegionsIT {
     AtomicBoolean well = new AtomicBoolean();
     CatchUpRepair repair =
         new CatchUpRepair(
-            Room.of(eu),
+            RequestHandler.of(eu),
             new CatchUpRepair.LocalDatabase(us, well::get, us::spansRegions),
             new Clocks(System::nanoTime, WALL));
     MessageId old = there.idAgo(Duration.ofDays(30), 0);
@@ -261,7 +261,7 @@ final class TwoRegionsIT {
       missed.addFirst(there.append(there.idAgo(Duration.ofSeconds(1), i)));
     }
     repair
-        .pass(new Delete(there.channel(), old, WALL.micros()), there.call())
+        .handle(new Delete(there.channel(), old, WALL.micros()), there.call())
         .toCompletableFuture()
         .join();
     database.restart("us-1");

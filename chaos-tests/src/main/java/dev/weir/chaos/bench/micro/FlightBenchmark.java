@@ -7,7 +7,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.node.budget.RetryBudget;
@@ -51,13 +51,13 @@ public class FlightBenchmark {
   private final Call call = Call.by(Deadline.in(Duration.ofSeconds(10), () -> 0));
 
   /** Holds each request until {@code answer} is called. */
-  private static final class Database implements Room {
+  private static final class Database implements RequestHandler {
 
     private final Queue<CompletableFuture<Served<Answer>>> asked = new ArrayDeque<>();
 
     @Override
     @SuppressWarnings("unchecked") // Only pages are requested.
-    public <A extends Answer> CompletionStage<Served<A>> pass(Request<A> request, Call call) {
+    public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       CompletableFuture<Served<Answer>> outcome = new CompletableFuture<>();
       asked.add(outcome);
       return (CompletionStage<Served<A>>) (CompletionStage<?>) outcome;
@@ -70,9 +70,9 @@ public class FlightBenchmark {
 
   @Benchmark
   public Object boardAndLand() {
-    CompletionStage<Served<Page>> last = coalescer.pass(LATEST, call);
+    CompletionStage<Served<Page>> last = coalescer.handle(LATEST, call);
     for (int i = 1; i < readers; i++) {
-      last = coalescer.pass(LATEST, call);
+      last = coalescer.handle(LATEST, call);
     }
     database.answer();
     return last;

@@ -155,7 +155,7 @@ final class BulkWriter extends Probe {
   /** Lists channels. Only completion is checked. */
   private void list() {
     whenDone(
-        session.pass(
+        session.handle(
             new Channels(Optional.of(new ChannelId(0)), MOST_LISTED), client.client().call()),
         _ -> scheduleNext(),
         _ -> scheduleNext());
@@ -178,7 +178,7 @@ final class BulkWriter extends Probe {
   private void read(ExpectedContents mine, Slice slice) {
     History history = new History(mine.channel(), slice, 1 + random.nextInt(MOST_PAGE));
     whenDone(
-        session.pass(history, client.client().call()),
+        session.handle(history, client.client().call()),
         served -> {
           if (served.receipt().degraded().isEmpty()) {
             mine.read(

@@ -44,7 +44,7 @@ final class CompetingImports extends Probe {
 
     void claim(WeirClient client, UUID id, int runsIn) {
       whenDone(
-          client.pass(new ImportChannels(id, List.of(channel)), client.call()),
+          client.handle(new ImportChannels(id, List.of(channel)), client.call()),
           granted -> {
             // Across regions a claim counts only after replication.
             if (regionOf(granted) == runsIn) {
@@ -83,7 +83,7 @@ final class CompetingImports extends Probe {
 
   private static CompletionStage<Served<Acknowledged>> progress(
       WeirClient client, UUID id, boolean running) {
-    return client.pass(new ImportProgress(id, Optional.empty(), 0, running), client.call());
+    return client.handle(new ImportProgress(id, Optional.empty(), 0, running), client.call());
   }
 
   private static int regionOf(Served<?> served) {

@@ -43,7 +43,7 @@ final class FastClockWriter extends Probe {
 
   private void append(MessageId id) {
     Append append = new Append(channel, id, AUTHOR, Body.of("from the future"));
-    whenDone(writer.client().pass(append, writer.client().call()), _ -> pause(), _ -> pause());
+    whenDone(writer.client().handle(append, writer.client().call()), _ -> pause(), _ -> pause());
   }
 
   private void pause() {

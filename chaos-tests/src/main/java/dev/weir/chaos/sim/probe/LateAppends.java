@@ -58,7 +58,7 @@ final class LateAppends extends Probe {
   /** Writes to every region, because any region may serve the follower. */
   private void append(MessageId id) {
     whenDone(
-        writer.pass(
+        writer.handle(
             new Append(channel, id, AUTHOR, Body.of("late")),
             writer.call().kept(Durability.EVERY_REGION)),
         _ -> acknowledgedNanos.put(id.value(), nanos()),

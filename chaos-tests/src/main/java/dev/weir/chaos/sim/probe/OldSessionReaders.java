@@ -79,7 +79,7 @@ final class OldSessionReaders extends Probe {
     Session session = site.client().session(cookies[reader]);
     boolean counts = quiet.contains(nanos());
     whenDone(
-        session.pass(new History(channel, Slice.newest(), PAGE), site.client().call().explain()),
+        session.handle(new History(channel, Slice.newest(), PAGE), site.client().call().explain()),
         served -> {
           cookies[reader] = session.token();
           if (counts) {

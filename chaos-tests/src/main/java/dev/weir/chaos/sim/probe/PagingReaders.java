@@ -82,7 +82,7 @@ final class PagingReaders extends Probe {
 
   private void fill(List<Message> some) {
     whenDone(
-        client.client().pass(new AppendAll(channel, some), client.client().call()),
+        client.client().handle(new AppendAll(channel, some), client.client().call()),
         _ -> filled += some.size(),
         _ -> later(500, 2_000, () -> fill(some)));
   }
@@ -113,7 +113,7 @@ final class PagingReaders extends Probe {
               whenDone(
                   client
                       .client()
-                      .pass(
+                      .handle(
                           new Append(channel, id, AUTHOR, Body.of("new")), client.client().call()),
                   _ -> {},
                   _ -> {}),
@@ -127,7 +127,7 @@ final class PagingReaders extends Probe {
       Slice whatIsNew = random.nextBoolean() ? from : Slice.since(from.id());
       Call soon = Call.by(Deadline.in(FOLLOWER_TIMEOUT, client.host().ticker()));
       whenDone(
-          session.pass(new History(channel, whatIsNew, LARGE_PAGE), soon),
+          session.handle(new History(channel, whatIsNew, LARGE_PAGE), soon),
           served -> {
             service.answered();
             Slice.After next = served.answer().newer().orElse(from);
@@ -143,7 +143,7 @@ final class PagingReaders extends Probe {
   private void page(Session session, MessageId from) {
     if (busy.contains(nanos())) {
       whenDone(
-          session.pass(
+          session.handle(
               new History(channel, new Slice.After(from), SMALL_PAGE), client.client().call()),
           served -> page(session, next(served.answer(), from)),
           _ -> later(20, 200, () -> page(session, from)));
@@ -157,7 +157,7 @@ final class PagingReaders extends Probe {
   /** Reads the whole channel after the pagers have ended. */
   private void readAll(Session session, MessageId from) {
     whenDone(
-        session.pass(
+        session.handle(
             new History(channel, new Slice.After(from), LARGE_PAGE), client.client().call()),
         served -> {
           Page page = served.answer();

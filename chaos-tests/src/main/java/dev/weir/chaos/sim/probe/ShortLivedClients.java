@@ -46,7 +46,7 @@ final class ShortLivedClients extends Probe {
     if (random.nextInt(READS_OF) > 0) {
       History history = new History(channel, Slice.newest(), PAGE);
       whenDone(
-          script.client().pass(history, script.client().call()),
+          script.client().handle(history, script.client().call()),
           _ -> answered(machine, counts),
           failure -> failed(machine, counts, failure));
     } else {
@@ -56,7 +56,7 @@ final class ShortLivedClients extends Probe {
               whenDone(
                   script
                       .client()
-                      .pass(
+                      .handle(
                           new Append(channel, id, AUTHOR, Body.of("done")), script.client().call()),
                   _ -> answered(machine, counts),
                   failure -> failed(machine, counts, failure)),

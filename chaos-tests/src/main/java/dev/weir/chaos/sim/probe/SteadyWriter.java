@@ -57,7 +57,7 @@ final class SteadyWriter extends Probe {
     names++;
     mostAheadMillis = Math.max(mostAheadMillis, id.unixMillis() - millis(writer.host()));
     Append append = new Append(channel, id, AUTHOR, Body.of("one after the other"));
-    whenDone(writer.client().pass(append, writer.client().call()), _ -> next(), _ -> pause());
+    whenDone(writer.client().handle(append, writer.client().call()), _ -> next(), _ -> pause());
   }
 
   @Override

@@ -8,14 +8,13 @@ import dev.weir.messages.Degraded;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Messages;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.store.RowCells;
 import java.util.IdentityHashMap;
@@ -117,25 +116,26 @@ public final class BuggyMethods {
   }
 
   /** Gives a retried append a new id. */
-  public static CompletionStage<?> renamed(Room room, Request<?> request, Call call) {
+  public static CompletionStage<?> renamed(RequestHandler room, Request<?> request, Call call) {
     boolean again = SENT.put(request, true) != null;
     return request instanceof Append append && again
-        ? room.pass(
+        ? room.handle(
             new Append(
                 append.channel(),
                 new MessageId(append.id().value() + 1),
                 append.author(),
                 append.body()),
             call)
-        : room.pass(request, call);
+        : room.handle(request, call);
   }
 
   /** Marks answers to SESSION reads as degraded. */
-  public static CompletionStage<?> saidToBeDegraded(Room room, Request<?> request, Call call) {
-    boolean read = request instanceof History || request instanceof Get;
+  public static CompletionStage<?> saidToBeDegraded(
+      RequestHandler room, Request<?> request, Call call) {
+    boolean read = request.isRead();
     return read && call.level() == ReadLevel.SESSION
-        ? room.pass(request, call).thenApply(BuggyMethods::degraded)
-        : room.pass(request, call);
+        ? room.handle(request, call).thenApply(BuggyMethods::degraded)
+        : room.handle(request, call);
   }
 
   private static <A extends Answer> Served<A> degraded(Served<A> served) {

@@ -31,7 +31,7 @@ final class FailoverBugs {
                 "I17")
             .in(
                 NODE + "route.OwnerRouting",
-                "pass",
+                "handle",
                 callGives("Call.forwarded", ReplacementValue.of(false))),
         PlantedBug.of(
                 "region-asks-back",
@@ -46,7 +46,7 @@ final class FailoverBugs {
                 2)
             .in(
                 "dev.weir.client.RegionLink",
-                "pass",
+                "handle",
                 callGoesTo("Call.stay", BuggyMethods.class, "asItWas")),
         PlantedBug.of(
                 "retried-under-another-id",
@@ -56,7 +56,7 @@ final class FailoverBugs {
             .in(
                 FAILOVER + "FailoverRequest",
                 "sendAttempt",
-                callGoesTo("Room.pass", BuggyMethods.class, "renamed")),
+                callGoesTo("RequestHandler.handle", BuggyMethods.class, "renamed")),
         PlantedBug.of(
                 "unknown-told-as-failed",
                 "A write that may have been kept is told to have failed (trap 15).",

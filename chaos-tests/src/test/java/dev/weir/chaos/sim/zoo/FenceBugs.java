@@ -67,14 +67,14 @@ final class FenceBugs {
                 "token-drawn-at-start",
                 "A read's token is drawn when it begins, though what it sees may be newer.",
                 "I5")
-            .in(COALESCE + "TokenStamping", "pass", bodyIs(BuggyMethods.class, "tokenAtStart")),
+            .in(COALESCE + "TokenStamping", "handle", bodyIs(BuggyMethods.class, "tokenAtStart")),
         PlantedBug.of(
                 "strong-joins",
                 "A STRONG read joins a flight that is under way, of SESSION reads as well.",
                 "I3",
                 "I4",
                 "I20")
-            .in(COALESCER, "pass", callGives("Call.level", ReplacementValue.none()))
+            .in(COALESCER, "handle", callGives("Call.level", ReplacementValue.none()))
             .in(
                 CHANNEL,
                 "refusal",
@@ -89,7 +89,10 @@ final class FenceBugs {
                 "I4",
                 "I5",
                 "I20")
-            .in(OTHER_REGIONS, "pass", callGives("Tokens.outside", ReplacementValue.noneOfMany())),
+            .in(
+                OTHER_REGIONS,
+                "handle",
+                callGives("Tokens.outside", ReplacementValue.noneOfMany())),
         PlantedBug.of(
                 "degraded-not-said",
                 "Whoever has seen a region that is away gets what is here, and is not told.",
@@ -113,8 +116,8 @@ final class FenceBugs {
                 "I20")
             .in(
                 OTHER_REGIONS,
-                "pass",
-                callGoesTo("Room.pass", BuggyMethods.class, "saidToBeDegraded")),
+                "handle",
+                callGoesTo("RequestHandler.handle", BuggyMethods.class, "saidToBeDegraded")),
         PlantedBug.of(
                 "every-region-never-asked",
                 "A session that has seen another region gets a degraded answer at once: the"
@@ -132,7 +135,7 @@ final class FenceBugs {
                 "I20")
             .in(
                 NODE + "failover.MultiRegionWrites",
-                "pass",
+                "handle",
                 callGoesTo("Call.kept", BuggyMethods.class, "keptInOne")));
   }
 }

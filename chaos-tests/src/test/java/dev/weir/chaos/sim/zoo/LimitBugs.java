@@ -41,7 +41,7 @@ final class LimitBugs {
         PlantedBug.of("in-flight-without-limit", "A node begins as much work as comes.", "I11")
             .in(
                 NODE + "admission.InFlightLimitHandler",
-                "pass",
+                "handle",
                 fieldGives("InFlightLimitHandler.max", ReplacementValue.of(Integer.MAX_VALUE)),
                 1),
         PlantedBug.of(

@@ -7,12 +7,10 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
-import dev.weir.messages.Room;
+import dev.weir.messages.RequestHandler;
 import java.util.concurrent.CompletionStage;
 
 /** Replacement methods for {@link ReleasedBugs}. */
@@ -22,12 +20,12 @@ public final class ReleasedBugMethods {
 
   /** Replaces admission: advances the node's clock to each write and rejects nothing. */
   public static CompletionStage<?> passAndFollow(Object admission, Request<?> request, Call call) {
-    Room next = (Room) ReflectiveAccess.field(admission, "next");
-    if (request instanceof History || request instanceof Get) {
-      return next.pass(request, (Call) ReflectiveAccess.call(admission, "withinTime", call));
+    RequestHandler next = (RequestHandler) ReflectiveAccess.field(admission, "next");
+    if (request.isRead()) {
+      return next.handle(request, (Call) ReflectiveAccess.call(admission, "withinTime", call));
     }
     HybridClock clock = (HybridClock) ReflectiveAccess.field(admission, "clock");
-    return next.pass(request, call)
+    return next.handle(request, call)
         .whenComplete((served, failure) -> {
           if (failure == null) {
             follow(clock, request);

@@ -24,13 +24,13 @@ final class ReleasedBugs {
                 "A node's clock follows each write to the end of its millisecond: where an append"
                     + " takes less than that, all messages are dated ahead.",
                 "I21")
-            .in(ADMISSION, "pass", bodyIs(ReleasedBugMethods.class, "passAndFollow")),
+            .in(ADMISSION, "handle", bodyIs(ReleasedBugMethods.class, "passAndFollow")),
         PlantedBug.of(
                 "one-clock-dates-all",
                 "The same, and a client whose clock is ahead is not corrected: it dates"
                     + " everybody's messages.",
                 "I21")
-            .in(ADMISSION, "pass", bodyIs(ReleasedBugMethods.class, "passAndFollow"))
+            .in(ADMISSION, "handle", bodyIs(ReleasedBugMethods.class, "passAndFollow"))
             .in(CLIENT + "CorrectedWallClock", "update", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "carried-tokens-stay-young",
