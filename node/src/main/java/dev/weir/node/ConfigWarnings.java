@@ -2,9 +2,13 @@ package dev.weir.node;
 
 import dev.weir.client.tls.Pem;
 import dev.weir.messages.WeirException;
+import dev.weir.node.auth.SecurityConfig;
+import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.config.ConfigFile;
 import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
+import dev.weir.node.store.DatabaseTls;
+import dev.weir.node.store.StoreConnection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,17 +29,17 @@ import java.util.Optional;
  */
 public final class ConfigWarnings {
 
-  private static final List<ConfigKey<String>> CHAINS =
-      List.of(SecurityConfigKeys.CERTIFICATE, DatabaseConfigKeys.TLS_CERTIFICATE);
-  private static final List<ConfigKey<String>> AUTHORITIES =
-      List.of(SecurityConfigKeys.AUTHORITIES, DatabaseConfigKeys.TLS_AUTHORITIES);
-  private static final List<ConfigKey<String>> SECRETS =
+  private static final List<ConfigKey<Optional<Path>>> CHAINS =
+      List.of(SecurityConfig.CERTIFICATE, DatabaseTls.CERTIFICATE);
+  private static final List<ConfigKey<Optional<Path>>> AUTHORITIES =
+      List.of(SecurityConfig.AUTHORITIES, DatabaseTls.AUTHORITIES);
+  private static final List<ConfigKey<Optional<Path>>> SECRETS =
       List.of(
-          SecurityConfigKeys.KEY,
-          DatabaseConfigKeys.TLS_KEY,
-          DatabaseConfigKeys.PASSWORD_FILE,
-          ClusterConfigKeys.KEYSTORE,
-          ClusterConfigKeys.PASSWORD_FILE);
+          SecurityConfig.KEY,
+          DatabaseTls.KEY,
+          StoreConnection.PASSWORD_FILE,
+          ClusterConfig.KEYSTORE,
+          ClusterConfig.PASSWORD_FILE);
 
   private interface FileCheck {
     Optional<String> problem(Path file) throws IOException, GeneralSecurityException;
@@ -53,20 +57,21 @@ public final class ConfigWarnings {
   /** Returns one line per warning. Blocks while it reads the files. */
   public static List<String> of(ConfigFile file, Map<String, String> environment, Instant now) {
     return new ConfigWarnings(
-            Settings.of(NodeConfigKeys.all(), Optional.of(file), environment, Map.of()), now)
+            Settings.of(NodeConfig.keys(), Optional.of(file), environment, Map.of()), now)
         .find();
   }
 
   private List<String> find() {
     CHAINS.forEach(key -> check(key, file -> firstInvalid(Pem.certificates(file))));
     AUTHORITIES.forEach(key -> check(key, this::authorities));
-    check(ClusterConfigKeys.KEYSTORE, this::keyStore);
+    check(ClusterConfig.KEYSTORE, this::keyStore);
     SECRETS.forEach(key -> check(key, ConfigWarnings::exposed));
     return List.copyOf(warnings);
   }
 
-  private void check(ConfigKey<String> key, FileCheck check) {
-    SecurityConfigKeys.path(settings, key)
+  private void check(ConfigKey<Optional<Path>> key, FileCheck check) {
+    settings
+        .get(key)
         .ifPresent(file -> {
           try {
             check
@@ -88,11 +93,7 @@ public final class ConfigWarnings {
   }
 
   private Optional<String> keyStore(Path file) throws IOException, GeneralSecurityException {
-    String password =
-        Files.readString(Path.of(settings.get(ClusterConfigKeys.PASSWORD_FILE)))
-            .lines()
-            .findFirst()
-            .orElse("");
+    String password = settings.password(ClusterConfig.PASSWORD_FILE).orElse("");
     KeyStore store = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(file)) {
       store.load(in, password.toCharArray());

@@ -40,7 +40,7 @@ public final class EmbeddedNode implements AutoCloseable {
     NodeConfig given = NodeConfig.read(file, environment, flags);
     String datacenter = given.store().connection().localDatacenter();
     Map<String, String> more = new TreeMap<>(flags);
-    more.put(DatabaseConfigKeys.CREATE_REPLICATION.name(), datacenter + "=1");
+    more.put(StoreConnection.CREATE_REPLICATION.name(), datacenter + "=1");
     return NodeConfig.read(file, environment, more);
   }
 

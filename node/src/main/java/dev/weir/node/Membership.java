@@ -101,7 +101,7 @@ final class Membership implements AutoCloseable {
   static Membership on(NodeConfig config, NodePlatform nodePlatform) {
     Ownership ownership =
         Ownership.on(
-            config.ownership().settings(),
+            config.ownership(),
             config.identity().region(),
             config.identity().node(),
             new Ownership.Dependencies(

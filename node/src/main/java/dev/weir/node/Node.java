@@ -183,8 +183,7 @@ public final class Node implements AutoCloseable {
         store,
         store.leases(config.workerRegion()),
         store.regionOrders(),
-        SharedMap.join(
-            config.ownership().cluster(), config.identity().region(), config.identity().node()),
+        SharedMap.join(config.cluster(), config.identity().region(), config.identity().node()),
         registry);
   }
 

@@ -8,6 +8,7 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.node.failover.CrossRegionBatching;
 import dev.weir.node.failover.OtherRegion;
 import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.List;

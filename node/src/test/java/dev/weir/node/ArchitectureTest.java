@@ -36,6 +36,8 @@ class ArchitectureTest {
           "dev.weir.node.budget",
           "dev.weir.node.overrides",
           "dev.weir.node.text",
+          "dev.weir.node.config",
+          "dev.weir.node.metrics",
           "dev.weir.node.eventloops",
           "dev.weir.node.cluster");
 

@@ -133,7 +133,7 @@ class KubernetesGuideTest {
     assertThat(config.identity().node().name()).isEqualTo("weir-0");
     assertThat(config.advertise())
         .hasValue(new NodeAddress("weir-0." + service, config.server().listen().port()));
-    ClusterConfig cluster = config.ownership().cluster();
+    ClusterConfig cluster = config.cluster();
     assertThat(cluster.discovery()).isEqualTo(new ClusterConfig.Discovery.Dns(service));
     assertThat(cluster.listen().host()).isEqualTo("10.1.2.3");
     assertThat(objects.get("Certificate").at("spec", "dnsNames").value())
@@ -144,7 +144,7 @@ class KubernetesGuideTest {
   @Test
   void ports_areThoseOfTheConfiguration() throws Exception {
     NodeConfig config = config();
-    int cluster = config.ownership().cluster().listen().port();
+    int cluster = config.cluster().listen().port();
     Map<String, Object> ports = new HashMap<>();
     container()
         .at("ports")

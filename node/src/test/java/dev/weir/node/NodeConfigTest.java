@@ -8,6 +8,7 @@ import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.config.ConfigExample;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;
+import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.ConfigProblem;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
@@ -17,6 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,10 +48,10 @@ class NodeConfigTest {
 
   @Test
   void example_isTheDefaults() {
-    String yaml = String.join("\n", ConfigExample.lines(NodeConfigKeys.all()));
+    String yaml = String.join("\n", ConfigExample.lines(NodeConfig.keys()));
     assertThat(read(yaml, Map.of()))
         .isEqualTo(NodeConfig.read(Optional.empty(), Map.of(), Map.of()));
-    assertThat(yaml).contains("  # How long one statement may take.\n");
+    assertThat(yaml).contains("  # The keyspace that holds the messages.\n");
   }
 
   @Test
@@ -285,5 +288,33 @@ class NodeConfigTest {
     assertThat(bridge.regions().get(new Region("us")).nodes())
         .containsExactly(new NodeAddress("weir.us.test", 7902), new NodeAddress("h", 7903));
     assertThat(problems("bridge: {members: 'eu = h:0'}")).hasSize(1);
+  }
+
+  @Test
+  void everyNumberAndDuration_takesItsBounds_andNothingBeyond() {
+    Pattern range = Pattern.compile("(\\d+)([a-z]*) to (\\d+)([a-z]*).*");
+    int checked = 0;
+    for (ConfigKey<?> key : NodeConfig.keys()) {
+      Matcher bounds = range.matcher(key.allowed());
+      if (bounds.matches()) {
+        checked++;
+        assertBound(key, Long.parseLong(bounds.group(1)), -1, bounds.group(2));
+        assertBound(key, Long.parseLong(bounds.group(3)), 1, bounds.group(4));
+      }
+    }
+    assertThat(checked).isGreaterThan(40);
+  }
+
+  private static void assertBound(ConfigKey<?> key, long bound, int outwards, String unit) {
+    assertThat(key.parser().apply(bound + unit)).isNotNull();
+    assertThatThrownBy(() -> key.parser().apply((bound + outwards) + unit), "%s", key.name())
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void invalidKeyThatIsReadTwice_isReportedOnce() {
+    assertThat(problems("cluster: {discovery: static, members: nonsense}"))
+        .isNotEmpty()
+        .doesNotHaveDuplicates();
   }
 }

@@ -1,51 +1,52 @@
 package dev.weir.node.admission;
 
 import dev.weir.messages.Body;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 
-/**
- * A node's limits on concurrency and message size.
- *
- * @param inFlight maximum concurrent requests, 1 to 1,000,000
- * @param adaptive whether the database's concurrency limit adapts to its latency
- * @param leastInFlight lower bound of the adaptive limit, 1 to {@code inFlight}
- * @param contentBytes maximum UTF-8 size of a message's text, 1 to {@value Body#MAX_BYTES}
- * @param payloadBytes maximum size of a message's payload, 0 to {@value Body#MAX_BYTES}
- */
+/** Limits on the number and size of requests. */
 public record AdmissionLimits(
     int inFlight, boolean adaptive, int leastInFlight, int contentBytes, int payloadBytes) {
 
-  public static final int DEFAULT_IN_FLIGHT = 4_096;
+  public static final ConfigSection KEYS = new ConfigSection("Admission");
 
-  /** Cassandra's default for concurrent reads. */
-  public static final int DEFAULT_LEAST_IN_FLIGHT = 32;
+  private static final ConfigKey<Integer> IN_FLIGHT =
+      KEYS.number("limits.in-flight", 4_096, 1, 1_000_000, "requests")
+          .help("The most requests in flight in the node. Further requests get OVERLOADED.");
+  private static final ConfigKey<Boolean> ADAPTIVE =
+      KEYS.flag("limits.adaptive", true)
+          .help(
+              "Adapts the concurrency at the database to its latency, between"
+                  + " limits.least-in-flight and limits.in-flight.");
+  private static final ConfigKey<Integer> LEAST_IN_FLIGHT =
+      KEYS.number("limits.least-in-flight", 32, 1, 1_000_000, "requests")
+          .help("The lowest adaptive limit. The default equals Cassandra's concurrent_reads.");
+  private static final ConfigKey<Integer> CONTENT_BYTES =
+      KEYS.number("limits.content-bytes", 65_536, 1, Body.MAX_BYTES, "bytes")
+          .help(
+              "The longest text of a message, in UTF-8. The upper bound applies to the sum"
+                  + " with limits.payload-bytes.");
+  private static final ConfigKey<Integer> PAYLOAD_BYTES =
+      KEYS.number("limits.payload-bytes", 65_536, 0, Body.MAX_BYTES, "bytes")
+          .help("The largest payload of a message.");
 
-  public static final int DEFAULT_CONTENT_BYTES = 64 * 1024;
-  public static final int DEFAULT_PAYLOAD_BYTES = 64 * 1024;
-
-  public static final AdmissionLimits DEFAULT =
-      new AdmissionLimits(
-          DEFAULT_IN_FLIGHT,
-          true,
-          DEFAULT_LEAST_IN_FLIGHT,
-          DEFAULT_CONTENT_BYTES,
-          DEFAULT_PAYLOAD_BYTES);
-
-  public AdmissionLimits {
-    requireWithin("in flight", inFlight, 1, 1_000_000);
-    requireWithin("least in flight", leastInFlight, 1, inFlight);
-    requireWithin("content bytes", contentBytes, 1, Body.MAX_BYTES);
-    requireWithin("payload bytes", payloadBytes, 0, Body.MAX_BYTES);
-    if (contentBytes + payloadBytes > Body.MAX_BYTES) {
-      throw new IllegalArgumentException(
-          "content %d and payload %d bytes: together at most %d"
-              .formatted(contentBytes, payloadBytes, Body.MAX_BYTES));
+  /** Reads the {@link #KEYS}. */
+  public static AdmissionLimits read(Settings settings) {
+    int content = settings.get(CONTENT_BYTES);
+    int payload = settings.get(PAYLOAD_BYTES);
+    if (content + payload > Body.MAX_BYTES) {
+      settings.reject(
+          CONTENT_BYTES,
+          "the sum with limits.payload-bytes (%d) must not exceed %d"
+              .formatted(payload, Body.MAX_BYTES));
     }
-  }
-
-  private static void requireWithin(String what, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw new IllegalArgumentException(
-          "%s %d is not within %d..%d".formatted(what, value, min, max));
+    int most = settings.get(IN_FLIGHT);
+    int least = settings.get(LEAST_IN_FLIGHT);
+    boolean adaptive = settings.get(ADAPTIVE);
+    if (adaptive && least > most) {
+      settings.reject(LEAST_IN_FLIGHT, "it must not exceed limits.in-flight (%d)".formatted(most));
     }
+    return new AdmissionLimits(most, adaptive, Math.min(least, most), content, payload);
   }
 }

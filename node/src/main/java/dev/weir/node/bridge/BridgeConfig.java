@@ -1,13 +1,23 @@
 package dev.weir.node.bridge;
 
+import static dev.weir.node.config.ConfigSection.split;
+import static dev.weir.node.config.ConfigSection.within;
+
+import dev.weir.messages.MessageId;
 import dev.weir.node.cluster.ClusterConfig;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.DnsNames;
+import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 
 /**
  * Configures the bridge between regions. The bridge uses four ports. Peers connect to {@code
@@ -33,13 +43,37 @@ public record BridgeConfig(
   public static final int RELAY_OFFSET = 1_000;
 
   /** The highest {@code listen} port that leaves room for the other three. */
-  public static final int MAX_PORT = 65_535 - RELAY_OFFSET - ClusterConfig.WATCH_OFFSET;
+  private static final int MAX_PORT = 65_535 - RELAY_OFFSET - ClusterConfig.WATCH_OFFSET;
 
   /**
    * The silence after which JGroups suspects a remote site master. Allows for intercontinental
    * links.
    */
   private static final Duration RELAY_TIMEOUT = Duration.ofSeconds(6);
+
+  /** Stands for the port of {@code bridge.listen} while {@code bridge.members} is parsed. */
+  private static final int OWN_PORT = 0;
+
+  public static final ConfigSection KEYS = new ConfigSection("Bridge");
+
+  public static final ConfigKey<NodeAddress> LISTEN =
+      KEYS.address("bridge.listen", "127.0.0.1:7900", MAX_PORT)
+          .help(
+              "The address for the bridge between regions. The node also uses the ports"
+                  + " 100, 1000 and 1100 above it. Beyond loopback it needs TLS, like"
+                  + " cluster.listen.");
+  private static final ConfigKey<Map<Region, RegionMembers>> MEMBERS =
+      KEYS.parsed(
+              "bridge.members",
+              "",
+              "REGION = HOST:PORT, …; REGION/NUMBER = …; up to %d regions with %d nodes each"
+                  .formatted(RegionDigest.MAX_REGIONS, RegionDigest.MAX_NODES),
+              BridgeConfig::parseMembers)
+          .help(
+              "bridge.listen of some or all nodes of every region, including this one. If"
+                  + " empty, the bridge is off. dns:NAME means all addresses of a name, at the"
+                  + " port of bridge.listen. NUMBER is the region's ids.region; it allows"
+                  + " overrides before the first contact.");
 
   /**
    * One region on the bridge.
@@ -89,9 +123,67 @@ public record BridgeConfig(
   }
 
   /** Returns the four ports that the node binds. */
-  List<Integer> ports() {
+  public List<Integer> ports() {
     int port = listen.port();
     int watch = ClusterConfig.WATCH_OFFSET;
     return List.of(port, port + watch, port + RELAY_OFFSET, port + RELAY_OFFSET + watch);
+  }
+
+  /**
+   * Reads the {@link #KEYS}; empty if the bridge is off.
+   *
+   * @param cluster supplies TLS and the failure timeout
+   */
+  public static Optional<BridgeConfig> read(
+      Settings settings, Region localRegion, int number, ClusterConfig cluster) {
+    NodeAddress listen = settings.get(LISTEN);
+    Map<Region, RegionMembers> regions = new TreeMap<>(settings.get(MEMBERS));
+    if (regions.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!regions.containsKey(localRegion)) {
+      settings.reject(MEMBERS, "it must include the node's own region " + localRegion);
+      return Optional.empty();
+    }
+    regions.replaceAll((_, members) -> withOwnPort(members, listen.port()));
+    return Optional.of(
+        new BridgeConfig(
+            localRegion, number, listen, regions, cluster.tls(), cluster.failureTimeout()));
+  }
+
+  private static RegionMembers withOwnPort(RegionMembers members, int port) {
+    return new RegionMembers(
+        members.number(),
+        members.nodes().stream()
+            .map(node -> node.port() == OWN_PORT ? new NodeAddress(node.host(), port) : node)
+            .toList());
+  }
+
+  private static Map<Region, RegionMembers> parseMembers(String text) {
+    Map<Region, RegionMembers> regions = new TreeMap<>();
+    for (String entry : split(text, ";")) {
+      String[] pair = entry.split("=", 2);
+      String[] name = pair[0].strip().split("/", 2);
+      OptionalInt number =
+          name.length == 1
+              ? OptionalInt.empty()
+              : OptionalInt.of(within(Integer.parseInt(name[1].strip()), 0, MessageId.MAX_REGION));
+      List<NodeAddress> nodes =
+          Arrays.stream((pair.length == 2 ? pair[1] : "").split(","))
+              .map(node -> parseNode(node.strip()))
+              .toList();
+      within(nodes.size(), 0, RegionDigest.MAX_NODES);
+      if (regions.put(new Region(name[0]), new RegionMembers(number, nodes)) != null) {
+        throw new IllegalArgumentException("region %s is listed twice".formatted(name[0]));
+      }
+    }
+    within(regions.size(), 0, RegionDigest.MAX_REGIONS);
+    return regions;
+  }
+
+  private static NodeAddress parseNode(String text) {
+    NodeAddress address = DnsNames.parse(text, OWN_PORT);
+    within(address.port(), text.startsWith("dns:") ? OWN_PORT : 1, MAX_PORT);
+    return address;
   }
 }

@@ -3,7 +3,6 @@ package dev.weir.node.cli;
 import dev.weir.messages.WeirException;
 import dev.weir.node.ConfigWarnings;
 import dev.weir.node.NodeConfig;
-import dev.weir.node.NodeConfigKeys;
 import dev.weir.node.config.ConfigExample;
 import dev.weir.node.config.ConfigException;
 import dev.weir.node.config.ConfigFile;
@@ -43,9 +42,9 @@ final class ConfigCommand implements CliCommand {
     @Override
     public int run(CommandContext context) {
       if (context.output().isJson()) {
-        context.output().json(Map.of("keys", ConfigExample.values(NodeConfigKeys.all())));
+        context.output().json(Map.of("keys", ConfigExample.values(NodeConfig.keys())));
       }
-      ConfigExample.lines(NodeConfigKeys.all()).forEach(context.output()::line);
+      ConfigExample.lines(NodeConfig.keys()).forEach(context.output()::line);
       return ExitStatus.OK;
     }
   }

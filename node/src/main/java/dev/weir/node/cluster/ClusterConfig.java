@@ -1,10 +1,15 @@
 package dev.weir.node.cluster;
 
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -20,6 +25,52 @@ public record ClusterConfig(
 
   /** The offset from {@code listen} to the port for socket-based failure detection. */
   public static final int WATCH_OFFSET = 100;
+
+  public static final ConfigSection KEYS = new ConfigSection("Cluster");
+
+  private static final ConfigKey<DiscoveryMethod> DISCOVERY =
+      KEYS.oneOf("cluster.discovery", DiscoveryMethod.NONE)
+          .help(
+              "How the nodes of a region find each other: by cluster.members,"
+                  + " cluster.directory or cluster.dns-name. A single node uses none.");
+  public static final ConfigKey<NodeAddress> LISTEN =
+      KEYS.address("cluster.listen", "127.0.0.1:7500", 65_535 - WATCH_OFFSET)
+          .help(
+              "The address for the region's cluster. The node also uses the port 100 above"
+                  + " it. Beyond loopback it needs cluster.tls or server.tls.authorities.");
+  private static final ConfigKey<List<NodeAddress>> MEMBERS =
+      KEYS.addresses("cluster.members", "", 0, 1_000)
+          .help("For static discovery: cluster.listen of some or all nodes of the region.");
+  private static final ConfigKey<String> DIRECTORY =
+      KEYS.text("cluster.directory", "")
+          .help("For directory discovery: a directory that all nodes of the region can write to.");
+  private static final ConfigKey<String> DNS_NAME =
+      KEYS.text("cluster.dns-name", "")
+          .help(
+              "For dns discovery: a name that resolves to all nodes, such as a Kubernetes"
+                  + " headless service. All nodes must use the same port.");
+  private static final ConfigKey<Duration> FAILURE_TIMEOUT =
+      KEYS.duration("cluster.failure-timeout", "3s", "1s", "60s")
+          .help("Peers suspect a node that is silent for this long.");
+  public static final ConfigKey<Optional<Path>> KEYSTORE =
+      KEYS.path("cluster.tls.keystore")
+          .help(
+              "A PKCS#12 file with this node's key and certificate for the cluster and the"
+                  + " bridge. If empty, both use server.tls, provided it has authorities."
+                  + " Otherwise they are not encrypted.");
+  private static final ConfigKey<Optional<Path>> TRUSTSTORE =
+      KEYS.path("cluster.tls.truststore")
+          .help("A PKCS#12 file with the authorities of the nodes' certificates.");
+  public static final ConfigKey<Optional<Path>> PASSWORD_FILE =
+      KEYS.path("cluster.tls.password-file")
+          .help("A file with the password of both stores on its first line.");
+
+  private enum DiscoveryMethod {
+    NONE,
+    STATIC,
+    DIRECTORY,
+    DNS
+  }
 
   /** How nodes find each other. */
   public sealed interface Discovery {
@@ -64,10 +115,74 @@ public record ClusterConfig(
     }
   }
 
-  public ClusterConfig {
-    if (failureTimeout.toSeconds() < 1 || failureTimeout.toSeconds() > 60) {
-      throw new IllegalArgumentException(
-          "failure timeout %s is not within 1s..60s".formatted(failureTimeout));
+  /**
+   * Reads the {@link #KEYS}.
+   *
+   * @param serverTls used unless the cluster has its own key stores
+   */
+  public static ClusterConfig read(Settings settings, Supplier<Optional<SSLContext>> serverTls) {
+    return new ClusterConfig(
+        settings.get(LISTEN),
+        readDiscovery(settings),
+        readStores(settings).or(() -> serverTls.get().map(Shared::new)),
+        settings.get(FAILURE_TIMEOUT));
+  }
+
+  /** Whether the node looks for peers. */
+  public boolean isEnabled() {
+    return !(discovery instanceof Discovery.None);
+  }
+
+  /** Returns the ports that the node binds if the cluster is enabled. */
+  public List<Integer> ports() {
+    return List.of(listen.port(), listen.port() + WATCH_OFFSET);
+  }
+
+  private static Discovery readDiscovery(Settings settings) {
+    DiscoveryMethod method = settings.get(DISCOVERY);
+    return switch (method) {
+      case NONE -> {
+        if (!settings.get(MEMBERS).isEmpty()) {
+          settings.reject(DISCOVERY, "with cluster.members it must be static");
+        }
+        yield new Discovery.None();
+      }
+      case STATIC -> {
+        if (settings.get(MEMBERS).isEmpty()) {
+          settings.reject(MEMBERS, "cluster.discovery static needs the nodes' addresses");
+        }
+        yield new Discovery.Fixed(settings.get(MEMBERS));
+      }
+      case DIRECTORY ->
+          new Discovery.Directory(Path.of(required(settings, DIRECTORY, "a directory")));
+      case DNS -> new Discovery.Dns(required(settings, DNS_NAME, "a name"));
+    };
+  }
+
+  private static String required(Settings settings, ConfigKey<String> key, String what) {
+    String value = settings.get(key);
+    if (value.isEmpty()) {
+      settings.reject(key, "this cluster.discovery needs " + what);
     }
+    return value;
+  }
+
+  private static Optional<Tls> readStores(Settings settings) {
+    if (settings.get(KEYSTORE).isEmpty()) {
+      return Optional.empty();
+    }
+    Path keystore = readable(settings, KEYSTORE);
+    Path truststore = readable(settings, TRUSTSTORE);
+    return settings
+        .password(PASSWORD_FILE)
+        .map(password -> new Stores(keystore, truststore, password));
+  }
+
+  private static Path readable(Settings settings, ConfigKey<Optional<Path>> key) {
+    Optional<Path> path = settings.get(key).filter(Files::isReadable);
+    if (path.isEmpty()) {
+      settings.reject(key, "name a readable PKCS#12 file");
+    }
+    return path.orElse(Path.of(""));
   }
 }

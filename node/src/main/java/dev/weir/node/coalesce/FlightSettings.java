@@ -1,24 +1,16 @@
 package dev.weir.node.coalesce;
 
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
- * Coalescing limits: {@code flights.*} in the node's configuration.
+ * The limits of coalescing.
  *
- * @param joinCutOff an older flight accepts no more waiters, so a slow query delays few reads; 1 ms
- *     to 30 s
- * @param waitersPerFlight reads that may join one flight; further reads use another; 1 to
- *     1,000,000. Waiters adopted from failed flights are exempt, so one flight may end up with all
- *     of its channel's waiters
- * @param waitersPerChannel further reads are refused as overload; 1 to 1,000,000
- * @param waiters the same limit across all channels; 1 to 10,000,000. A waiter takes about 300
- *     bytes
- * @param flightsPerChannel concurrent flights, each counted until its query ends; 1 to 10,000.
- *     Further reads wait for a slot, or run unshared if there are too many distinct requests
- * @param channels idle channels whose observed tokens are remembered; 64 to 10,000,000. Eviction
- *     costs queries but never consistency
+ * @param waitersPerFlight does not apply to the waiters of a failed flight, which may all move to a
+ *     later one
+ * @param flightsPerChannel a flight counts until its query has ended
  */
 public record FlightSettings(
     Duration joinCutOff,
@@ -28,31 +20,45 @@ public record FlightSettings(
     int flightsPerChannel,
     int channels) {
 
-  public static final Duration MAX_JOIN_CUT_OFF = Duration.ofSeconds(30);
+  public static final ConfigSection KEYS = new ConfigSection("Coalescing");
 
-  public static final FlightSettings DEFAULT =
-      new FlightSettings(Duration.ofMillis(250), 20_000, 50_000, 200_000, 256, 16_384);
+  private static final ConfigKey<Duration> JOIN_CUT_OFF =
+      KEYS.duration("flights.join-cut-off", "250ms", "1ms", "30s")
+          .help(
+              "A flight older than this takes no more reads, so one slow query does not"
+                  + " delay them all. Later reads start a new flight.");
+  private static final ConfigKey<Integer> WAITERS_PER_FLIGHT =
+      KEYS.number("flights.waiters-per-flight", 20_000, 1, 1_000_000, "reads")
+          .help("The most reads that share one query. Further reads use another query.");
+  private static final ConfigKey<Integer> WAITERS_PER_CHANNEL =
+      KEYS.number("flights.waiters-per-channel", 50_000, 1, 1_000_000, "reads")
+          .help("The most waiting reads of one channel. Further reads get OVERLOADED.");
+  private static final ConfigKey<Integer> WAITERS =
+      KEYS.number("flights.waiters", 200_000, 1, 10_000_000, "reads")
+          .help(
+              "The most waiting reads of the node, about 300 bytes each. Further reads get"
+                  + " OVERLOADED.");
+  private static final ConfigKey<Integer> PER_CHANNEL =
+      KEYS.number("flights.per-channel", 256, 1, 10_000, "flights")
+          .help(
+              "The most concurrent flights of one channel. A further read waits for the"
+                  + " next flight. If too many different reads wait, it runs its own query.");
+  private static final ConfigKey<Integer> CHANNELS =
+      KEYS.number("flights.channels", 16_384, 64, 10_000_000, "channels")
+          .help(
+              "Idle channels whose latest session tokens the node remembers. Forgetting one"
+                  + " costs queries, never consistency.");
 
-  /** Reports all invalid values together. */
-  public FlightSettings {
-    List<String> problems = new ArrayList<>();
-    if (joinCutOff.compareTo(Duration.ofMillis(1)) < 0
-        || joinCutOff.compareTo(MAX_JOIN_CUT_OFF) > 0) {
-      problems.add("flights.join-cut-off %s must be 1 ms to 30 s".formatted(joinCutOff));
-    }
-    within(problems, "flights.waiters-per-flight", waitersPerFlight, 1, 1_000_000);
-    within(problems, "flights.waiters-per-channel", waitersPerChannel, 1, 1_000_000);
-    within(problems, "flights.waiters", waiters, 1, 10_000_000);
-    within(problems, "flights.per-channel", flightsPerChannel, 1, 10_000);
-    within(problems, "flights.channels", channels, 64, 10_000_000);
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", problems));
-    }
-  }
+  public static final FlightSettings DEFAULT = read(Settings.defaults());
 
-  private static void within(List<String> problems, String key, int value, int least, int most) {
-    if (value < least || value > most) {
-      problems.add("%s %d must be %d to %d".formatted(key, value, least, most));
-    }
+  /** Reads the {@link #KEYS}. */
+  public static FlightSettings read(Settings settings) {
+    return new FlightSettings(
+        settings.get(JOIN_CUT_OFF),
+        settings.get(WAITERS_PER_FLIGHT),
+        settings.get(WAITERS_PER_CHANNEL),
+        settings.get(WAITERS),
+        settings.get(PER_CHANNEL),
+        settings.get(CHANNELS));
   }
 }

@@ -8,30 +8,43 @@ import java.util.Map;
 /** Prints all keys, as a YAML template or as data. */
 public final class ConfigExample {
 
-  private static final int INDENT = 2;
-
   private ConfigExample() {}
 
   /** Returns YAML with every key at its default, each below its help text. */
   public static List<String> lines(List<ConfigKey<?>> keys) {
     List<String> lines = new ArrayList<>();
-    lines.add("# A node's configuration. Every key is optional; what stands here is the default.");
-    lines.add("# Each may also be an environment variable, such as " + keys.getFirst().variable());
-    String[] open = {};
-    for (ConfigKey<?> key : keys) {
-      String[] path = key.name().split("\\.");
-      int shared = sharedLevels(open, path);
-      lines.add("");
-      for (int level = shared; level < path.length - 1; level++) {
-        lines.add(indent(level) + path[level] + ":");
-      }
-      String margin = indent(path.length - 1);
-      lines.add(margin + "# " + key.help());
-      lines.add(margin + "# Allowed: " + key.allowed() + ".");
-      lines.add(margin + path[path.length - 1] + ": " + quoted(key.fallback()));
-      open = path;
-    }
+    lines.add("# A node's configuration. Every key is optional and shown with its default.");
+    lines.add(
+        "# Each key can also be set by an environment variable, such as "
+            + keys.getFirst().variable());
+    addLevel(lines, keys, 0);
     return lines;
+  }
+
+  /** Groups the keys by one part of their names, because YAML allows each mapping only once. */
+  private static void addLevel(List<String> lines, List<ConfigKey<?>> keys, int level) {
+    Map<String, List<ConfigKey<?>>> groups = new LinkedHashMap<>();
+    keys.forEach(key -> groups.computeIfAbsent(parts(key)[level], _ -> new ArrayList<>()).add(key));
+    String indent = "  ".repeat(level);
+    groups.forEach((part, group) -> {
+      ConfigKey<?> key = group.getFirst();
+      if (!lines.getLast().endsWith(":")) {
+        lines.add("");
+      }
+      if (parts(key).length > level + 1) {
+        lines.add(indent + part + ":");
+        addLevel(lines, group, level + 1);
+      } else {
+        lines.add(indent + "# " + key.help());
+        lines.add(indent + "# Allowed: " + key.allowedWithUnit() + ".");
+        lines.add(
+            indent + part + ": " + (key.defaultText().isEmpty() ? "\"\"" : key.defaultText()));
+      }
+    });
+  }
+
+  private static String[] parts(ConfigKey<?> key) {
+    return key.name().split("\\.", -1);
   }
 
   /** Returns each key's name, default, allowed values, help text and environment variable. */
@@ -40,28 +53,12 @@ public final class ConfigExample {
     for (ConfigKey<?> key : keys) {
       Map<String, String> value = new LinkedHashMap<>();
       value.put("key", key.name());
-      value.put("default", key.fallback());
+      value.put("default", key.defaultText());
       value.put("allowed", key.allowed());
       value.put("meaning", key.help());
       value.put("variable", key.variable());
       values.add(value);
     }
     return values;
-  }
-
-  private static int sharedLevels(String[] open, String[] path) {
-    int shared = 0;
-    while (shared < Math.min(open.length, path.length) - 1 && open[shared].equals(path[shared])) {
-      shared++;
-    }
-    return shared;
-  }
-
-  private static String indent(int level) {
-    return " ".repeat(INDENT * level);
-  }
-
-  private static String quoted(String value) {
-    return value.isEmpty() ? "\"\"" : value;
   }
 }

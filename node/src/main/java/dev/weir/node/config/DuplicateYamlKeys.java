@@ -40,7 +40,7 @@ final class DuplicateYamlKeys {
         found.visit(document, "");
       }
     } catch (YAMLException _) {
-      // Settings reports the syntax error.
+      // ConfigSources reports the syntax error.
     }
     return found.problems;
   }

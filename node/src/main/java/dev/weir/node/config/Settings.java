@@ -1,23 +1,15 @@
 package dev.weir.node.config;
 
-import dev.weir.node.text.SpellingSuggestions;
-import io.smallrye.config.EnvConfigSource;
-import io.smallrye.config.PropertiesConfigSource;
-import io.smallrye.config.SmallRyeConfig;
-import io.smallrye.config.SmallRyeConfigBuilder;
-import io.smallrye.config.source.yaml.YamlConfigSource;
-import java.util.ArrayList;
-import java.util.HashMap;
+import dev.weir.messages.WeirException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * The values of the config keys. Flags override the environment, which overrides the YAML file.
@@ -25,56 +17,17 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  */
 public final class Settings {
 
-  static final String VARIABLE_PREFIX = "WEIR_";
+  /** An unparsed value and the name of its source. */
+  record Value(String text, String source) {}
 
-  /** Variables that belong to the launcher and the command line. */
-  private static final Set<String> OTHER_VARIABLES =
-      Set.of(
-          "WEIR_CONTACT",
-          "WEIR_ADMIN",
-          "WEIR_TLS_CA",
-          "WEIR_TLS_CERTIFICATE",
-          "WEIR_TLS_KEY",
-          "WEIR_TOKEN_FILE",
-          "WEIR_JAVA_OPTS",
-          "WEIR_HEAP",
-          "WEIR_HOME");
+  private final Map<String, Value> values;
 
-  /**
-   * Variables that Kubernetes injects for a Service named weir or weir-something, such as {@code
-   * WEIR_SERVICE_HOST} and {@code WEIR_PORT_7400_TCP_ADDR}.
-   */
-  private static final Pattern SERVICE_LINK =
-      Pattern.compile(
-          "WEIR_(\\w+_)?(SERVICE_HOST|SERVICE_PORT(_\\w+)?"
-              + "|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
+  /** A set, so that reading an invalid key twice reports it once. */
+  private final Set<ConfigProblem> problems;
 
-  /** Replaces the value of an unknown key, which might be a password. */
-  private static final String HIDDEN = "***";
-
-  private static final String ENVIRONMENT = "environment";
-  private static final String FLAGS = "flags";
-
-  /**
-   * Silenced, because SnakeYAML prints a duplicate key unescaped. {@link DuplicateYamlKeys} reports
-   * it.
-   */
-  private static final Logger YAML_LOG = Logger.getLogger("org.yaml.snakeyaml");
-
-  static {
-    YAML_LOG.setLevel(Level.OFF);
-  }
-
-  private final SmallRyeConfig config;
-  private final List<ConfigKey<?>> keys;
-  private final Map<String, String> environment;
-  private final List<ConfigProblem> problems = new ArrayList<>();
-
-  private Settings(
-      SmallRyeConfig config, List<ConfigKey<?>> keys, Map<String, String> environment) {
-    this.config = config;
-    this.keys = keys;
-    this.environment = environment;
+  Settings(Map<String, Value> values, List<ConfigProblem> problems) {
+    this.values = values;
+    this.problems = new LinkedHashSet<>(problems);
   }
 
   /**
@@ -89,61 +42,58 @@ public final class Settings {
       Optional<ConfigFile> file,
       Map<String, String> environment,
       Map<String, String> flags) {
-    Map<String, String> variables = new TreeMap<>(environment);
-    variables
-        .keySet()
-        .removeIf(name -> !name.startsWith(VARIABLE_PREFIX) || OTHER_VARIABLES.contains(name));
-    Set<String> known = variablesOf(keys);
-    variables
-        .keySet()
-        .removeIf(name -> !known.contains(name) && SERVICE_LINK.matcher(name).matches());
-    Map<String, String> bare = new HashMap<>();
-    variables.forEach((name, value) -> bare.put(name.substring(VARIABLE_PREFIX.length()), value));
-    SmallRyeConfigBuilder builder =
-        new SmallRyeConfigBuilder()
-            .withSources(new EnvConfigSource(bare, 300))
-            .withSources(new PropertiesConfigSource(flags, FLAGS, 400));
-    file.ifPresent(yaml -> builder.withSources(parse(yaml)));
-    Settings settings = new Settings(builder.build(), keys, variables);
-    file.ifPresent(yaml -> settings.problems.addAll(DuplicateYamlKeys.of(yaml)));
-    settings.findUnknown(flags);
-    return settings;
+    return ConfigSources.merge(keys, file, environment, flags);
   }
 
-  private static YamlConfigSource parse(ConfigFile file) {
-    try {
-      return new YamlConfigSource(file.name(), YamlBooleanQuoting.quoted(file.text()), 100);
-    } catch (RuntimeException e) {
-      String reason = String.valueOf(e.getMessage()).lines().collect(Collectors.joining(" "));
-      throw new ConfigException(
-          List.of(new ConfigProblem(file.name(), "", file.name(), "is not YAML: " + reason)));
-    }
+  /** Returns settings in which every key has its default. */
+  public static Settings defaults() {
+    return new Settings(Map.of(), List.of());
   }
 
-  /**
-   * Returns a key's value, or its default if it is unset. An invalid value is recorded for {@link
-   * #check} and yields the default.
-   */
+  /** Returns a key's value. An invalid value is recorded as a problem and yields the default. */
   public <T> T get(ConfigKey<T> key) {
-    Optional<String> text = raw(key.name());
-    if (text.isPresent()) {
-      try {
-        return key.read().apply(text.get().strip());
-      } catch (IllegalArgumentException e) {
-        problems.add(
-            new ConfigProblem(
-                key.name(), text.get(), sourceOf(key.name()), "use " + key.allowed()));
-      }
+    try {
+      return key.parser().apply(valueOf(key).text().strip());
+    } catch (IllegalArgumentException e) {
+      reject(key, "use " + key.allowedWithUnit());
+      return key.defaultValue();
     }
-    return key.read().apply(key.fallback());
   }
 
-  /**
-   * Records a problem that the key's own parser cannot see, such as a conflict with another key.
-   */
-  public void reject(ConfigKey<?> key, String allowed) {
-    String value = raw(key.name()).orElse(key.fallback());
-    problems.add(new ConfigProblem(key.name(), value, sourceOf(key.name()), allowed));
+  /** Returns the first line of the file that a key names, or else records a problem. */
+  public Optional<String> password(ConfigKey<Optional<Path>> key) {
+    try {
+      return Optional.of(Files.readAllLines(get(key).orElseThrow()).getFirst());
+    } catch (IOException | NoSuchElementException e) {
+      reject(key, "name a readable file with the password on its first line");
+      return Optional.empty();
+    }
+  }
+
+  /** Records a problem and returns false if only one of two keys is set. */
+  public boolean bothOrNeither(ConfigKey<Optional<Path>> one, ConfigKey<Optional<Path>> other) {
+    if (get(one).isPresent() == get(other).isPresent()) {
+      return true;
+    }
+    reject(
+        get(one).isEmpty() ? one : other,
+        "set both %s and %s, or neither".formatted(one.name(), other.name()));
+    return false;
+  }
+
+  /** Runs {@code loading}, and records its {@link WeirException} as a problem of the key. */
+  public void tryLoading(ConfigKey<?> key, Runnable loading) {
+    try {
+      loading.run();
+    } catch (WeirException e) {
+      reject(key, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Records a problem, such as a conflict with another key. */
+  public void reject(ConfigKey<?> key, String advice) {
+    Value value = valueOf(key);
+    problems.add(new ConfigProblem(key.name(), value.text(), value.source(), advice));
   }
 
   /**
@@ -153,76 +103,11 @@ public final class Settings {
    */
   public void check() {
     if (!problems.isEmpty()) {
-      throw new ConfigException(problems);
+      throw new ConfigException(List.copyOf(problems));
     }
   }
 
-  private Optional<String> raw(String name) {
-    return Optional.ofNullable(config.getRawValue(name)).or(() -> listed(name));
-  }
-
-  /** Joins the entries of a YAML list with commas. */
-  private Optional<String> listed(String name) {
-    List<String> entries = config.getIndexedProperties(name);
-    return entries.isEmpty()
-        ? Optional.empty()
-        : Optional.of(entries.stream().map(config::getRawValue).collect(Collectors.joining(",")));
-  }
-
-  private String sourceOf(String name) {
-    for (ConfigSource source : config.getConfigSources()) {
-      if (source.getValue(name) != null || source.getValue(name + "[0]") != null) {
-        return nameOf(source);
-      }
-    }
-    return "default";
-  }
-
-  private static String nameOf(ConfigSource source) {
-    return switch (source) {
-      case EnvConfigSource _ -> ENVIRONMENT;
-      case PropertiesConfigSource _ -> FLAGS;
-      default -> source.getName();
-    };
-  }
-
-  private void findUnknown(Map<String, String> flags) {
-    Set<String> known = keys.stream().map(ConfigKey::name).collect(Collectors.toSet());
-    for (ConfigSource source : config.getConfigSources()) {
-      if (source instanceof YamlConfigSource) {
-        for (String name : source.getPropertyNames()) {
-          String plain = name.replaceAll("\\[\\d+]$", "");
-          if (!known.contains(plain)) {
-            problems.add(unknown(plain, source.getName()));
-          }
-        }
-      }
-    }
-    flags
-        .keySet()
-        .forEach(name -> {
-          if (!known.contains(name)) {
-            problems.add(unknown(name, FLAGS));
-          }
-        });
-    Set<String> variables = variablesOf(keys);
-    environment
-        .keySet()
-        .forEach(name -> {
-          if (!variables.contains(name)) {
-            problems.add(new ConfigProblem(name, HIDDEN, ENVIRONMENT, "no such setting"));
-          }
-        });
-  }
-
-  private static Set<String> variablesOf(List<ConfigKey<?>> keys) {
-    return keys.stream().map(ConfigKey::variable).collect(Collectors.toSet());
-  }
-
-  private ConfigProblem unknown(String name, String source) {
-    String nearest =
-        SpellingSuggestions.nearest(name, keys.stream().map(ConfigKey::name).toList()).orElse("");
-    return new ConfigProblem(
-        name, HIDDEN, source, "no such setting; did you mean " + nearest + "?");
+  private Value valueOf(ConfigKey<?> key) {
+    return values.getOrDefault(key.name(), new Value(key.defaultText(), "default"));
   }
 }

@@ -1,9 +1,10 @@
 /**
- * Settings: where they come from, and what each may be.
+ * Declares config keys and reads their values.
  *
- * <p>Start at {@link dev.weir.node.config.Settings}. A file, the environment and flags are merged,
- * the later winning; every problem is reported at once. The only package that knows SmallRye
- * Config. Read once at start, by one thread.
+ * <p>Each component declares its keys in a {@link dev.weir.node.config.ConfigSection}, in the
+ * record that holds their values. {@link dev.weir.node.config.Settings} parses the values, checks
+ * their bounds and reports all problems at once. Only this package uses SmallRye Config. One thread
+ * reads the configuration, at start-up.
  */
 @NullMarked
 package dev.weir.node.config;

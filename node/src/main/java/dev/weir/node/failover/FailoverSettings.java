@@ -1,30 +1,15 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Durability;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
- * Failover thresholds and limits: {@code failover.*} in the node's configuration.
+ * The timeouts and limits of failover.
  *
- * @param slowCall calls this long count as slow, and probes as failed; 10 ms to 30 s
- * @param silence the breaker opens if several calls are waiting and none succeeds for this long; 50
- *     ms to 30 s
- * @param probeEvery interval between database probes; 10 ms to 10 s
- * @param holdDown minimum time the breaker stays open; each relapse doubles it, up to 15 times this
- *     value; 100 ms to 10 min
- * @param hedgeAfter a slower read is also sent to a remote region; 10 ms to 30 s
- * @param localLimit a request unanswered locally for this long is retried in a remote region; 50 ms
- *     to 30 s
- * @param remoteLimit the same limit for an attempt in a remote region; 50 ms to 60 s
- * @param localInFlight concurrent local attempts; further ones are refused as overload; 1 to
- *     1,000,000
- * @param crossRegionInFlight concurrent attempts per remote region; further ones go to the next
- *     region; 1 to 1,000,000
- * @param channels maximum number of channel breakers; 1 to 100,000
- * @param retryCredit the largest burst of retries; 0 to 1,000,000
- * @param durability for writes that specify none
+ * @param durability the default durability of writes
  */
 public record FailoverSettings(
     Duration slowCall,
@@ -40,58 +25,74 @@ public record FailoverSettings(
     int retryCredit,
     Durability durability) {
 
-  public static final FailoverSettings DEFAULT =
-      new FailoverSettings(
-          Duration.ofMillis(350),
-          Duration.ofMillis(400),
-          Duration.ofMillis(150),
-          Duration.ofSeconds(2),
-          Duration.ofMillis(250),
-          Duration.ofMillis(700),
-          Duration.ofSeconds(2),
-          8_192,
-          1_024,
-          1_024,
-          1_000,
-          Durability.REGION);
+  public static final ConfigSection KEYS = new ConfigSection("Failover");
 
-  private static final int MAX_IN_FLIGHT = 1_000_000;
-  private static final int MAX_CHANNELS = 100_000;
+  private static final ConfigKey<Duration> SLOW_CALL =
+      KEYS.duration("failover.slow-call", "350ms", "10ms", "30s")
+          .help(
+              "A database call that takes this long counts as slow. If half of the calls"
+                  + " are slow or fail, requests go to another region. Also the timeout of a"
+                  + " probe.");
+  private static final ConfigKey<Duration> SILENCE =
+      KEYS.duration("failover.silence", "400ms", "50ms", "30s")
+          .help(
+              "If several queries are waiting and none completes for this long, requests go"
+                  + " to another region.");
+  private static final ConfigKey<Duration> PROBE_EVERY =
+      KEYS.duration("failover.probe-every", "150ms", "10ms", "10s")
+          .help("The interval between probes of the database.");
+  private static final ConfigKey<Duration> HOLD_DOWN =
+      KEYS.duration("failover.hold-down", "2000ms", "100ms", "10m")
+          .help(
+              "The least time before requests return to a failed region. Each relapse"
+                  + " doubles it, up to 15 times this value.");
+  private static final ConfigKey<Duration> HEDGE_AFTER =
+      KEYS.duration("failover.hedge-after", "250ms", "10ms", "30s")
+          .help(
+              "A read is also sent to another region after this time, or after twice the"
+                  + " p99 latency if that is longer.");
+  private static final ConfigKey<Duration> LOCAL_LIMIT =
+      KEYS.duration("failover.local-limit", "700ms", "50ms", "30s")
+          .help(
+              "A request that the local region has not answered after this time goes to a"
+                  + " remote region, if there is one.");
+  private static final ConfigKey<Duration> REMOTE_LIMIT =
+      KEYS.duration("failover.remote-limit", "2000ms", "50ms", "60s")
+          .help(
+              "A request that a remote region has not answered after this time goes to the"
+                  + " next one. The last region gets all remaining time.");
+  private static final ConfigKey<Integer> LOCAL_IN_FLIGHT =
+      KEYS.number("failover.local-in-flight", 8_192, 1, 1_000_000, "requests")
+          .help("The most unanswered requests to the local database. Further ones get OVERLOADED.");
+  private static final ConfigKey<Integer> CROSS_REGION_IN_FLIGHT =
+      KEYS.number("failover.cross-region-in-flight", 1_024, 1, 1_000_000, "requests")
+          .help(
+              "The most unanswered requests per remote region. Further ones try the next region.");
+  private static final ConfigKey<Integer> CHANNEL_BREAKERS =
+      KEYS.number("failover.channel-breakers", 1_024, 1, 100_000, "channels")
+          .help(
+              "The most channels with their own circuit breaker. A channel gets one when it"
+                  + " fails in a healthy region.");
+  private static final ConfigKey<Integer> RETRY_CREDIT =
+      KEYS.number("failover.retry-credit", 1_000, 0, 1_000_000, "retries")
+          .help("The initial budget of retries and hedges. Every ten requests earn one more.");
 
-  /** Reports all invalid values together. */
-  public FailoverSettings {
-    List<String> problems = new ArrayList<>();
-    within(problems, "slow-call", slowCall, 10, 30_000);
-    within(problems, "silence", silence, 50, 30_000);
-    within(problems, "probe-every", probeEvery, 10, 10_000);
-    within(problems, "hold-down", holdDown, 100, 600_000);
-    within(problems, "hedge-after", hedgeAfter, 10, 30_000);
-    within(problems, "local-limit", localLimit, 50, 30_000);
-    within(problems, "remote-limit", remoteLimit, 50, 60_000);
-    within(problems, "local-in-flight", localInFlight, MAX_IN_FLIGHT);
-    within(problems, "cross-region-in-flight", crossRegionInFlight, MAX_IN_FLIGHT);
-    within(problems, "channel-breakers", channels, MAX_CHANNELS);
-    if (retryCredit < 0 || retryCredit > MAX_IN_FLIGHT) {
-      problems.add(
-          "failover.retry-credit %d must be 0 to %d".formatted(retryCredit, MAX_IN_FLIGHT));
-    }
-    if (!problems.isEmpty()) {
-      throw new IllegalArgumentException(String.join("; ", problems));
-    }
-  }
+  public static final FailoverSettings DEFAULT = read(Settings.defaults(), Durability.REGION);
 
-  private static void within(
-      List<String> problems, String key, Duration value, long leastMillis, long mostMillis) {
-    if (value.compareTo(Duration.ofMillis(leastMillis)) < 0
-        || value.compareTo(Duration.ofMillis(mostMillis)) > 0) {
-      problems.add(
-          "failover.%s %s must be %d to %d ms".formatted(key, value, leastMillis, mostMillis));
-    }
-  }
-
-  private static void within(List<String> problems, String key, int value, int most) {
-    if (value < 1 || value > most) {
-      problems.add("failover.%s %d must be 1 to %d".formatted(key, value, most));
-    }
+  /** Reads the {@link #KEYS}. */
+  public static FailoverSettings read(Settings settings, Durability durability) {
+    return new FailoverSettings(
+        settings.get(SLOW_CALL),
+        settings.get(SILENCE),
+        settings.get(PROBE_EVERY),
+        settings.get(HOLD_DOWN),
+        settings.get(HEDGE_AFTER),
+        settings.get(LOCAL_LIMIT),
+        settings.get(REMOTE_LIMIT),
+        settings.get(LOCAL_IN_FLIGHT),
+        settings.get(CROSS_REGION_IN_FLIGHT),
+        settings.get(CHANNEL_BREAKERS),
+        settings.get(RETRY_CREDIT),
+        durability);
   }
 }

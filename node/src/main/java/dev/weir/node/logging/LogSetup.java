@@ -9,12 +9,21 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
 import dev.weir.node.text.ControlCharacters;
 import net.logstash.logback.encoder.LogstashEncoder;
 import org.slf4j.LoggerFactory;
 
 /** Configures logging: one line per event, on standard error. */
 public final class LogSetup {
+
+  public static final ConfigSection KEYS = new ConfigSection("Logging");
+
+  public static final ConfigKey<LogFormat> FORMAT =
+      KEYS.oneOf("log.format", LogFormat.TEXT).help("The format of log lines.");
+  public static final ConfigKey<LogLevel> LEVEL =
+      KEYS.oneOf("log.level", LogLevel.INFO).help("The lowest severity that is logged.");
 
   /** Verbose libraries, logged at WARN and above. */
   private static final String[] QUIET = {

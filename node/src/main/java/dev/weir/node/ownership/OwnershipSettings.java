@@ -1,5 +1,8 @@
 package dev.weir.node.ownership;
 
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import dev.weir.topology.Candidate;
 import dev.weir.topology.ChannelRange;
 import java.time.Duration;
@@ -7,10 +10,6 @@ import java.time.Duration;
 /**
  * Settings of range ownership. All but {@code weight} must be equal throughout a region.
  *
- * @param ranges the number of channel ranges
- * @param weight this node's relative share of them
- * @param restart how long a restarting node keeps its ranges
- * @param holdDown how long a node gets no new ranges after a crash
  * @param settle how long a new node waits for ranges, so that nodes that start together share one
  *     plan
  * @param merge how long the coordinator waits for both sides' tables after a merge
@@ -29,30 +28,37 @@ public record OwnershipSettings(
     int moves,
     Duration step) {
 
+  public static final ConfigSection KEYS = new ConfigSection("Range ownership");
+
+  private static final ConfigKey<Integer> RANGES =
+      KEYS.number("cluster.ranges", ChannelRange.DEFAULT_COUNT, 1, ChannelRange.MAX_COUNT, "ranges")
+          .help("The number of channel ranges. Must be the same on all nodes of the region.");
+  private static final ConfigKey<Integer> WEIGHT =
+      KEYS.number("cluster.weight", 1, 1, Candidate.MAX_WEIGHT, "")
+          .help("This node's share of the ranges, relative to its peers' weights.");
+  private static final ConfigKey<Duration> RESTART =
+      KEYS.duration("cluster.restart", "60s", "0s", "1h")
+          .help("How long a node keeps its ranges after a clean shutdown.");
+  private static final ConfigKey<Duration> HOLD_DOWN =
+      KEYS.duration("cluster.hold-down", "10s", "0s", "10m")
+          .help("How long a node gets no ranges after it returns from a crash.");
+
   private static final Duration SETTLE = Duration.ofMillis(500);
   private static final Duration MERGE = Duration.ofSeconds(1);
   private static final Duration FORMATION = Duration.ofSeconds(10);
   private static final Duration STEP = Duration.ofSeconds(1);
   private static final int STEPS = 8;
 
-  public OwnershipSettings {
-    if (ranges < 1 || ranges > ChannelRange.MAX_COUNT) {
-      throw new IllegalArgumentException(
-          "ranges %d is not within 1..%d".formatted(ranges, ChannelRange.MAX_COUNT));
-    }
-    if (weight < 1 || weight > Candidate.MAX_WEIGHT) {
-      throw new IllegalArgumentException(
-          "weight %d is not within 1..%d".formatted(weight, Candidate.MAX_WEIGHT));
-    }
-    if (moves < 1) {
-      throw new IllegalArgumentException("%d moves in a step: allow 1 or more".formatted(moves));
-    }
-  }
-
   /** Combines the configurable settings with the fixed ones. */
   public static OwnershipSettings of(int ranges, int weight, Duration restart, Duration holdDown) {
     int moves = Math.max(1, ranges / STEPS);
     return new OwnershipSettings(
         ranges, weight, restart, holdDown, SETTLE, MERGE, FORMATION, moves, STEP);
+  }
+
+  /** Reads the {@link #KEYS}. */
+  public static OwnershipSettings read(Settings settings) {
+    return of(
+        settings.get(RANGES), settings.get(WEIGHT), settings.get(RESTART), settings.get(HOLD_DOWN));
   }
 }

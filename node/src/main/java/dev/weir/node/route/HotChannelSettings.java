@@ -1,25 +1,30 @@
 package dev.weir.node.route;
 
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import java.time.Duration;
 
 /**
- * When the readers of a hot channel are advised to spread over several nodes.
+ * Decides when the readers of a hot channel are spread over several nodes.
  *
- * @param readsPerSecond target rate per channel and node, 1 or more
- * @param nodes maximum nodes per channel, 1 to 255; 1 disables spreading
- * @param lasting how long readers follow the advice before they return to the owner
+ * @param lasting how long clients follow the advice before they return to the owner
  */
 public record HotChannelSettings(int readsPerSecond, int nodes, Duration lasting) {
 
-  public static final int DEFAULT_READS_PER_SECOND = 2_000;
-  public static final int DEFAULT_NODES = 8;
-  public static final Duration DEFAULT_LASTING = Duration.ofSeconds(10);
+  public static final ConfigSection KEYS = new ConfigSection("Hot channels");
 
-  public HotChannelSettings {
-    if (readsPerSecond < 1 || nodes < 1 || nodes > 255) {
-      throw new IllegalArgumentException(
-          "%d reads a second over %d nodes: 1 or more, over 1 to 255"
-              .formatted(readsPerSecond, nodes));
-    }
+  private static final ConfigKey<Integer> READS =
+      KEYS.number("hot.reads-per-second", 2_000, 1, 10_000_000, "reads per second")
+          .help("Above this rate per node, a channel's readers are spread over more nodes.");
+  private static final ConfigKey<Integer> NODES =
+      KEYS.number("hot.nodes", 8, 1, 255, "nodes")
+          .help("The most nodes that serve one hot channel. 1 disables spreading.");
+
+  private static final Duration ADVICE_LIFETIME = Duration.ofSeconds(10);
+
+  /** Reads the {@link #KEYS}. */
+  public static HotChannelSettings read(Settings settings) {
+    return new HotChannelSettings(settings.get(READS), settings.get(NODES), ADVICE_LIFETIME);
   }
 }

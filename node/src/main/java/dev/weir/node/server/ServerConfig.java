@@ -1,5 +1,8 @@
 package dev.weir.node.server;
 
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 
@@ -7,9 +10,6 @@ import java.time.Duration;
  * The listen address and connection limits.
  *
  * @param listen the address to bind; port 0 picks a free port
- * @param connections maximum open connections, 1 to 1,000,000; further ones get {@code
- *     TOO_MANY_CONNECTIONS}
- * @param inFlight requests per connection at which reading pauses, 1 to 65,536
  * @param helloTimeout from connecting to HELLO
  * @param frameTimeout from a frame's first byte to its last
  * @param idleTimeout closes a connection without traffic or requests in flight; clients ping more
@@ -27,12 +27,24 @@ public record ServerConfig(
     Duration unwritableTimeout,
     Memory memory) {
 
-  public static final int DEFAULT_CONNECTIONS = 10_000;
-  public static final int DEFAULT_IN_FLIGHT = 1_024;
-  public static final Duration DEFAULT_HELLO_TIMEOUT = Duration.ofSeconds(2);
-  public static final Duration DEFAULT_FRAME_TIMEOUT = Duration.ofSeconds(10);
-  public static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(60);
-  public static final Duration DEFAULT_UNWRITABLE_TIMEOUT = Duration.ofSeconds(10);
+  public static final ConfigSection KEYS = new ConfigSection("Client connections");
+
+  public static final ConfigKey<NodeAddress> LISTEN =
+      KEYS.parsed("listen", "127.0.0.1:7400", "HOST:PORT", NodeAddress::parse)
+          .help(
+              "The address for clients. Beyond loopback it needs server.tls, and either"
+                  + " auth.keys or server.tls.authorities.");
+  private static final ConfigKey<Integer> CONNECTIONS =
+      KEYS.number("limits.connections", 10_000, 1, 1_000_000, "connections")
+          .help("The most open connections. Further ones get TOO_MANY_CONNECTIONS.");
+  private static final ConfigKey<Integer> IN_FLIGHT =
+      KEYS.number("limits.connection-in-flight", 1_024, 1, 65_536, "requests")
+          .help("The node stops reading from a connection with this many requests in flight.");
+
+  private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration FRAME_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration UNWRITABLE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * Memory limits for slow clients, in bytes. Requests beyond them are refused as overload.
@@ -73,28 +85,6 @@ public record ServerConfig(
         Memory.ofProcess());
   }
 
-  public ServerConfig {
-    if (connections < 1 || connections > 1_000_000) {
-      throw new IllegalArgumentException(
-          "connections %d is not within 1..1000000".formatted(connections));
-    }
-    if (inFlight < 1 || inFlight > 65_536) {
-      throw new IllegalArgumentException("in flight %d is not within 1..65536".formatted(inFlight));
-    }
-  }
-
-  /** The defaults, at an address. */
-  public static ServerConfig at(NodeAddress listen) {
-    return new ServerConfig(
-        listen,
-        DEFAULT_CONNECTIONS,
-        DEFAULT_IN_FLIGHT,
-        DEFAULT_HELLO_TIMEOUT,
-        DEFAULT_FRAME_TIMEOUT,
-        DEFAULT_IDLE_TIMEOUT,
-        DEFAULT_UNWRITABLE_TIMEOUT);
-  }
-
   ServerConfig with(Memory other) {
     return new ServerConfig(
         listen,
@@ -105,5 +95,26 @@ public record ServerConfig(
         idleTimeout,
         unwritableTimeout,
         other);
+  }
+
+  /** Returns the defaults, with another address. */
+  public static ServerConfig at(NodeAddress listen) {
+    return read(Settings.defaults(), listen);
+  }
+
+  /** Reads the {@link #KEYS}. */
+  public static ServerConfig read(Settings settings) {
+    return read(settings, settings.get(LISTEN));
+  }
+
+  private static ServerConfig read(Settings settings, NodeAddress listen) {
+    return new ServerConfig(
+        listen,
+        settings.get(CONNECTIONS),
+        settings.get(IN_FLIGHT),
+        HELLO_TIMEOUT,
+        FRAME_TIMEOUT,
+        IDLE_TIMEOUT,
+        UNWRITABLE_TIMEOUT);
   }
 }

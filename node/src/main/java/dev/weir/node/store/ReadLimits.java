@@ -1,34 +1,43 @@
 package dev.weir.node.store;
 
-import java.util.ArrayList;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 
-/**
- * Limits on the database work for one page. A page that reaches a limit is returned as partial.
- *
- * @param maxBucketReads {@code database.reads.max-bucket-reads}: reads of message partitions, 2 to
- *     256; the index adds one or two
- * @param concurrency {@code database.reads.concurrency}: buckets read in parallel after the first,
- *     1 to 16
- * @param rowBudget {@code database.reads.row-budget}: rows read, including orphan edits, 1,100 to
- *     100,000
- * @param fetchRows {@code database.reads.fetch-rows}: rows per fetch, 16 to 1,001; bounds a read's
- *     memory, together with the largest body
- * @param scrubs {@code database.reads.scrubs}: orphan edits that one read removes in the
- *     background, 0 to 1,000
- */
+/** Limits the database work for one page. A page that hits a limit ends early and says so. */
 public record ReadLimits(
     int maxBucketReads, int concurrency, int rowBudget, int fetchRows, int scrubs) {
 
-  public static final ReadLimits DEFAULT = new ReadLimits(16, 2, 4_000, 256, 8);
+  public static final ConfigSection KEYS = new ConfigSection("Database reads");
 
-  public ReadLimits {
-    var problems = new ArrayList<String>();
-    StoreSettings.within(problems, "database.reads.max-bucket-reads", maxBucketReads, 2, 256);
-    StoreSettings.within(problems, "database.reads.concurrency", concurrency, 1, 16);
-    StoreSettings.within(problems, "database.reads.row-budget", rowBudget, 1_100, 100_000);
-    StoreSettings.within(problems, "database.reads.fetch-rows", fetchRows, 16, 1_001);
-    StoreSettings.within(problems, "database.reads.scrubs", scrubs, 0, 1_000);
-    StoreSettings.refuse(problems);
+  private static final ConfigKey<Integer> MAX_BUCKET_READS =
+      KEYS.number("database.reads.max-bucket-reads", 16, 2, 256, "queries")
+          .help(
+              "The most queries of message partitions for one page. The index takes one or"
+                  + " two more.");
+  private static final ConfigKey<Integer> CONCURRENCY =
+      KEYS.number("database.reads.concurrency", 2, 1, 16, "partitions")
+          .help("Partitions read in parallel when the first one does not fill the page.");
+  private static final ConfigKey<Integer> ROW_BUDGET =
+      KEYS.number("database.reads.row-budget", 4_000, 1_100, 100_000, "rows")
+          .help("A page ends early after scanning this many rows, including orphaned edits.");
+  private static final ConfigKey<Integer> FETCH_ROWS =
+      KEYS.number("database.reads.fetch-rows", 256, 16, 1_001, "rows")
+          .help("Rows per fetch. A read can hold this many of the largest messages in memory.");
+  private static final ConfigKey<Integer> SCRUBS =
+      KEYS.number("database.reads.scrubs", 8, 0, 1_000, "rows")
+          .help("The most orphaned edits that one read removes in the background.");
+
+  public static final ReadLimits DEFAULT = read(Settings.defaults());
+
+  /** Reads the {@link #KEYS}. */
+  public static ReadLimits read(Settings settings) {
+    return new ReadLimits(
+        settings.get(MAX_BUCKET_READS),
+        settings.get(CONCURRENCY),
+        settings.get(ROW_BUDGET),
+        settings.get(FETCH_ROWS),
+        settings.get(SCRUBS));
   }
 
   public ReadLimits withMaxBucketReads(int reads) {

@@ -1,28 +1,19 @@
 package dev.weir.node.store;
 
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import dev.weir.topology.NodeAddress;
+import dev.weir.topology.Region;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/**
- * Connection settings for a region's database.
- *
- * @param contactPoints {@code database.contact-points}: 1 to 64 addresses
- * @param localDatacenter {@code database.local-datacenter}: the database's name for the local
- *     region
- * @param keyspace {@code database.keyspace}: up to 48 lower-case letters, digits and underscores,
- *     starting with a letter
- * @param createReplication {@code database.create-replication}: replicas (1 to 9) per data centre
- *     for creating a missing keyspace; if empty, a missing keyspace is an error
- * @param requestTimeout {@code database.request-timeout}: the timeout of one statement, 50 ms to 30
- *     s; a nearer deadline shortens it
- * @param login {@code database.username} and {@code database.password}
- * @param tls empty disables TLS
- */
+/** How to connect to a region's database. */
 public record StoreConnection(
     List<NodeAddress> contactPoints,
     String localDatacenter,
@@ -32,15 +23,48 @@ public record StoreConnection(
     Optional<Login> login,
     Optional<DatabaseTls> tls) {
 
-  public static final Duration DEFAULT_REQUEST_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MAX_REPLICAS = 9;
+  private static final Pattern KEYSPACE_NAME = Pattern.compile("[a-z][a-z0-9_]{0,47}");
+  private static final Pattern DATACENTER_NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
 
-  public static final int MAX_CONTACT_POINTS = 64;
+  public static final ConfigSection KEYS = new ConfigSection("Database connection");
 
-  /** Per data centre. */
-  public static final int MAX_REPLICAS = 9;
-
-  private static final Pattern KEYSPACE = Pattern.compile("[a-z][a-z0-9_]{0,47}");
-  private static final Pattern DATACENTER = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
+  private static final ConfigKey<List<NodeAddress>> CONTACT_POINTS =
+      KEYS.addresses("database.contact-points", "127.0.0.1:9042", 1, 64)
+          .help("Some nodes of the region's ScyllaDB or Cassandra.");
+  private static final ConfigKey<String> LOCAL_DATACENTER =
+      KEYS.parsed(
+              "database.local-datacenter",
+              "",
+              "letters, digits, dots, hyphens and underscores, at most 64",
+              text -> text.isEmpty() ? text : matching(DATACENTER_NAME, text))
+          .help("The database's data centre for this region. If empty, the region's name.");
+  private static final ConfigKey<String> KEYSPACE =
+      KEYS.parsed(
+              "database.keyspace",
+              "weir",
+              "lower-case letters, digits and underscores, a letter first, at most 48",
+              text -> matching(KEYSPACE_NAME, text))
+          .help("The keyspace that holds the messages.");
+  public static final ConfigKey<Map<String, Integer>> CREATE_REPLICATION =
+      KEYS.parsed(
+              "database.create-replication",
+              "",
+              "DATACENTER=REPLICAS, … with 1 to " + MAX_REPLICAS + " replicas, or nothing",
+              StoreConnection::parseReplication)
+          .help("Creates a missing keyspace with this replication. If empty, it must exist.");
+  private static final ConfigKey<String> USERNAME =
+      KEYS.text("database.username", "")
+          .help("The database user. If empty, the node does not log in.");
+  public static final ConfigKey<Optional<Path>> PASSWORD_FILE =
+      KEYS.path("database.password-file")
+          .help("A file with that user's password on its first line.");
+  private static final ConfigKey<Duration> REQUEST_TIMEOUT =
+      KEYS.duration("database.request-timeout", "1s", "50ms", "30s")
+          .help("The timeout of one statement. A nearer request deadline shortens it.");
+  public static final ConfigKey<Duration> WAIT =
+      KEYS.duration("database.wait", "60s", "0s", "1h")
+          .help("How long a starting node waits for the database.");
 
   /** Database credentials. {@code toString} omits the password. */
   public record Login(String username, String password) {
@@ -50,44 +74,48 @@ public record StoreConnection(
     }
   }
 
+  /** Checks the names for every caller, because they become part of CQL statements. */
   public StoreConnection {
     contactPoints = List.copyOf(contactPoints);
     createReplication = Map.copyOf(createReplication);
-    var problems = new ArrayList<String>();
-    StoreSettings.within(
-        problems, "number of database.contact-points", contactPoints.size(), 1, MAX_CONTACT_POINTS);
-    if (!isDatacenter(localDatacenter)) {
-      problems.add("database.local-datacenter '%s' is not a name".formatted(localDatacenter));
-    }
-    if (!isKeyspace(keyspace)) {
-      problems.add(
-          "database.keyspace '%s' must be up to 48 of a-z, 0-9 and _, a letter first"
-              .formatted(keyspace));
-    }
-    createReplication.forEach((datacenter, replicas) -> {
-      if (!isDatacenter(datacenter)) {
-        problems.add("database.create-replication '%s' is not a name".formatted(datacenter));
-      }
-      StoreSettings.within(
-          problems, "database.create-replication." + datacenter, replicas, 1, MAX_REPLICAS);
-    });
-    StoreSettings.within(
-        problems,
-        "database.request-timeout",
-        requestTimeout,
-        Duration.ofMillis(50),
-        Duration.ofSeconds(30));
-    StoreSettings.refuse(problems);
+    matching(KEYSPACE_NAME, keyspace);
+    matching(DATACENTER_NAME, localDatacenter);
+    createReplication.keySet().forEach(datacenter -> matching(DATACENTER_NAME, datacenter));
   }
 
-  /** Whether the name is valid for a keyspace. */
-  public static boolean isKeyspace(String name) {
-    return KEYSPACE.matcher(name).matches();
+  /** Reads the {@link #KEYS} and those of {@link DatabaseTls}. Blocks while it reads files. */
+  public static StoreConnection read(Settings settings, Region region) {
+    String datacenter = settings.get(LOCAL_DATACENTER);
+    String username = settings.get(USERNAME);
+    return new StoreConnection(
+        settings.get(CONTACT_POINTS),
+        datacenter.isEmpty() ? region.name() : datacenter,
+        settings.get(KEYSPACE),
+        settings.get(CREATE_REPLICATION),
+        settings.get(REQUEST_TIMEOUT),
+        username.isEmpty()
+            ? Optional.empty()
+            : settings.password(PASSWORD_FILE).map(password -> new Login(username, password)),
+        DatabaseTls.read(settings));
   }
 
-  /** Whether the name is valid for a data centre. */
-  public static boolean isDatacenter(String name) {
-    return DATACENTER.matcher(name).matches();
+  private static String matching(Pattern pattern, String name) {
+    if (!pattern.matcher(name).matches()) {
+      throw new IllegalArgumentException("'%s' does not match %s".formatted(name, pattern));
+    }
+    return name;
+  }
+
+  private static Map<String, Integer> parseReplication(String text) {
+    Map<String, Integer> replication = new TreeMap<>();
+    for (String entry : ConfigSection.split(text, ",")) {
+      String[] pair = entry.split("=", 2);
+      int replicas = pair.length == 2 ? Integer.parseInt(pair[1].strip()) : 0;
+      replication.put(
+          matching(DATACENTER_NAME, pair[0].strip()),
+          ConfigSection.within(replicas, 1, MAX_REPLICAS));
+    }
+    return replication;
   }
 
   /** Default settings for an existing keyspace. */
@@ -98,7 +126,7 @@ public record StoreConnection(
         localDatacenter,
         keyspace,
         Map.of(),
-        DEFAULT_REQUEST_TIMEOUT,
+        REQUEST_TIMEOUT.defaultValue(),
         Optional.empty(),
         Optional.empty());
   }

@@ -1,22 +1,16 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.Durability;
-import dev.weir.messages.ErrorCode;
-import dev.weir.messages.WeirException;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
- * The {@code database.*} settings of a node.
+ * All settings of the store.
  *
- * @param clockDrift {@code limits.clock-drift}: the allowed clock skew among nodes and clients, 1 s
- *     to 1 h; must exceed {@code database.request-timeout}. Writes dated further ahead are
- *     rejected, and bucket cleanup spares index entries younger than this
- * @param scrubAfter {@code database.scrub-after}: how long this node must have seen an orphan edit
- *     before removing it, 1 min to 365 days. Must exceed the time by which an imported message can
- *     trail its edit
- * @param durability {@code database.durability}: the default for writes
+ * @param clockDrift also backdates the removal of a bucket from the index, so that concurrent index
+ *     writes win
  */
 public record StoreSettings(
     StoreConnection connection,
@@ -26,31 +20,43 @@ public record StoreSettings(
     Duration scrubAfter,
     Durability durability) {
 
-  public static final Duration DEFAULT_CLOCK_DRIFT = Duration.ofSeconds(60);
+  public static final ConfigSection KEYS = new ConfigSection("Stored data");
 
-  public static final Duration DEFAULT_SCRUB_AFTER = Duration.ofDays(1);
+  private static final ConfigKey<Durability> DURABILITY =
+      KEYS.oneOf("database.durability", Durability.REGION)
+          .help("The default durability of writes: a quorum in one region, or in every region.");
+  private static final ConfigKey<Duration> SCRUB_AFTER =
+      KEYS.duration("database.scrub-after", "1d", "1m", "365d")
+          .help(
+              "A node removes an orphaned edit, one without its message, this long after"
+                  + " finding it. Allow for imports, which can deliver a message after its edit.");
+  private static final ConfigKey<Duration> CLOCK_DRIFT =
+      KEYS.duration("limits.clock-drift", "60s", "1s", "10m")
+          .help(
+              "The tolerated difference between clocks. Ids and timestamps further in the"
+                  + " future are rejected. Must exceed database.request-timeout.");
 
-  public StoreSettings {
-    var problems = new ArrayList<String>();
-    within(problems, "limits.clock-drift", clockDrift, Duration.ofSeconds(1), Duration.ofHours(1));
-    within(
-        problems, "database.scrub-after", scrubAfter, Duration.ofMinutes(1), Duration.ofDays(365));
-    if (clockDrift.compareTo(connection.requestTimeout()) <= 0) {
-      problems.add(
-          "limits.clock-drift %s must be longer than database.request-timeout %s"
-              .formatted(clockDrift, connection.requestTimeout()));
-    }
-    refuse(problems);
+  /** Returns the defaults for a connection. */
+  public static StoreSettings of(StoreConnection connection) {
+    return read(Settings.defaults(), connection);
   }
 
-  public static StoreSettings of(StoreConnection connection) {
+  /** Reads the {@link #KEYS} and the limits of reads and writes. */
+  public static StoreSettings read(Settings settings, StoreConnection connection) {
+    Duration drift = settings.get(CLOCK_DRIFT);
+    Duration timeout = connection.requestTimeout();
+    if (drift.compareTo(timeout) <= 0) {
+      settings.reject(
+          CLOCK_DRIFT,
+          "it must be longer than database.request-timeout (%d ms)".formatted(timeout.toMillis()));
+    }
     return new StoreSettings(
         connection,
-        ReadLimits.DEFAULT,
-        WriteLimits.DEFAULT,
-        DEFAULT_CLOCK_DRIFT,
-        DEFAULT_SCRUB_AFTER,
-        Durability.REGION);
+        ReadLimits.read(settings),
+        WriteLimits.read(settings),
+        drift,
+        settings.get(SCRUB_AFTER),
+        settings.get(DURABILITY));
   }
 
   public StoreSettings with(ReadLimits other) {
@@ -63,24 +69,5 @@ public record StoreSettings(
 
   public StoreSettings with(Durability other) {
     return new StoreSettings(connection, reads, writes, clockDrift, scrubAfter, other);
-  }
-
-  static void within(List<String> problems, String key, long value, long least, long most) {
-    if (value < least || value > most) {
-      problems.add("%s %d must be %d to %d".formatted(key, value, least, most));
-    }
-  }
-
-  static void within(
-      List<String> problems, String key, Duration value, Duration least, Duration most) {
-    if (value.compareTo(least) < 0 || value.compareTo(most) > 0) {
-      problems.add("%s %s must be %s to %s".formatted(key, value, least, most));
-    }
-  }
-
-  static void refuse(List<String> problems) {
-    if (!problems.isEmpty()) {
-      throw new WeirException(ErrorCode.CONFIG_INVALID, String.join("; ", problems));
-    }
   }
 }

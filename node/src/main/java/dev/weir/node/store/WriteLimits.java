@@ -1,32 +1,43 @@
 package dev.weir.node.store;
 
-import java.util.ArrayList;
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
 
-/**
- * Limits for splitting large writes.
- *
- * @param batchRows {@code database.writes.batch-rows}: messages per batch, 1 to 1,000
- * @param batchBytes {@code database.writes.batch-bytes}: body bytes per batch, 1 KiB to 1 MiB; a
- *     larger message is written alone
- * @param concurrency {@code database.writes.concurrency}: statements in flight per request, 1 to 64
- * @param bulkBuckets {@code database.writes.bulk-buckets}: buckets per range deletion request, 1 to
- *     256
- * @param knownBuckets {@code database.writes.known-buckets}: cached index entries, 0 to 10,000,000,
- *     about 100 bytes each
- */
+/** Decides how large writes are split into statements. */
 public record WriteLimits(
     int batchRows, int batchBytes, int concurrency, int bulkBuckets, int knownBuckets) {
 
-  public static final WriteLimits DEFAULT = new WriteLimits(100, 32 * 1024, 8, 16, 100_000);
+  public static final ConfigSection KEYS = new ConfigSection("Database writes");
 
-  public WriteLimits {
-    var problems = new ArrayList<String>();
-    StoreSettings.within(problems, "database.writes.batch-rows", batchRows, 1, 1_000);
-    StoreSettings.within(problems, "database.writes.batch-bytes", batchBytes, 1_024, 1_048_576);
-    StoreSettings.within(problems, "database.writes.concurrency", concurrency, 1, 64);
-    StoreSettings.within(problems, "database.writes.bulk-buckets", bulkBuckets, 1, 256);
-    StoreSettings.within(problems, "database.writes.known-buckets", knownBuckets, 0, 10_000_000);
-    StoreSettings.refuse(problems);
+  private static final ConfigKey<Integer> BATCH_ROWS =
+      KEYS.number("database.writes.batch-rows", 100, 1, 1_000, "messages")
+          .help("The most messages in one batch of an import.");
+  private static final ConfigKey<Integer> BATCH_BYTES =
+      KEYS.number("database.writes.batch-bytes", 32_768, 1_024, 1_048_576, "bytes")
+          .help("The largest batch of an import. A larger message is written alone.");
+  private static final ConfigKey<Integer> CONCURRENCY =
+      KEYS.number("database.writes.concurrency", 8, 1, 64, "statements")
+          .help("The most concurrent statements of one request.");
+  private static final ConfigKey<Integer> BULK_BUCKETS =
+      KEYS.number("database.writes.bulk-buckets", 16, 1, 256, "partitions")
+          .help("The most partitions that one step of a bulk deletion handles.");
+  private static final ConfigKey<Integer> KNOWN_BUCKETS =
+      KEYS.number("database.writes.known-buckets", 100_000, 0, 10_000_000, "partitions")
+          .help(
+              "The size of the cache of indexed partitions, about 100 bytes each. A hit"
+                  + " saves an index write.");
+
+  public static final WriteLimits DEFAULT = read(Settings.defaults());
+
+  /** Reads the {@link #KEYS}. */
+  public static WriteLimits read(Settings settings) {
+    return new WriteLimits(
+        settings.get(BATCH_ROWS),
+        settings.get(BATCH_BYTES),
+        settings.get(CONCURRENCY),
+        settings.get(BULK_BUCKETS),
+        settings.get(KNOWN_BUCKETS));
   }
 
   public WriteLimits withBulkBuckets(int buckets) {

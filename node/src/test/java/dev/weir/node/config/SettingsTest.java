@@ -12,15 +12,16 @@ import org.junit.jupiter.api.Test;
 
 class SettingsTest {
 
+  private static final ConfigSection SECTION = new ConfigSection("Test");
   private static final ConfigKey<Integer> SIZE =
-      ConfigKeys.number("limits.size", 5, 1, 10, "A size.");
+      SECTION.number("limits.size", 5, 1, 10, "").help("A size.");
   private static final ConfigKey<Duration> WAIT =
-      ConfigKeys.duration("wait", "2s", "1ms", "1h", "A wait.");
+      SECTION.duration("wait", "2s", "1ms", "1h").help("A wait.");
   private static final ConfigKey<List<String>> NAMES =
-      ConfigKeys.list("names", "", "words", "Names.", text -> text, names -> true);
-  private static final ConfigKey<String> REGION = ConfigKeys.text("region", "local", "A region.");
-  private static final ConfigKey<Boolean> SAFE = ConfigKeys.flag("safe", false, "A flag.");
-  private static final List<ConfigKey<?>> KEYS = List.of(SIZE, WAIT, NAMES, REGION, SAFE);
+      SECTION.parsed("names", "", "words", text -> ConfigSection.split(text, ",")).help("Names.");
+  private static final ConfigKey<String> REGION = SECTION.text("region", "local").help("A region.");
+  private static final ConfigKey<Boolean> SAFE = SECTION.flag("safe", false).help("A flag.");
+  private static final List<ConfigKey<?>> KEYS = SECTION.keys();
 
   private static Settings settings(
       String yaml, Map<String, String> environment, Map<String, String> flags) {

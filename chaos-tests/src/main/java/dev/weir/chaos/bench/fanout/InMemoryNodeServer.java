@@ -76,9 +76,7 @@ public final class InMemoryNodeServer {
                     none,
                     none,
                     SharedMap.join(
-                        config.ownership().cluster(),
-                        config.identity().region(),
-                        config.identity().node()),
+                        config.cluster(), config.identity().region(), config.identity().node()),
                     new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
         WeirServer server = new WeirServer(core.acceptor())) {
       var address = server.start();

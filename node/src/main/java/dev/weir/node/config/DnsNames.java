@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.config;
 
 import dev.weir.topology.NodeAddress;
 
@@ -6,14 +6,14 @@ import dev.weir.topology.NodeAddress;
  * Parses addresses that are either {@code HOST:PORT} or {@code dns:NAME[:PORT]}. The second form
  * stands for all addresses of the name.
  */
-final class DnsNames {
+public final class DnsNames {
 
   private static final String PREFIX = "dns:";
 
   private DnsNames() {}
 
   /** Parses either form. {@code dns:NAME} without a port gets {@code ownPort}. */
-  static NodeAddress parse(String text, int ownPort) {
+  public static NodeAddress parse(String text, int ownPort) {
     String name = text.startsWith(PREFIX) ? text.substring(PREFIX.length()) : "";
     if (name.isEmpty() || name.chars().allMatch(Character::isDigit)) {
       // "dns:7400" is a host named dns.

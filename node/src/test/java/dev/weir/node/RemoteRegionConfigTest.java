@@ -3,6 +3,7 @@ package dev.weir.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.config.ConfigException;
+import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RegionConfigKeysTest {
+class RemoteRegionConfigTest {
 
   private static NodeConfig read(String peers) {
     return NodeConfig.read(
