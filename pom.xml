@@ -27,7 +27,7 @@
   <properties>
     <!-- javac's own warnings fail the build; modules whose libraries ship broken class files relax it. -->
     <compiler.werror>-Werror</compiler.werror>
-    <!-- Where warnings fail nothing, they are not looked for: that takes half of the compiler's time. -->
+    <!-- Modules without -Werror turn Error Prone's warnings off, which halves their compile time. -->
     <errorprone.warnings>-Xep:StronglyTypeTime:OFF</errorprone.warnings>
     <!-- Set to false, with java17.home, by the profiles that find a Java 17. -->
     <java17.missing>true</java17.missing>
@@ -38,19 +38,19 @@
     <argLine/>
     <!-- Integration tests run unless tests are skipped as a whole. -->
     <skipTests>false</skipTests>
-    <!-- Tests with these tags run, and tests with those do not; the profile long turns it round. -->
+    <!-- JUnit tags to exclude and to include; the profile long swaps them. -->
     <test.excluded>long</test.excluded>
     <test.groups/>
-    <!-- Modules for Java 17 say ${java17.missing}: the profile long runs their tests on 17, too. -->
+    <!-- Java 17 modules set this to ${java17.missing}, so that the profile long also tests them on 17. -->
     <test.java17.skip>true</test.java17.skip>
-    <!-- Unit tests run in so many processes. -->
+    <!-- Number of JVMs for unit tests. -->
     <test.forks>3</test.forks>
     <!-- Integration tests share one process and one database. Long trials need the machine for themselves. -->
     <test.it.parallelism>3</test.it.parallelism>
     <test.it.sidebyside>true</test.it.sidebyside>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup}</test.jvm.arguments>
     <compiler.errorprone>-Xplugin:ErrorProne ${errorprone.warnings} -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:TimeUnitMismatch:ERROR -Xep:PreferJavaTimeOverload:ERROR -Xep:DefaultCharset:ERROR -Xep:InterruptedExceptionSwallowed:ERROR -Xep:UnusedVariable:ERROR -Xep:MissingOverride:ERROR -Xep:GuardedBy:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:CheckOptionalEmptiness=true</compiler.errorprone>
-    <!-- Tests are short: compiling them well would cost more processor time than it saves. -->
+    <!-- For short tests, the optimising JIT compiler costs more time than it saves. -->
     <test.jvm.startup>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</test.jvm.startup>
     <!-- The schedules that ChaosIT runs. -->
     <weir.chaos>selection</weir.chaos>
@@ -102,7 +102,7 @@
         <artifactId>grpc-netty-shaded</artifactId>
         <version>${version.grpc}</version>
         <exclusions>
-          <!-- Caffeine brings them, in another version. -->
+          <!-- Caffeine depends on another version of these. -->
           <exclusion>
             <groupId>com.google.errorprone</groupId>
             <artifactId>error_prone_annotations</artifactId>
@@ -114,7 +114,7 @@
         <artifactId>grpc-stub</artifactId>
         <version>${version.grpc}</version>
         <exclusions>
-          <!-- Caffeine brings them, in another version. -->
+          <!-- Caffeine depends on another version of these. -->
           <exclusion>
             <groupId>com.google.errorprone</groupId>
             <artifactId>error_prone_annotations</artifactId>
@@ -291,7 +291,7 @@
         <artifactId>slf4j-api</artifactId>
         <version>${version.slf4j}</version>
       </dependency>
-      <!-- Held up to the newest that any library asks for. -->
+      <!-- Pinned to the newest version that any library requires. -->
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
@@ -377,7 +377,7 @@
             <forkCount>${test.forks}</forkCount>
             <groups>${test.groups}</groups>
             <properties>
-              <!-- Only tests that say so run side by side: those that wait most of the time. -->
+              <!-- Parallel execution is opt-in, for tests that mostly wait. -->
               <configurationParameters>junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.config.strategy = fixed
                 junit.jupiter.execution.parallel.config.fixed.parallelism = 4
@@ -438,7 +438,7 @@
           <fork>true</fork>
           <parameters>true</parameters>
           <compilerArgs>
-            <!-- A compiler that lives for seconds spends half of them on optimizing itself. -->
+            <!-- javac runs for seconds, and would spend half of them in the optimising JIT compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-Xlint:all,-classfile,-processing,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic,-options,-serial,-exports</arg>
@@ -497,7 +497,7 @@
   </build>
 
   <profiles>
-    <!-- Where a Java 17 may be, for the tests of what runs on it; the last one that is there is taken. -->
+    <!-- These profiles locate a Java 17 for the client's tests; the last match wins. -->
     <profile>
       <id>java-17-debian-arm64</id>
       <activation>
@@ -569,7 +569,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Which lines the tests pass, in target/site/jacoco of each module; the agent costs a third of the time. -->
+      <!-- Writes line coverage to target/site/jacoco of each module; the agent costs a third of the time. -->
       <id>coverage</id>
       <build>
         <plugins>
@@ -602,7 +602,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Who skips the tests wants the jars, soon: mvn verify checks style and code. -->
+      <!-- -DskipTests also skips the style and code checks, for a fast build. -->
       <id>jars-alone</id>
       <activation>
         <property>
@@ -616,7 +616,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Of all tests only the long trials, and those of the client on Java 17. -->
+      <!-- Runs only the long trials, and the client's tests on Java 17. -->
       <id>long</id>
       <properties>
         <test.excluded>none</test.excluded>
@@ -717,7 +717,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The formatter and Checkstyle need Maven itself on 25; .ci/run always has it so. -->
+      <!-- The formatter and Checkstyle need Maven itself to run on JDK 25, as in .ci/run. -->
       <id>style</id>
       <activation>
         <jdk>[25,)</jdk>

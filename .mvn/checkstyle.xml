@@ -1,12 +1,12 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN" "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Sizes, names and documentation that keep the house readable; the formatter does the rest. -->
+<!-- Limits on sizes, and rules for names and Javadoc. The formatter handles layout. -->
 <module name="Checker">
   <property name="fileExtensions" value="java"/>
   <module name="FileLength"><property name="max" value="400"/></module>
   <module name="JavadocPackage"/>
   <module name="SuppressionSingleFilter">
-    <!-- Tests live in the packages of what they test, and their names say what they are for. -->
+    <!-- Tests need no Javadoc: they share the packages that they test, and have descriptive names. -->
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="JavadocPackage|MissingJavadocType"/>
   </module>

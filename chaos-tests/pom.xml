@@ -8,7 +8,7 @@
   </parent>
   <artifactId>weir-chaos-tests</artifactId>
   <properties>
-    <!-- JMH, gRPC and what they bring: only weir bench has them on its class path. -->
+    <!-- JMH, gRPC and their dependencies: only weir bench has them on its class path. -->
     <bench.libraries>jmh-core,jopt-simple,commons-math3,grpc-api,grpc-context,grpc-core,grpc-netty-shaded,grpc-stub,grpc-util,perfmark-api,gson,guava,failureaccess,listenablefuture,j2objc-annotations,animal-sniffer-annotations,annotations</bench.libraries>
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
@@ -19,7 +19,7 @@
       <groupId>dev.weir</groupId>
       <artifactId>weir-node</artifactId>
     </dependency>
-    <!-- What a user would pick instead: for benchmarks alone. -->
+    <!-- Alternatives that the benchmarks compare Weir with. -->
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
@@ -96,8 +96,8 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Copying overwrites a jar in place, which breaks the nodes that run from it. A deleted
-              jar stays whole for them. The module's own jar goes first: it says that lib is whole. -->
+            <!-- Copying overwrites a jar in place, which breaks running nodes; a deleted jar stays readable for
+                 them. The module's own jar is deleted first, because it marks lib as complete. -->
             <id>unlink-last-build</id>
             <goals>
               <goal>run</goal>
@@ -119,8 +119,8 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The launcher runs from here: thin jars side by side, nothing shaded. Copied before
-              the module's own jar is made: where that is, these are whole. -->
+            <!-- The launcher's class path: plain jars, nothing shaded. They are copied before the module's own jar
+                 is built, so that jar marks them as complete. -->
             <id>lib</id>
             <goals>
               <goal>copy-dependencies</goal>

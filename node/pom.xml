@@ -8,7 +8,7 @@
   </parent>
   <artifactId>weir-node</artifactId>
   <properties>
-    <!-- The driver's class files name annotations that its jar does not bring. -->
+    <!-- The driver's class files refer to annotations that are not on the class path. -->
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <database.jars>${project.build.directory}/cassandra</database.jars>
@@ -129,9 +129,9 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The embedded database brings a class path of its own (Netty 4.1, logback 1.2) that must never meet
-           this module's: its jars are resolved apart from the project and copied, once per version, into
-           target/cassandra. The toolbox does not overwrite, so a marker says whether the copy is whole. -->
+      <!-- The embedded database's class path (Netty 4.1, logback 1.2) conflicts with this module's. Its jars are
+           resolved separately and copied to target/cassandra, once per version. The toolbox plugin does not
+           overwrite files, so a marker file records that the copy is complete. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -10,7 +10,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <test.java17.skip>${java17.missing}</test.java17.skip>
-    <!-- Placement is computed so often here that compiling it well pays. -->
+    <!-- These tests compute placements often enough to need the optimising JIT compiler. -->
     <test.jvm.startup>-XX:+UseSerialGC</test.jvm.startup>
   </properties>
   <dependencies>

@@ -1,4 +1,4 @@
-<!-- Until a node's own settings are read, and for every other command: only what is wrong, on standard error. -->
+<!-- Logs only problems, to standard error. A node replaces this once it has read its configuration. -->
 <configuration>
   <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

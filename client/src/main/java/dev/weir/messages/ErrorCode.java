@@ -15,13 +15,13 @@ public enum ErrorCode {
   FRAME_TOO_LARGE(
       101,
       false,
-      "A frame declares more bytes than the receiver takes.",
+      "A frame is larger than the receiver accepts.",
       "Send smaller batches; frames are limited to 1 MiB."),
   UNSUPPORTED_VERSION(
       102,
       false,
-      "The two ends share no version of the protocol.",
-      "Upgrade the older end; neighbouring versions of Weir understand each other."),
+      "The two ends have no protocol version in common.",
+      "Upgrade the older end; consecutive versions of Weir are compatible."),
   HELLO_REQUIRED(
       103,
       false,
@@ -31,32 +31,32 @@ public enum ErrorCode {
       104,
       true,
       "No HELLO arrived within two seconds of connecting.",
-      "Look for a network that swallows packets, or a port that something else probes."),
+      "Check for packet loss, or for a health check that probes the client port."),
   UNAUTHENTICATED(
       105,
       false,
       "The credentials were refused, or have expired.",
-      "Bring a valid access token or certificate; weir token issue makes a token."),
+      "Use a valid access token or certificate; weir token issue creates a token."),
   TOO_MANY_CONNECTIONS(
       106,
       true,
-      "The node has as many connections as it may.",
+      "The node has reached its connection limit.",
       "Share one client per process, or raise limits.connections."),
   DRAINING(
       107,
       true,
-      "The node is about to stop and takes no new requests.",
-      "Nothing: clients go to another node by themselves."),
+      "The node is stopping and accepts no new requests.",
+      "No action is needed: clients switch to another node."),
   FORBIDDEN(
       108,
       false,
-      "The credentials are good, but not for what was asked.",
-      "Ask the issuer for an access token with the role and the channels that the message names."),
+      "The credentials are valid but do not permit the request.",
+      "Use an access token with the role and the channels that the error names."),
 
   INVALID_ARGUMENT(
       200,
       false,
-      "A value in the request is outside of what is allowed.",
+      "A value in the request is invalid.",
       "Correct the value and send the request again; nothing was changed."),
   CONTENT_TOO_LARGE(
       201,
@@ -66,81 +66,81 @@ public enum ErrorCode {
   TIMESTAMP_IN_FUTURE(
       202,
       false,
-      "An id or a write's time lies further ahead than clocks may drift.",
+      "An id or timestamp is further in the future than the allowed clock drift.",
       "Correct the sender's clock; see limits.clock-drift."),
   UNKNOWN_OPERATION(
       203,
       false,
-      "The node does not know the operation that was asked.",
+      "The node does not support the operation.",
       "Upgrade the node before the client."),
 
   DEADLINE_EXCEEDED(
       300,
       false,
-      "The deadline passed before an answer was there.",
-      "Give more time, or look at the database's latency; a write may have been kept: asking again"
-          + " is safe."),
+      "The deadline passed before the answer arrived.",
+      "Raise the timeout, or check the database's latency. A write may have been stored; retrying"
+          + " it with the same id is safe."),
   OVERLOADED(
       301,
       false,
-      "The node or the database has as much to do as it can take.",
-      "Wait as long as the answer hints, or two seconds, and ask again; nothing was changed."),
+      "The node or the database is at its capacity.",
+      "Retry after the delay that the error suggests, or after two seconds; nothing was changed."),
   UNAVAILABLE(
       302,
       true,
-      "The database cannot serve this now; nothing was changed.",
-      "Look at the database's replicas of this region."),
+      "The database cannot serve the request; nothing was changed.",
+      "Check the database replicas of this region."),
   OUTCOME_UNKNOWN(
       303,
       true,
-      "The write may or may not have been kept.",
-      "Ask again with the same id: it has the effect of one."),
+      "The write may or may not have been stored.",
+      "Retry with the same id; the write takes effect only once."),
   WORKERS_EXHAUSTED(
       304,
       false,
-      "Every worker number of the region is leased.",
-      "Nothing: nodes name the messages of a client without a number; share one client per"
-          + " process."),
+      "Every worker id of the region is leased.",
+      "Share one client per process. Writes still work: nodes generate the message ids for a"
+          + " client without a worker id."),
   EVACUATION_REFUSED(
       305,
       false,
-      "The other regions could not carry the requests of the region that was to be evacuated.",
-      "The message has the numbers: add nodes there, wait for less load, or use --force and risk"
-          + " that they are overloaded."),
+      "The other regions lack the capacity for the evacuated region's requests.",
+      "Add nodes to the other regions, wait for less load, or use --force and risk overloading"
+          + " them."),
   IMPORT_UNDER_WAY(
       306,
       false,
-      "Another import writes into the same channel.",
-      "Start this import again when the other one has ended, or a minute after its process died."),
+      "Another import is writing to the same channel.",
+      "Retry when the other import has ended, or a minute after its process died."),
   IMPORT_UNKNOWN(
       307,
       false,
-      "The database does not know how far the import came.",
-      "Nothing: the import starts from the beginning and stores nothing twice."),
-  INTERNAL(399, false, "The node met a defect of its own.", "Report it with the node's log."),
+      "The database has no record of the import's progress.",
+      "No action is needed: the import starts from the beginning and stores nothing twice."),
+  INTERNAL(399, false, "The node failed because of a bug.", "Report it with the node's log."),
 
   CONNECTION_LOST(
       400,
       true,
       "The connection broke before the answer arrived.",
-      "Nothing: the client reconnects; asking again is safe."),
+      "The client reconnects automatically. Retrying is safe; use the same id for an append."),
   NOT_CONNECTED(
       401,
       true,
-      "No node of the contact points could be reached.",
-      "Check the addresses, and that a node listens there: ./weir demo starts some."),
+      "No contact point could be reached.",
+      "Check the addresses, and that a node listens there. ./weir demo starts local nodes."),
   CLIENT_CLOSED(402, false, "The client was closed.", "Keep the client open while it is used."),
   TOO_MANY_REQUESTS(
       403,
       false,
-      "The client has as many requests in flight as it may.",
-      "Wait for answers before asking more."),
+      "The client has reached its limit of requests in flight.",
+      "Wait for answers before sending more requests."),
 
   CONFIG_INVALID(
       500,
       false,
-      "The configuration has mistakes; all of them are listed.",
-      "Mend the keys that are named; weir config example shows every key."),
+      "The configuration is invalid.",
+      "Correct the listed keys; weir config example shows every key."),
   PORT_TAKEN(
       501,
       false,
@@ -154,8 +154,8 @@ public enum ErrorCode {
   DATABASE_FAILED(
       503,
       false,
-      "The embedded database did not start or died.",
-      "Read the log that the message names."),
+      "The embedded database failed to start, or has exited.",
+      "Read the log that the error names."),
   FILE_UNREADABLE(
       504,
       false,
@@ -165,7 +165,7 @@ public enum ErrorCode {
       505,
       false,
       "A newer version of Weir has changed the database's schema.",
-      "Upgrade this node; older versions run on only until they are restarted."),
+      "Upgrade this node. Running nodes of older versions keep working, but cannot restart."),
   CLUSTER_UNREACHABLE(
       506,
       true,
@@ -174,7 +174,7 @@ public enum ErrorCode {
   FILE_FORMAT_UNKNOWN(
       507,
       false,
-      "A file is in no format that import reads.",
+      "The file's format is not supported by import.",
       "Convert or repair the file; weir help import lists the formats and options.");
 
   private final int number;

@@ -6,6 +6,7 @@ import dev.weir.chaos.failover.Scenario;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CliCommand;
 import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.CommandGroup;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
 import dev.weir.node.logging.LogFormat;
@@ -26,28 +27,21 @@ import picocli.CommandLine.Parameters;
 /** {@code weir bench}: measures Weir side by side with its alternatives. */
 @Command(
     name = "bench",
-    header = "Measures Weir against what you would use instead.",
+    header = "Benchmarks Weir against its alternatives.",
     description =
-        "Both sides run against the same database on this machine, in turns; what counts is the"
-            + " ratio. Starts its own database and node.",
+        "Starts its own database and node on this machine. Weir and the alternative take turns,"
+            + " and the result is their ratio.",
     subcommands = {
       BenchCommand.LsCommand.class,
       BenchCommand.RunCommand.class,
       BenchCommand.CompareCommand.class
     },
-    synopsisSubcommandLabel = "(ls | run SCENARIO | compare A.json B.json)",
     footer = {
       "  weir bench ls",
       "  weir bench run storm -o json > after.json",
       "  weir bench compare before.json after.json"
     })
-public final class BenchCommand implements CliCommand {
-
-  @Override
-  public int run(CommandContext context) {
-    throw WeirException.invalid(
-        "say weir bench ls, weir bench run SCENARIO, or weir bench compare A.json B.json");
-  }
+public final class BenchCommand extends CommandGroup {
 
   /** {@code weir bench ls}. */
   @Command(name = "ls", header = "Lists the scenarios.", footer = "  weir bench ls")
@@ -70,14 +64,14 @@ public final class BenchCommand implements CliCommand {
   @Command(
       name = "compare",
       header = "Compares the ratios of two runs of a scenario.",
-      description = "Ends with 1 if a target was met by the first and is missed by the second.",
+      description = "Exits with 1 if the second run misses a target that the first one met.",
       footer = "  weir bench compare before.json after.json")
   static final class CompareCommand implements CliCommand {
 
-    @Parameters(index = "0", paramLabel = "A.json", description = "What the earlier run printed.")
+    @Parameters(index = "0", paramLabel = "A.json", description = "JSON output of the earlier run.")
     private Path before = Path.of("A.json");
 
-    @Parameters(index = "1", paramLabel = "B.json", description = "What the later run printed.")
+    @Parameters(index = "1", paramLabel = "B.json", description = "JSON output of the later run.")
     private Path after = Path.of("B.json");
 
     @Override
@@ -91,7 +85,8 @@ public final class BenchCommand implements CliCommand {
       name = "run",
       header = "Runs a scenario, and prints both sides and their ratio.",
       description =
-          "Ends with 1 if a target is missed, or, without a figure, if any request failed.",
+          "Exits with 1 if a target is missed. If any request fails, exits with 1 and prints no"
+              + " figures.",
       footer = {
         "  weir bench run storm",
         "  weir bench run cold --rate 500 -o json",
@@ -101,41 +96,41 @@ public final class BenchCommand implements CliCommand {
       })
   static final class RunCommand implements CliCommand {
 
-    @Parameters(paramLabel = "SCENARIO", description = "What weir bench ls lists.")
+    @Parameters(paramLabel = "SCENARIO", description = "A name from weir bench ls.")
     private String scenario = "";
 
     @Option(
         names = "--messages",
         paramLabel = "N",
-        description = "Of a round of scenario import (default: 60000).")
+        description = "Messages per round of the import scenario (default: 60000).")
     private int messages = 60_000;
 
     @Option(
         names = "--rounds",
         paramLabel = "N",
-        description = "Of each side (default: 3 or 5, by scenario).")
+        description = "Rounds per side (default: 3 or 5, by scenario).")
     private @Nullable Integer rounds;
 
     @Option(
         names = "--concurrency",
         paramLabel = "N",
         description =
-            "Requests in flight, of each side of closed loads; cold has four times as many, too"
-                + " (default: 32).")
+            "Requests in flight per side in closed-loop loads. The cold scenario also runs with"
+                + " four times as many (default: 32).")
     private int concurrency = 32;
 
     @Option(
         names = "--rate",
         paramLabel = "N",
         description =
-            "Requests a second, of each side of open loads, of ownership, and to the calm channels"
-                + " of flights (default: by scenario).")
+            "Requests per second: per side in open-loop loads, in ownership, and to the quiet"
+                + " channels of flights (default: by scenario).")
     private @Nullable Integer rate;
 
     @Option(
         names = "--operations",
         paramLabel = "N",
-        description = "Of the sessions of scenario flights (default: 1000000).")
+        description = "Session operations in the flights scenario (default: 1000000).")
     private long operations = 1_000_000;
 
     @Option(
@@ -143,17 +138,15 @@ public final class BenchCommand implements CliCommand {
         paramLabel = "DRILL",
         split = ",",
         description =
-            "Of scenario failover: database-killed, database-frozen, nodes-killed, hot-channel,"
-                + " link-cut, durability (default: all).")
+            "Drills of the failover scenario: database-killed, database-frozen, nodes-killed,"
+                + " hot-channel, link-cut, durability (default: all).")
     private List<String> drills = Scenario.words();
 
     @Option(
         names = "--node-jvm",
         paramLabel = "FLAG",
         split = ",",
-        description =
-            "More flags of java for the node, where a scenario has one, such as -XX:+UseZGC"
-                + " (default: none).")
+        description = "Extra JVM flags for the scenario's node, such as -XX:+UseZGC.")
     private List<String> nodeJvm = List.of();
 
     @Override
@@ -186,7 +179,8 @@ public final class BenchCommand implements CliCommand {
 
     private static int positive(int number) {
       if (number < 1) {
-        throw WeirException.invalid("%d: it must be 1 at least".formatted(number));
+        throw WeirException.invalid(
+            "--rounds, --concurrency and --rate must be at least 1; got %d".formatted(number));
       }
       return number;
     }

@@ -53,14 +53,15 @@ public final class ControlClient implements AutoCloseable {
       if (answer == null || !answer.startsWith(OK)) {
         throw new WeirException(
             ErrorCode.UNAVAILABLE,
-            "the demo does not obey '%s': %s"
-                .formatted(command, answer == null ? "it is gone" : answer.substring(OK.length())));
+            "the demo did not execute '%s': %s"
+                .formatted(
+                    command, answer == null ? "it has exited" : answer.substring(OK.length())));
       }
       return answer.substring(OK.length());
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "the demo cannot be told '%s': %s".formatted(command, e.getMessage()),
+          "cannot send '%s' to the demo: %s".formatted(command, e.getMessage()),
           e);
     }
   }

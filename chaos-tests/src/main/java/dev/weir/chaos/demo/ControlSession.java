@@ -52,11 +52,11 @@ final class ControlSession implements AutoCloseable {
     }
     if (line.matches("expire [0-9]{1,9}")) {
       expiry = Duration.ofSeconds(Long.parseLong(line.substring("expire ".length())));
-      return "harm ends after %d s".formatted(expiry.toSeconds());
+      return "faults expire after %d s".formatted(expiry.toSeconds());
     }
     Optional<PromptCommand> command = PromptCommand.parse(line, demo.regions());
     if (command.isEmpty()) {
-      throw WeirException.invalid("an empty order");
+      throw WeirException.invalid("empty command");
     }
     faults.apply(command.get(), expiry);
     return demo.faults().status();

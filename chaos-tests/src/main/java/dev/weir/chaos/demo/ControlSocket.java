@@ -76,7 +76,7 @@ final class ControlSocket implements AutoCloseable {
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE,
-          "cannot take orders at %s: %s".formatted(socket, e.getMessage()),
+          "cannot open the control socket %s: %s".formatted(socket, e.getMessage()),
           e);
     }
   }
@@ -89,7 +89,7 @@ final class ControlSocket implements AutoCloseable {
         Thread.ofPlatform().daemon().name("demo-orders").start(() -> serve(one));
       }
     } catch (IOException e) {
-      log.debug("no more orders are taken: {}", e.toString());
+      log.debug("the control socket is closed: {}", e.toString());
     }
   }
 
@@ -104,7 +104,7 @@ final class ControlSocket implements AutoCloseable {
         out.flush();
       }
     } catch (IOException | UncheckedIOException e) {
-      log.debug("an order's connection ended: {}", e.toString());
+      log.debug("a control connection ended: {}", e.toString());
     } finally {
       open.remove(channel);
     }

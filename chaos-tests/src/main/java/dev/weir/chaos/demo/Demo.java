@@ -60,7 +60,7 @@ final class Demo implements AutoCloseable {
   private long startedMillis;
   private long loadBegunNanos;
   private long intervalNanos;
-  private volatile String lastLine = "nothing was asked yet";
+  private volatile String lastLine = "no requests yet";
 
   private Demo(long begunNanos, Ticker ticker, LocalCluster cluster, DemoTopology topology) {
     this.ticker = ticker;
@@ -230,7 +230,7 @@ final class Demo implements AutoCloseable {
       case PromptCommand.Restart restart -> faults.restart(restart.target());
       case PromptCommand.Cut cut -> faults.cut(cut);
       case PromptCommand.Heal _ -> faults.heal();
-      default -> throw WeirException.invalid("'%s' harms nothing".formatted(command.word()));
+      default -> throw WeirException.invalid("'%s' is not a fault".formatted(command.word()));
     }
   }
 

@@ -26,79 +26,76 @@ import picocli.CommandLine.Option;
     name = "demo",
     header = "Runs two regions on this machine, under load.",
     description = {
-      "Starts regions eu and us, each with its own real database and two nodes, every one of them a"
-          + " process; then chat load with one hot channel. Prints what runs where, and each second"
-          + " how it goes. Ctrl-C ends everything that it started.",
+      "Starts the regions eu and us, each with a Cassandra and two nodes as separate processes."
+          + " Then runs a chat load with one hot channel and prints its rates and latency. Ctrl-C"
+          + " stops all processes.",
       "",
-      "On a terminal there is a prompt instead: kill or slow a database, a node or a whole region,"
-          + " see who answers whose clients meanwhile, heal; help says more.",
+      "On a terminal, a prompt lets you inject faults and watch the failover. Type help there.",
       "",
-      "The first start makes a start-up cache for the database: half a minute, once.",
+      "The first run takes half a minute longer, to build the database's start-up cache.",
     },
     footer = {
-      "  weir demo                               a prompt; without a terminal: until Ctrl-C",
-      "  printf 'kill eu-db\\n' | weir demo --prompt  the same from a script; ends with the input",
-      "  weir demo --for 20s --report r.json     unattended: status 0 only if there were reads and",
-      "                                          appends, and no errors",
-      "  weir history announcements --limit 5    in a second terminal",
+      "  weir demo                                    a prompt; without a terminal, until Ctrl-C",
+      "  printf 'kill eu-db\\n' | weir demo --prompt   scripted; stops at the end of the input",
+      "  weir demo --for 20s --report r.json          unattended; exits with 0 only if there were",
+      "                                               reads and appends, and no errors",
+      "  weir history announcements --limit 5         in a second terminal",
     })
 public final class DemoCommand implements CliCommand {
 
   private static final int DEFAULT_RATE = 150;
 
-  @Option(names = "--for", paramLabel = "DURATION", description = "End by itself after this time.")
+  @Option(names = "--for", paramLabel = "DURATION", description = "Stop after this time.")
   private @Nullable Duration duration;
 
-  @Option(
-      names = "--report",
-      paramLabel = "FILE",
-      description = "Write what was measured, in JSON.")
+  @Option(names = "--report", paramLabel = "FILE", description = "Write the measurements as JSON.")
   private @Nullable Path report;
 
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "Requests a second in each region, 0 for none (default: " + DEFAULT_RATE + ").")
+      description =
+          "Requests per second in each region, 0 for none (default: " + DEFAULT_RATE + ").")
   private int rate = DEFAULT_RATE;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Keep databases, configurations and logs there (default: in the build folder).")
+      description =
+          "Directory for databases, configurations and logs (default: in the build directory).")
   private @Nullable Path data;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
-      description = "The first node's port; the others follow it (default: 7400).")
+      description = "Port of the first node; the other ports follow from it (default: 7400).")
   private int basePort = DemoPlan.BASE_PORT;
 
   @Option(
       names = "--network",
       paramLabel = "127.X.Y",
-      description = "What the databases' addresses begin with (default: 127.0.1).")
+      description = "Address prefix of the databases (default: 127.0.1).")
   private String network = DemoPlan.NETWORK;
 
   @Option(
       names = "--apart",
-      description = "Every process on a host of its own, so that links can be cut; takes root.")
+      description =
+          "Run each process in its own network namespace, so that links can be cut. Needs root.")
   private boolean apart;
 
   @Option(
       names = "--proxied",
-      description = "A proxy before each database, so that it can be told to answer with errors.")
+      description = "Put a proxy in front of each database, so that errors can be injected.")
   private boolean proxied;
 
-  @Option(
-      names = "--prompt",
-      description = "Take commands, though standard input is no terminal, or there is --for.")
+  @Option(names = "--prompt", description = "Read commands even without a terminal, or with --for.")
   private boolean prompt;
 
   @Option(
       names = "--instead",
       paramLabel = "DIR",
       hidden = true,
-      description = "Classes that take the place of the nodes' own: nodes that were built wrong.")
+      description = "Classes that replace the nodes' own, to test planted bugs.")
   private @Nullable Path instead;
 
   @Override

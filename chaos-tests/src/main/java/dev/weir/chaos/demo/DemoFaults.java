@@ -137,14 +137,13 @@ final class DemoFaults implements AutoCloseable {
    */
   synchronized void spoil(Target target) {
     if (!(target instanceof Target.Database(RegionPlan region))) {
-      throw WeirException.invalid("say spoil and a database, such as eu-db");
+      throw WeirException.invalid("spoil needs a database, such as eu-db");
     }
     DatabaseFaultProxy proxy = proxies.get(region.number());
     if (proxy == null) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "nodes ask their databases directly, which make no errors: start it with weir demo"
-              + " --proxied");
+          "injecting errors needs a database proxy: start weir demo --proxied");
     }
     proxy.refuse(ERROR_SHARE);
     spoilt.add(region);
@@ -176,7 +175,7 @@ final class DemoFaults implements AutoCloseable {
         hosts.orElseThrow(() ->
             new WeirException(
                 ErrorCode.UNAVAILABLE,
-                "all is on one host, whose links cannot be cut: start it with weir demo --apart"));
+                "cutting links needs network namespaces: start weir demo --apart"));
     all.cut(hostsOf(all, asked.from()), hostsOf(all, asked.to()));
     if (asked.bothWays()) {
       all.cut(hostsOf(all, asked.to()), hostsOf(all, asked.from()));

@@ -54,7 +54,7 @@ final class DemoMonitor implements AutoCloseable {
         }
       }
     } catch (RuntimeException e) {
-      log.error("the demo could not be looked at", e);
+      log.error("polling the demo failed", e);
     }
   }
 

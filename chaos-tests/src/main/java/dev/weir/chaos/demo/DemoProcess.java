@@ -64,8 +64,7 @@ public final class DemoProcess implements AutoCloseable {
       Thread.ofPlatform().daemon().name("demo-notes").start(() -> demo.relayProgress(progress));
       return demo;
     } catch (IOException e) {
-      throw new WeirException(
-          ErrorCode.UNAVAILABLE, "the demo cannot be started: " + e.getMessage(), e);
+      throw new WeirException(ErrorCode.UNAVAILABLE, "cannot start the demo: " + e.getMessage(), e);
     }
   }
 
@@ -81,7 +80,7 @@ public final class DemoProcess implements AutoCloseable {
     } catch (IOException _) {
       // The process has exited.
     }
-    startError.complete("it ended");
+    startError.complete("the process exited");
   }
 
   /** Blocks until the demo accepts commands. */
@@ -95,10 +94,10 @@ public final class DemoProcess implements AutoCloseable {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
     close();
-    String why = startError.completeOnTimeout("it takes long", 1, TimeUnit.SECONDS).join();
+    String why = startError.completeOnTimeout("timed out", 1, TimeUnit.SECONDS).join();
     throw new WeirException(
         ErrorCode.UNAVAILABLE,
-        "the demo did not start: %s; %s says more".formatted(why, directory.resolve("demo.log")));
+        "the demo did not start: %s; see %s".formatted(why, directory.resolve("demo.log")));
   }
 
   /** Stops the demo and its children, and waits for its exit. */

@@ -45,7 +45,7 @@ final class DemoPrompt {
   /** Executes commands until {@code quit} or the end of the input. */
   void run(InputStream input) throws InterruptedException {
     Thread.ofPlatform().daemon().name("demo-input").start(() -> read(input));
-    output.line("what now? help lists what can be said");
+    output.line("type help for a list of commands");
     printPrompt();
     boolean running = true;
     while (running) {
@@ -111,7 +111,7 @@ final class DemoPrompt {
         logEvent("heal");
         output.note("healing …");
         faults.heal();
-        logEvent("all runs again");
+        logEvent("healed");
       }
       case PromptCommand.Status _ -> status();
       case PromptCommand.Hot _ -> HotChannelReport.lines(demo.regions()).forEach(output::line);
@@ -136,20 +136,19 @@ final class DemoPrompt {
   }
 
   private void help() {
-    output.line("kill VICTIM    kills its processes (SIGKILL)");
-    output.line("slow VICTIM    lets its processes run for a tenth of the time");
-    output.line("freeze VICTIM  freezes its processes (SIGSTOP)");
+    output.line("kill TARGET    kill its processes (SIGKILL)");
+    output.line("slow TARGET    throttle its processes to a tenth of the time");
+    output.line("freeze TARGET  freeze its processes (SIGSTOP)");
+    output.line("spoil DATABASE fail a quarter of its statements; needs --proxied");
+    output.line("restart TARGET restart its nodes gracefully, one at a time");
+    output.line("cut A [to] B   drop all packets between two targets, or one way; needs --apart");
+    output.line("heal           end all faults, and wait until everything serves");
+    output.line("status         show the faults, the processes and the last second's load");
+    output.line("hot            show each node's most read channels");
+    output.line("timeline       show past events");
+    output.line("quit           stop the demo");
     output.line(
-        "spoil DATABASE it answers a quarter of its statements with errors, with --proxied");
-    output.line("restart NODE   stops it in order, and starts it again; a region's one by one");
-    output.line("cut A B        lets nothing pass between them, with --apart; A to B: one way");
-    output.line("heal           undoes all of that, and waits until everything serves");
-    output.line("status         what runs, and how the last second went");
-    output.line("hot            the channels that are read most, by region");
-    output.line("timeline       what happened so far");
-    output.line("quit           ends the demo");
-    output.line(
-        "VICTIM is one of "
+        "TARGET is one of "
             + String.join(
                 ", ", PromptCommand.targets(demo.regions()).stream().map(Target::word).toList()));
   }

@@ -74,6 +74,6 @@ final class ExpiringFaults implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    healIfActive("the connection that ordered the fault is closed");
+    healIfActive("the connection that injected the fault is closed");
   }
 }

@@ -1,26 +1,22 @@
 package dev.weir.chaos.demo;
 
+import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.HotChannel;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 
 /** Fetches each node's most read channels for the prompt. Blocking. */
 final class HotChannelReport {
 
-  private static final int MOST = 3;
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
-  private static final HttpClient HTTP = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+  private static final int LIMIT = 3;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private HotChannelReport() {}
 
@@ -31,7 +27,7 @@ final class HotChannelReport {
       for (NodePlan node : region.nodes()) {
         for (HotChannel channel : of(node)) {
           lines.add(
-              "%-6s channel %-20s %5d reads/s, %4d of the database, on %d nodes"
+              "%-6s channel %-20s %5d reads/s, %4d database reads/s, on %d nodes"
                   .formatted(
                       node.id(),
                       channel.channel(),
@@ -41,22 +37,16 @@ final class HotChannelReport {
         }
       }
     }
-    return lines.isEmpty() ? List.of("no node counts any") : lines;
+    return lines.isEmpty() ? List.of("no node reports any reads") : lines;
   }
 
   private static List<HotChannel> of(NodePlan node) {
-    URI uri = URI.create("http://%s/top?limit=%d".formatted(node.admin(), MOST));
-    HttpRequest request = HttpRequest.newBuilder(uri).timeout(PATIENCE).build();
     try {
-      byte[] body = HTTP.send(request, HttpResponse.BodyHandlers.ofByteArray()).body();
-      List<HotChannel> channels =
-          new ArrayList<>(List.of(AdminJson.read(body, HotChannel[].class)));
-      channels.sort(Comparator.comparingLong(HotChannel::readsPerSecond).reversed());
-      return channels;
-    } catch (IOException | JacksonException _) {
-      return List.of();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return AdminHttpClient.PLAIN.poll(node.admin(), "/top?limit=" + LIMIT, TIMEOUT).stream()
+          .flatMap(body -> Stream.of(AdminJson.read(body, HotChannel[].class)))
+          .sorted(Comparator.comparingLong(HotChannel::readsPerSecond).reversed())
+          .toList();
+    } catch (JacksonException _) {
       return List.of();
     }
   }

@@ -118,13 +118,13 @@ sealed interface PromptCommand {
           case "help", "?" -> alone(words, new Help());
           case "quit", "exit" -> alone(words, new Quit());
           default ->
-              throw WeirException.invalid("'%s' is no command; say help".formatted(words[0]));
+              throw WeirException.invalid("unknown command '%s'; type help".formatted(words[0]));
         });
   }
 
   private static PromptCommand alone(String[] words, PromptCommand command) {
     if (words.length > 1) {
-      throw WeirException.invalid("'%s' stands alone".formatted(words[0]));
+      throw WeirException.invalid("'%s' takes no arguments".formatted(words[0]));
     }
     return command;
   }
@@ -133,7 +133,7 @@ sealed interface PromptCommand {
     Optional<Target> target = words.length == 2 ? target(words[1], regions) : Optional.empty();
     return target.orElseThrow(() ->
         WeirException.invalid(
-            "say %s and one of %s"
+            "%s needs one of %s"
                 .formatted(
                     words[0],
                     String.join(", ", targets(regions).stream().map(Target::word).toList()))));
@@ -152,7 +152,7 @@ sealed interface PromptCommand {
         return new Cut(from.get(), to.get(), !oneWay);
       }
     }
-    throw WeirException.invalid("say cut ONE OTHER, or cut ONE to OTHER, of regions or nodes");
+    throw WeirException.invalid("usage: cut A B, or cut A to B, with two different targets");
   }
 
   static List<Target> targets(List<RegionPlan> regions) {

@@ -10,6 +10,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CliCommand;
 import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.CommandGroup;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
@@ -27,10 +28,10 @@ import picocli.CommandLine.Parameters;
 /** {@code weir drill}: rehearses failures under load. */
 @Command(
     name = "drill",
-    header = "Harms a cluster on purpose, under load, and judges what callers noticed.",
+    header = "Injects a fault under load, and measures the effect on clients.",
     description =
-        "On the demo's own cluster, or on one of yours through commands that you give. Every fault"
-            + " ends by itself.",
+        "Runs on the demo, or on your cluster through commands that you supply. Every fault"
+            + " expires.",
     subcommands = {
       DrillCommand.LsCommand.class,
       DrillCommand.PlanCommand.class,
@@ -38,25 +39,16 @@ import picocli.CommandLine.Parameters;
       DrillCommand.ReportCommand.class,
       DrillCommand.StopCommand.class
     },
-    synopsisSubcommandLabel = "(ls | plan | run | report | stop)",
     footer = {
       "  weir drill ls",
       "  weir drill plan region-loss",
       "  weir drill run region-loss --report loss",
       "  weir drill stop",
     })
-public final class DrillCommand implements CliCommand {
-
-  @Override
-  public int run(CommandContext context) {
-    throw WeirException.invalid("say weir drill ls, plan, run, report or stop");
-  }
+public final class DrillCommand extends CommandGroup {
 
   /** {@code weir drill ls}. */
-  @Command(
-      name = "ls",
-      header = "Lists the drills that come with Weir.",
-      footer = "  weir drill ls")
+  @Command(name = "ls", header = "Lists the built-in drills.", footer = "  weir drill ls")
   static final class LsCommand implements CliCommand {
 
     @Override
@@ -95,8 +87,8 @@ public final class DrillCommand implements CliCommand {
   /** {@code weir drill plan}. */
   @Command(
       name = "plan",
-      header = "Says what a drill would do, and whether the other regions could carry it.",
-      description = "Changes nothing; asks the cluster for live numbers, if it is there.",
+      header = "Shows a drill's phases, and checks the other regions' capacity.",
+      description = "Changes nothing. Uses live figures if the cluster is running.",
       footer = {"  weir drill plan region-loss", "  weir drill plan staging.yaml -o json"})
   static final class PlanCommand implements CliCommand {
 
@@ -107,14 +99,14 @@ public final class DrillCommand implements CliCommand {
       DrillSpec spec = options.spec();
       DrillPlanText plan = new DrillPlanText(spec);
       Optional<CapacityCheck> capacity = Optional.empty();
-      String unknown = "no demo runs; looked at when it does";
+      String unknown = "unknown, because no demo is running";
       try {
         capacity = capacity(context, spec);
       } catch (WeirException e) {
         if (e.code() != ErrorCode.UNAVAILABLE) {
           throw e;
         }
-        unknown = "unknown, because the cluster is out of reach";
+        unknown = "unknown, because the cluster is unreachable";
         context.output().note("warning: " + e.getMessage());
       }
       Output output = context.output();
@@ -141,7 +133,7 @@ public final class DrillCommand implements CliCommand {
                   found.refusal().map(why -> "refused: " + why + ": ").orElse("capacity: ")
                       + found.explained())
               .orElse("capacity: " + unknown));
-      output.line("takes %s at least".formatted(DrillPlanText.text(plan.takes())));
+      output.line("takes at least %s".formatted(DrillPlanText.text(plan.takes())));
       return ExitStatus.OK;
     }
 
@@ -161,12 +153,12 @@ public final class DrillCommand implements CliCommand {
   /** {@code weir drill report}. */
   @Command(
       name = "report",
-      header = "Shows the report of a drill again.",
-      description = "Ends with the status that the drill ended with.",
+      header = "Shows a saved drill report.",
+      description = "Exits with the drill's exit status.",
       footer = {"  weir drill report loss", "  weir drill report loss -o json"})
   static final class ReportCommand implements CliCommand {
 
-    @Parameters(paramLabel = "DIR", description = "What --report named.")
+    @Parameters(paramLabel = "DIR", description = "The directory given to --report.")
     private Path directory = Path.of(".");
 
     @Override
@@ -180,8 +172,7 @@ public final class DrillCommand implements CliCommand {
   /** {@code weir drill stop}. */
   @Command(
       name = "stop",
-      header =
-          "Breaks off the drill that you run from this checkout, and waits until it has healed.",
+      header = "Aborts your running drill of this checkout, and waits until it has healed.",
       footer = "  weir drill stop")
   static final class StopCommand implements CliCommand {
 
@@ -193,7 +184,7 @@ public final class DrillCommand implements CliCommand {
       Optional<RunningDrill> running = RunningDrill.in(directory);
       if (running.isEmpty()) {
         throw WeirException.invalid(
-            "no drill runs in %s; drills of other users and checkouts are kept elsewhere"
+            "no drill is running in %s; other users and checkouts have their own directories"
                 .formatted(directory));
       }
       RunningDrill.requestStop(directory);
@@ -206,7 +197,9 @@ public final class DrillCommand implements CliCommand {
       }
       context
           .output()
-          .line("%s %s".formatted(running.get().drill(), isOver ? "is over" : "is still healing"));
+          .line(
+              "%s %s"
+                  .formatted(running.get().drill(), isOver ? "has stopped" : "is still healing"));
       return isOver ? ExitStatus.OK : ExitStatus.FAILED;
     }
   }

@@ -1,5 +1,7 @@
 package dev.weir.chaos.drill;
 
+import static dev.weir.node.cli.ShellQuoting.quoted;
+
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.demo.DemoCommand;
 import dev.weir.chaos.drill.spec.DrillSpec;
@@ -24,31 +26,31 @@ final class DrillOptions {
   @Parameters(
       paramLabel = "NAME|FILE",
       completionCandidates = Names.class,
-      description = "One that weir drill ls lists, or a drill file.")
+      description = "A name from weir drill ls, or a drill file.")
   private String drill = "";
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Wins over the file; may be said more than once.")
+      description = "Override a key of the drill file. Repeatable.")
   private Map<String, String> set = new LinkedHashMap<>();
 
   @Option(
       names = "--demo",
       paramLabel = "DIR",
-      description = "The demo's --data (default: where weir demo keeps it).")
+      description = "The demo's --data directory (default: the same as for weir demo).")
   private @Nullable Path demo;
 
   @Option(
       names = "--base-port",
       paramLabel = "PORT",
-      description = "Of a demo that is started (default: 7400).")
+      description = "First port, if the drill starts a demo (default: 7400).")
   private @Nullable Integer basePort;
 
   @Option(
       names = "--network",
       paramLabel = "127.X.Y",
-      description = "Of a demo that is started (default: 127.0.1).")
+      description = "Database address prefix, if the drill starts a demo (default: 127.0.1).")
   private @Nullable String network;
 
   @Mixin private SecurityOptions securityOptions = new SecurityOptions();
@@ -100,10 +102,6 @@ final class DrillOptions {
     demoOptions().forEach(option -> command.append(' ').append(option));
     command.append(securityOptions.asGiven()).append(force ? " --force" : "");
     return command.append(" --report ").append(quoted(report.toString())).toString();
-  }
-
-  private static String quoted(String word) {
-    return word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** The shipped drills' names, for shell completion. */

@@ -13,17 +13,14 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CliCommand;
 import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.Output;
+import dev.weir.node.cli.VersionCommand;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.logging.LogSetup;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,12 +31,17 @@ import picocli.CommandLine.Option;
     name = "run",
     header = "Runs a drill, and writes its report.",
     description = {
-      "On the demo that runs, or on one that it starts; or on the cluster that the file names."
-          + " Ctrl-C breaks it off, and heals first. If this process is killed, everything heals by"
-          + " itself.",
-      "",
-      "Status: 0 PASS, 1 DEVIATED, 3 ABORTED, 4 INCONCLUSIVE; 2 for mistakes, 69 if the cluster"
-          + " cannot be reached.",
+      "Uses the cluster that the drill file names. Otherwise uses the running demo, or starts"
+          + " one. Ctrl-C heals the fault and aborts the drill. The fault also heals if this"
+          + " process is killed.",
+    },
+    exitCodeList = {
+      " 0:PASS",
+      " 1:DEVIATED",
+      " 2:invalid command line",
+      " 3:ABORTED",
+      " 4:INCONCLUSIVE",
+      "69:the cluster is unreachable",
     },
     footer = {
       "  weir drill run region-loss --report loss",
@@ -47,8 +49,6 @@ import picocli.CommandLine.Option;
       "  weir drill run staging.yaml --report nightly -o json",
     })
 final class DrillRunCommand implements CliCommand {
-
-  private static final String POM = "/META-INF/maven/dev.weir/weir-node/pom.properties";
 
   /** Time for an interrupted drill to heal and write its report. */
   private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
@@ -64,10 +64,11 @@ final class DrillRunCommand implements CliCommand {
       names = "--report",
       paramLabel = "DIR",
       description =
-          "Write report.json, junit.xml and report.html there (default: in the build folder).")
+          "Directory for report.json, junit.xml and report.html (default: in the build"
+              + " directory).")
   private @Nullable Path report;
 
-  @Option(names = "--force", description = "Whatever the other regions can carry.")
+  @Option(names = "--force", description = "Proceed even if the other regions lack the capacity.")
   private boolean force;
 
   @Override
@@ -143,33 +144,20 @@ final class DrillRunCommand implements CliCommand {
     if (!force && !stopMonitor.isStopRequested() && capacity.refusal().isPresent()) {
       throw new WeirException(
           ErrorCode.EVACUATION_REFUSED,
-          "%s: %s; --force goes all the same"
+          "%s: %s; --force runs the drill anyway"
               .formatted(capacity.refusal().get(), capacity.explained()));
     }
   }
 
   private Provenance provenance(DrillSpec spec, Instant started, double seconds)
       throws IOException {
-    Map<String, String> versions = new LinkedHashMap<>();
-    versions.put("weir", version());
-    versions.put("java", Runtime.version().toString());
-    versions.put("system", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+
     return new Provenance(
         started.toString(),
         seconds,
-        versions,
+        VersionCommand.versions(),
         spec.hash(),
         spec.load().seed(),
         options.command(report == null ? Path.of("report") : report, force));
-  }
-
-  private static String version() throws IOException {
-    try (InputStream pom = DrillRunCommand.class.getResourceAsStream(POM)) {
-      Properties properties = new Properties();
-      if (pom != null) {
-        properties.load(pom);
-      }
-      return properties.getProperty("version", "(not packaged)");
-    }
   }
 }

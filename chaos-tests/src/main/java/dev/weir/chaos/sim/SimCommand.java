@@ -29,20 +29,20 @@ import picocli.CommandLine.Option;
 /** {@code weir sim}: simulates regions under seeded faults in virtual time. */
 @Command(
     name = "sim",
-    header = "Runs simulated regions under faults, and checks what came of it.",
+    header = "Simulates regions under faults, and checks the invariants.",
     description = {
-      "Each seed draws its own regions, limits, load and faults, and runs them in one thread on"
-          + " time that is made up: the same seed, the same run. Everything is Weir's own code but"
-          + " for network, database, clocks and the cluster's view.",
+      "Each seed determines the regions, limits, load and faults of one run. A run uses one"
+          + " thread and virtual time, so it is reproducible. It executes Weir's production code"
+          + " with a simulated network, database, clocks and membership.",
       "",
-      "A seed that breaks an invariant is told with the command that runs it again. Ends with 1 if"
-          + " there is one, or if no run was valid.",
+      "A failing seed is printed with the command that replays it. Exits with 1 if a seed fails"
+          + " or no run is valid.",
     },
     footer = {
       "  weir sim --seeds 5000 -o json",
       "  weir sim --seeds 100 --seed 1001 --faults F4,F10",
-      "  weir sim --seeds 1 --seed 17 --shrink    what is left if all goes that need not be",
-      "  weir sim --seeds 20 --twice              whether a seed's second run is the same",
+      "  weir sim --seeds 1 --seed 17 --shrink    minimise a failing run",
+      "  weir sim --seeds 20 --twice              check determinism",
     })
 public final class SimCommand implements CliCommand {
 
@@ -56,53 +56,50 @@ public final class SimCommand implements CliCommand {
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "How many (default: " + DEFAULT_SEEDS + ").")
+      description = "Number of seeds (default: " + DEFAULT_SEEDS + ").")
   private int seeds = DEFAULT_SEEDS;
 
-  @Option(names = "--seed", paramLabel = "S", description = "The first one (default: 1).")
+  @Option(names = "--seed", paramLabel = "S", description = "First seed (default: 1).")
   private long first = 1;
 
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description =
-          "How long faults may happen in a run, on its time (default: " + DEFAULT_MINUTES + ").")
+      description = "Simulated minutes with faults in each run (default: " + DEFAULT_MINUTES + ").")
   private BigDecimal minutes = new BigDecimal(DEFAULT_MINUTES);
 
   @Option(
       names = "--faults",
       paramLabel = "F",
       split = ",",
-      description = "Those that plans may draw from, such as F4,F10; or none (default: all).")
+      description = "Allowed faults, such as F4,F10, or none (default: all).")
   private @Nullable List<String> faults;
 
   @Option(
       names = "--without",
       paramLabel = "N",
       split = ",",
-      description = "Leave these faults of a seed's plan out: its first one is 1.")
+      description = "Omit these faults of a seed's plan, by position from 1.")
   private List<Integer> without = List.of();
 
-  @Option(names = "--operations", paramLabel = "N", description = "As many in a run at most.")
+  @Option(names = "--operations", paramLabel = "N", description = "Maximum operations per run.")
   private @Nullable Long operations;
 
   @Option(
       names = "--shrink",
-      description = "Make the first failing seed's plan smaller while it still fails so.")
+      description = "Minimise the first failing seed's plan while the failure stays the same.")
   private boolean shrink;
 
   @Option(
       names = "--threads",
       paramLabel = "T",
-      description = "Seeds side by side (default: one for each processor).")
+      description = "Seeds to run in parallel (default: one per processor).")
   private int threads = Runtime.getRuntime().availableProcessors();
 
-  @Option(names = "--trace", description = "Tell the hash of what happened in each run.")
+  @Option(names = "--trace", description = "Print the trace hash of each run.")
   private boolean trace;
 
-  @Option(
-      names = "--twice",
-      description = "Run each seed twice, and fail if something else happened.")
+  @Option(names = "--twice", description = "Run each seed twice, and fail if the runs differ.")
   private boolean twice;
 
   @Override
@@ -137,11 +134,11 @@ public final class SimCommand implements CliCommand {
     long millis = minutes.multiply(MILLIS_PER_MINUTE).longValue();
     if (seeds < 1 || threads < 1 || millis < TimeUnit.MINUTES.toMillis(1)) {
       throw WeirException.invalid(
-          "%d seeds of %s minutes on %d threads: one of each at least"
+          "--seeds, --minutes and --threads must be at least 1; got %d, %s and %d"
               .formatted(seeds, minutes, threads));
     }
     if (without.stream().anyMatch(position -> position < 1)) {
-      throw WeirException.invalid("a plan's first fault is 1: --without " + without);
+      throw WeirException.invalid("--without counts from 1; got " + without);
     }
     return new SeedSweep.Scope(first, seeds, Duration.ofMillis(millis), allowed(), twice);
   }
@@ -158,7 +155,7 @@ public final class SimCommand implements CliCommand {
                 .filter(Fault.simulated()::contains)
                 .orElseThrow(() ->
                     WeirException.invalid(
-                        "no fault '%s'; there are %s, or %s"
+                        "unknown fault '%s'; use %s, or %s"
                             .formatted(word, numbers(), NO_FAULTS))));
       }
     }
@@ -191,7 +188,7 @@ public final class SimCommand implements CliCommand {
     Thread main = Thread.currentThread();
     try (var _ = context.onInterrupt(main::interrupt)) {
       if (!sweep.run(scope, replay::cut)) {
-        output.note("interrupted: what follows is of the seeds that ended");
+        output.note("interrupted: the report covers the completed seeds");
       }
     }
     line.end();

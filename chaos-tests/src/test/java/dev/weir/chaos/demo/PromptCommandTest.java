@@ -42,9 +42,9 @@ class PromptCommandTest {
     assertThat(parse("cut us to eu"))
         .isEqualTo(
             new PromptCommand.Cut(new Target.WholeRegion(us), new Target.WholeRegion(eu), false));
-    assertThatThrownBy(() -> parse("cut eu")).hasMessageContaining("say cut ONE OTHER");
-    assertThatThrownBy(() -> parse("cut eu eu")).hasMessageContaining("say cut ONE OTHER");
-    assertThatThrownBy(() -> parse("cut eu from us")).hasMessageContaining("say cut ONE OTHER");
+    assertThatThrownBy(() -> parse("cut eu")).hasMessageContaining("usage: cut A B");
+    assertThatThrownBy(() -> parse("cut eu eu")).hasMessageContaining("usage: cut A B");
+    assertThatThrownBy(() -> parse("cut eu from us")).hasMessageContaining("usage: cut A B");
   }
 
   @Test
@@ -55,16 +55,16 @@ class PromptCommandTest {
     assertThat(parse("timeline")).isInstanceOf(PromptCommand.Timeline.class);
     assertThat(parse("?")).isInstanceOf(PromptCommand.Help.class);
     assertThat(parse("exit")).isInstanceOf(PromptCommand.Quit.class);
-    assertThatThrownBy(() -> parse("heal us")).hasMessageContaining("'heal' stands alone");
+    assertThatThrownBy(() -> parse("heal us")).hasMessageContaining("'heal' takes no arguments");
   }
 
   @Test
   void mistakes_areAnsweredWithWhatThereIs() {
     assertThatThrownBy(() -> parse("kill asia"))
-        .hasMessageContaining("say kill and one of eu, eu-db, eu-1, eu-2, us, us-db, us-1, us-2");
-    assertThatThrownBy(() -> parse("slow")).hasMessageContaining("say slow and one of");
+        .hasMessageContaining("kill needs one of eu, eu-db, eu-1, eu-2, us, us-db, us-1, us-2");
+    assertThatThrownBy(() -> parse("slow")).hasMessageContaining("slow needs one of");
     assertThatThrownBy(() -> parse("kill eu us")).hasMessageContaining("one of");
-    assertThatThrownBy(() -> parse("explode")).hasMessageContaining("'explode' is no command");
+    assertThatThrownBy(() -> parse("explode")).hasMessageContaining("unknown command 'explode'");
   }
 
   @Test

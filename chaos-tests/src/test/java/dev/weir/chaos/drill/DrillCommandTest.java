@@ -46,7 +46,7 @@ final class DrillCommandTest {
       Path file = Files.writeString(directory.resolve("staging.yaml"), yaml);
       assertThat(weir.run("drill", "plan", file.toString())).as(weir.err()).isZero();
     }
-    assertThat(weir.out()).contains("baseline", "out of reach");
+    assertThat(weir.out()).contains("baseline", "unreachable");
   }
 
   @Test

@@ -24,22 +24,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import tools.jackson.core.JacksonException;
 
-/** Asks nodes' ports for operators, over HTTP. Methods block, no longer than the timeout. */
-final class AdminClient implements AutoCloseable {
+/** An HTTP client for admin ports. Thread-safe; methods block for the timeout at most. */
+public final class AdminClient implements AutoCloseable {
 
-  /** A table of the most ranges is a tenth of it. */
+  /** Ten times the largest range table. */
   private static final int MAX_BODY = 8 * 1024 * 1024;
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
-  private static final int SHOWN = 200;
+  private static final int MAX_ERROR_CHARS = 200;
   private static final String JSON = "application/json";
 
   private final HttpClient http;
   private final Duration timeout;
   private final ClientConfig.Security security;
 
-  AdminClient(Duration timeout, ClientConfig.Security security) {
+  public AdminClient(Duration timeout, ClientConfig.Security security) {
     this.timeout = timeout;
     this.security = security;
     HttpClient.Builder builder =
@@ -54,25 +54,24 @@ final class AdminClient implements AutoCloseable {
   }
 
   /**
-   * Asks a node for a document.
+   * Fetches a JSON document.
    *
-   * @throws WeirException {@code NOT_CONNECTED}, {@code DEADLINE_EXCEEDED}; {@code
-   *     UNKNOWN_OPERATION}, {@code UNAVAILABLE} or {@code MALFORMED_FRAME} for other answers
+   * @throws WeirException as for {@link #send}, or with the node's own error; {@code
+   *     UNKNOWN_OPERATION}, {@code UNAVAILABLE} or {@code MALFORMED_FRAME} for any other response
    */
-  <T> T get(NodeAddress node, String path, Class<T> type) {
-    return ask(node, path, HttpRequest.newBuilder(uri(node, path)).GET(), timeout, type);
+  public <T> T get(NodeAddress node, String path, Class<T> type) {
+    return get(node, path, type, timeout);
   }
 
-  /** The same, waiting no longer than this. */
+  /** Fetches a document within the shorter of {@code atMost} and the client's timeout. */
   <T> T get(NodeAddress node, String path, Class<T> type, Duration atMost) {
     Duration wait = atMost.compareTo(timeout) < 0 ? atMost : timeout;
-    return ask(node, path, HttpRequest.newBuilder(uri(node, path)).GET(), wait, type);
+    return parse(node, path, send(node, "GET", path, wait), type);
   }
 
-  /** Asks a node to do something. */
-  <T> T post(NodeAddress node, String path, Class<T> type) {
-    HttpRequest.Builder request = HttpRequest.newBuilder(uri(node, path));
-    return ask(node, path, request.POST(BodyPublishers.noBody()), timeout, type);
+  /** Posts without a body, and returns the response's document. */
+  public <T> T post(NodeAddress node, String path, Class<T> type) {
+    return parse(node, path, send(node, "POST", path, timeout), type);
   }
 
   private URI uri(NodeAddress node, String path) {
@@ -86,9 +85,8 @@ final class AdminClient implements AutoCloseable {
     }
   }
 
-  private <T> T ask(
-      NodeAddress node, String path, HttpRequest.Builder request, Duration wait, Class<T> type) {
-    HttpResponse<byte[]> answer = answer(node, request, wait);
+  private static <T> T parse(
+      NodeAddress node, String path, HttpResponse<byte[]> answer, Class<T> type) {
     if (answer.statusCode() != OK) {
       throw refused(node, path, answer);
     }
@@ -97,62 +95,70 @@ final class AdminClient implements AutoCloseable {
     } catch (JacksonException e) {
       throw new WeirException(
           ErrorCode.MALFORMED_FRAME,
-          "%s%s answers something else: is it a node's port for operators? %s"
+          "%s%s returned an unexpected document; is this a node's admin port? %s"
               .formatted(node, path, e.getOriginalMessage()),
           e);
     }
   }
 
-  private HttpResponse<byte[]> answer(
-      NodeAddress node, HttpRequest.Builder request, Duration wait) {
+  /**
+   * Returns the response, whatever its status.
+   *
+   * @throws WeirException {@code NOT_CONNECTED} or {@code DEADLINE_EXCEEDED}; {@code CLIENT_CLOSED}
+   *     if the thread is interrupted
+   */
+  public HttpResponse<byte[]> send(NodeAddress node, String method, String path, Duration wait) {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(uri(node, path)).method(method, BodyPublishers.noBody());
     Payload token = security.credentials().get();
     if (token.size() > 0) {
       String text = StandardCharsets.ISO_8859_1.decode(token.view()).toString();
       request.header("Authorization", "Bearer " + text);
     }
-    // The request's own timeout would end with the answer's headers.
+    // HttpRequest's own timeout covers only the response headers.
     CompletableFuture<HttpResponse<byte[]>> answer =
         http.sendAsync(
             request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), MAX_BODY));
     try {
       return answer.get(wait.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw late(node, wait, e);
+      throw timedOut(node, wait, e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof HttpTimeoutException
-          ? late(node, wait, e)
+          ? timedOut(node, wait, e)
           : unreachable(node, e.getCause() == null ? e : e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new WeirException(ErrorCode.CLIENT_CLOSED, "interrupted while asking " + node, e);
+      throw new WeirException(ErrorCode.CLIENT_CLOSED, "interrupted while waiting for " + node, e);
     } finally {
       answer.cancel(true);
     }
   }
 
-  private static WeirException late(NodeAddress node, Duration wait, Exception e) {
+  private static WeirException timedOut(NodeAddress node, Duration wait, Exception e) {
     return new WeirException(
         ErrorCode.DEADLINE_EXCEEDED,
-        "%s did not answer operators within %d ms".formatted(node, wait.toMillis()),
+        "admin port %s did not answer within %d ms".formatted(node, wait.toMillis()),
         e);
   }
 
   private WeirException unreachable(NodeAddress node, Throwable cause) {
     if (cause instanceof ConnectException) {
       return new WeirException(
-          ErrorCode.NOT_CONNECTED, "nobody answers operators at " + node, cause);
+          ErrorCode.NOT_CONNECTED, "cannot connect to admin port " + node, cause);
     }
     if (cause instanceof IOException) {
       return new WeirException(
           ErrorCode.NOT_CONNECTED,
-          "no answer for operators from %s%s: %s"
+          "request to admin port %s failed%s: %s"
               .formatted(
                   node,
-                  security.tls().isPresent() ? "" : " (does it want TLS? say --tls-ca)",
+                  security.tls().isPresent() ? "" : " (a node with TLS needs --tls-ca)",
                   cause.getMessage()),
           cause);
     }
-    return new WeirException(ErrorCode.INTERNAL, "cannot ask %s: %s".formatted(node, cause), cause);
+    return new WeirException(
+        ErrorCode.INTERNAL, "request to admin port %s failed: %s".formatted(node, cause), cause);
   }
 
   private static WeirException refused(NodeAddress node, String path, HttpResponse<byte[]> answer) {
@@ -164,15 +170,15 @@ final class AdminClient implements AutoCloseable {
     String body = new String(answer.body(), StandardCharsets.UTF_8).strip();
     return new WeirException(
         code,
-        "%s answers %s with %d: %s"
+        "%s%s returned HTTP %d: %s"
             .formatted(
                 node,
                 path,
                 answer.statusCode(),
-                body.substring(0, Math.min(SHOWN, body.length()))));
+                body.substring(0, Math.min(MAX_ERROR_CHARS, body.length()))));
   }
 
-  /** A refusal of the node itself, in its own words. */
+  /** Parses the node's own error. */
   private static WeirException refused(NodeAddress node, byte[] body) {
     try {
       ErrorView refusal = AdminJson.read(body, ErrorView.class);
@@ -180,7 +186,7 @@ final class AdminClient implements AutoCloseable {
       return new WeirException(code, refusal.message());
     } catch (JacksonException e) {
       return new WeirException(
-          ErrorCode.MALFORMED_FRAME, node + " refuses, and its reason cannot be read", e);
+          ErrorCode.MALFORMED_FRAME, node + " returned an unreadable error", e);
     }
   }
 

@@ -18,8 +18,8 @@ public final class AdminOptions {
       names = "--admin",
       paramLabel = "HOST:PORT",
       description =
-          "Operators' ports of nodes, with commas between; the first to answer tells of all"
-              + " (default: $WEIR_ADMIN, or 127.0.0.1:7480).")
+          "Admin ports of nodes, comma-separated and tried in order (default: $WEIR_ADMIN, or"
+              + " 127.0.0.1:7480).")
   private @Nullable String admin;
 
   @Mixin private TimeoutOption timeout = new TimeoutOption();
@@ -34,7 +34,7 @@ public final class AdminOptions {
 
   private List<NodeAddress> contacts(CommandContext context) {
     String given = admin != null ? admin : context.environment().getOrDefault(ENVIRONMENT, DEFAULT);
-    return Addresses.parse("admin", given);
+    return NodeOptions.parseAddresses("admin", given);
   }
 
   /** Returns the given options for use in a suggested command, each with a leading space. */
@@ -46,8 +46,8 @@ public final class AdminOptions {
   CliClient connect(CommandContext context, List<MemberView> members, Duration within) {
     List<NodeAddress> addresses =
         members.stream()
-            .flatMap(member -> Addresses.parse("member", member.address()).stream())
+            .flatMap(member -> NodeOptions.parseAddresses("member", member.address()).stream())
             .toList();
-    return context.clientFactory().connect(addresses, within, securityOptions.resolve(context));
+    return context.connect(addresses, within, securityOptions.resolve(context));
   }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "append",
     header = "Writes a message.",
-    description = "Writes a message, and prints its id once a quorum of the region keeps it.",
+    description = "Prints the message id once a quorum of the region has stored the message.",
     footer = {
       "  weir append 42 'hello'",
       "  weir append '#ubuntu' --author crimsun 'have you tried turning it off?'",
@@ -33,31 +33,23 @@ final class AppendCommand implements CliCommand {
 
   @Mixin private NodeOptions nodes = new NodeOptions();
 
-  @Parameters(
-      index = "0",
-      paramLabel = "CHANNEL",
-      description = "The channel's number, or its name.")
+  @Parameters(index = "0", paramLabel = "CHANNEL", description = "Channel number or name.")
   private NumberOrName channel = NumberOrName.of(0);
 
-  @Parameters(index = "1", paramLabel = "TEXT", description = "What the message says.")
+  @Parameters(index = "1", paramLabel = "TEXT", description = "Message text.")
   private String text = "";
 
   @Option(
       names = "--author",
       paramLabel = "NAME",
-      description = "The author: a number, or a name (default: your login name).")
+      description = "Author number or name (default: your login name).")
   private @Nullable String author;
 
   @Option(
       names = "--id",
       paramLabel = "ID",
-      description = "The id of an append whose outcome is unknown: the message is stored once.")
+      description = "Retry an append whose outcome is unknown. The message is stored only once.")
   private @Nullable MessageId givenId;
-
-  @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
 
   @Override
   public int run(CommandContext context) {
@@ -75,7 +67,7 @@ final class AppendCommand implements CliCommand {
       send(client, append);
       if (givenId != null && lookups.isMissing(id, message)) {
         throw WeirException.invalid(
-            "message %s was deleted and stays so; leave --id out for a new one".formatted(message));
+            "message %s was deleted; omit --id to write a new message".formatted(message));
       }
       // Print first, because a busy node delays storing the name.
       print(context.output(), id, message);
@@ -116,7 +108,8 @@ final class AppendCommand implements CliCommand {
             .isPresent();
     if (isTaken) {
       throw WeirException.invalid(
-          "id %s belongs to another message; leave --id out for a new one".formatted(append.id()));
+          "id %s belongs to another message; omit --id to write a new message"
+              .formatted(append.id()));
     }
   }
 

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
     name = "channels",
     header = "Lists channels that hold messages.",
     description =
-        "Lists channels by their numbers, in no order that means anything. On a terminal, known"
-            + " names follow the numbers. Append and import store names.",
+        "Lists channel numbers in no particular order. On a terminal it also shows the names that"
+            + " append and import have stored.",
     footer = {"  weir channels", "  weir channels --limit 10000 -o json"})
 final class ChannelsCommand implements CliCommand {
 
@@ -33,27 +33,23 @@ final class ChannelsCommand implements CliCommand {
   @Option(
       names = {"-n", "--limit"},
       paramLabel = "N",
-      description = "How many channels (default: 100).")
+      description = "Number of channels (default: 100).")
   private int limit = 100;
 
   @Option(
       names = "--after",
       paramLabel = "CHANNEL",
-      description = "Go on behind this channel, the last one of the list before.")
+      description = "Continue after this channel, the last one of the previous list.")
   private @Nullable NumberOrName after;
 
   @Option(names = "--names", description = "Show names in a pipe or file too.")
   private boolean withNames;
 
   @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
-
-  @Override
   public int run(CommandContext context) {
     if (limit < 1 || limit > MAX_LIMIT) {
-      throw WeirException.invalid("limit %d: ask for 1 to %d channels".formatted(limit, MAX_LIMIT));
+      throw WeirException.invalid(
+          "--limit %d is out of range: use 1 to %d".formatted(limit, MAX_LIMIT));
     }
     List<ChannelId> channels = new ArrayList<>();
     Map<ChannelId, String> names = new HashMap<>();
@@ -89,8 +85,7 @@ final class ChannelsCommand implements CliCommand {
     boolean showsNames = withNames || context.printsToTerminal();
     for (ChannelId id : channels) {
       String name = showsNames ? names.get(id) : null;
-      output.line(
-          name == null ? id.toString() : "%-20s %s".formatted(id, TerminalEscaping.text(name)));
+      output.line(name == null ? id.toString() : "%-20s %s".formatted(id, name));
     }
     if (!showsNames && !names.isEmpty()) {
       output.note("with names: weir channels%s --names".formatted(nodes.asGiven()));

@@ -21,26 +21,4 @@ public interface CliCommand {
    * @throws Exception reported as an internal error
    */
   int run(CommandContext context) throws Exception;
-
-  /** Where the overview lists the command. */
-  default Section section() {
-    return Section.OPERATION;
-  }
-
-  /** The parts of the overview, in their order. */
-  enum Section {
-    MESSAGES("Messages"),
-    OPERATION("Operation"),
-    HELP("Help");
-
-    private final String heading;
-
-    Section(String heading) {
-      this.heading = heading;
-    }
-
-    String heading() {
-      return heading;
-    }
-  }
 }

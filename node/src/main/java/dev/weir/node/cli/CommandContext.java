@@ -1,6 +1,8 @@
 package dev.weir.node.cli;
 
+import dev.weir.client.ClientConfig;
 import dev.weir.messages.Ticker;
+import dev.weir.topology.NodeAddress;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -46,8 +49,11 @@ public final class CommandContext {
     return process.ticker();
   }
 
-  CliClientFactory clientFactory() {
-    return process.connector();
+  /** Blocks until one of the contacts answers. */
+  CliClient connect(List<NodeAddress> contacts, Duration timeout, ClientConfig.Security security) {
+    return process
+        .connector()
+        .apply(ClientConfig.of(contacts).withTimeout(timeout).withSecurity(security));
   }
 
   /** Returns the root of Weir's checkout or installation. */

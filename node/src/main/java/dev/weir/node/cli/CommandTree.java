@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi.Text;
@@ -28,17 +28,16 @@ final class CommandTree {
   private CommandTree() {}
 
   static CommandLine of(
-      RootCommand root, Collection<CliCommand> cliCommands, InstantSource clock, AnsiStyle style) {
+      RootCommand root, Collection<CliCommand> commands, InstantSource clock, AnsiStyle style) {
     CommandLine tree = new CommandLine(root);
-    cliCommands.forEach(tree::addSubcommand);
+    commands.forEach(tree::addSubcommand);
     tree.setExpandAtFiles(false); // weir append 42 @/etc/passwd must not send that file.
     tree.setCaseInsensitiveEnumValuesAllowed(true);
     tree.setUsageHelpWidth(WIDTH);
     tree.setColorScheme(Help.defaultColorScheme(style.isColoured() ? Help.Ansi.ON : Help.Ansi.OFF));
     register(tree, clock);
     formatHelp(tree);
-    tree.getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> overview(help, cliCommands));
+    tree.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTree::overview);
     return tree;
   }
 
@@ -76,6 +75,7 @@ final class CommandTree {
   private static void formatHelp(CommandLine command) {
     UsageMessageSpec usage = command.getCommandSpec().usageMessage();
     usage.sortOptions(false);
+    usage.synopsisSubcommandLabel("COMMAND");
     usage.descriptionHeading("%n");
     usage.synopsisHeading("%nUsage: ");
     usage.parameterListHeading("%nArguments:%n");
@@ -95,26 +95,30 @@ final class CommandTree {
     Map<String, String> codes = new LinkedHashMap<>();
     codes.put(" 0", "done");
     codes.put(" 1", "failed, or not found");
-    codes.put(" 2", "a mistake in the command line");
-    codes.put("69", "no node could serve it; the same command may succeed later");
+    codes.put(" 2", "invalid command line");
+    codes.put("69", "no node could serve the request; retry later");
     return codes;
   }
 
   /** Lists the top-level commands by section. */
-  private static String overview(Help help, Collection<CliCommand> cliCommands) {
-    Map<CliCommand.Section, List<CommandLine>> sections = new EnumMap<>(CliCommand.Section.class);
-    for (CommandLine command : help.commandSpec().subcommands().values()) {
-      Object verb = command.getCommand();
-      if (verb instanceof CliCommand known && cliCommands.contains(known)) {
-        sections.computeIfAbsent(known.section(), _ -> new ArrayList<>()).add(command);
-      }
-    }
-    StringBuilder text = new StringBuilder();
-    sections.forEach((section, commands) -> {
-      text.append(text.isEmpty() ? "" : "\n").append(section.heading()).append(":\n");
-      commands.forEach(command -> text.append(line(help, command)));
-    });
-    return text.toString();
+  private static String overview(Help help) {
+    Map<String, String> lines = new HashMap<>();
+    help.commandSpec()
+        .subcommands()
+        .forEach(
+            (name, command) -> lines.merge(section(name), line(help, command), String::concat));
+    return Stream.of("Messages", "Operation", "Help")
+        .map(section -> section + ":\n" + lines.getOrDefault(section, ""))
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String section(String command) {
+    return switch (command) {
+      case "history", "get", "append", "edit", "delete", "channels", "import", "export" ->
+          "Messages";
+      case "errors", "completion", "version", "help" -> "Help";
+      default -> "Operation";
+    };
   }
 
   private static String line(Help help, CommandLine command) {

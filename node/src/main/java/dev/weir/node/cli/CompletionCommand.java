@@ -39,11 +39,6 @@ final class CompletionCommand implements CliCommand {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Section section() {
-    return Section.HELP;
-  }
-
-  @Override
   public int run(CommandContext context) throws IOException {
     StringBuilder cases = new StringBuilder();
     CompletionTable.of(spec.root()).forEach((choice, keys) -> cases.append(branch(keys, choice)));

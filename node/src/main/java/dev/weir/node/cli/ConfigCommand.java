@@ -1,6 +1,5 @@
 package dev.weir.node.cli;
 
-import dev.weir.messages.WeirException;
 import dev.weir.node.ConfigWarnings;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.config.ConfigExample;
@@ -17,25 +16,19 @@ import picocli.CommandLine.Parameters;
 /** {@code weir config}: prints the configuration keys, and checks files. */
 @Command(
     name = "config",
-    header = "Shows and checks configurations of nodes.",
-    description = "A node reads a file, then the environment, then flags; the later wins.",
+    header = "Shows and checks node configuration.",
+    description = "Flags override environment variables, which override the file.",
     subcommands = {ConfigCommand.ExampleCommand.class, ConfigCommand.CheckCommand.class},
-    synopsisSubcommandLabel = "(example | check FILE)",
     footer = {
       "  weir config example > node.yaml",
       "  weir config check node.yaml",
     })
-final class ConfigCommand implements CliCommand {
-
-  @Override
-  public int run(CommandContext context) {
-    throw WeirException.invalid("say weir config example, or weir config check FILE");
-  }
+final class ConfigCommand extends CommandGroup {
 
   /** Prints every key with its description. */
   @Command(
       name = "example",
-      header = "Prints a configuration with every key, its default and what it may be.",
+      header = "Prints every configuration key with its default and allowed values.",
       footer = "  weir config example > node.yaml")
   static final class ExampleCommand implements CliCommand {
 
@@ -52,15 +45,15 @@ final class ConfigCommand implements CliCommand {
   /** Reports all errors of a file at once. */
   @Command(
       name = "check",
-      header = "Checks a configuration, with the environment, and lists all mistakes.",
+      header = "Checks a configuration file and the environment, and lists all errors.",
       description = {
-        "Warns of certificates that are out of date, and of secrets that every user can read.",
-        "Relative paths in the file start at the working directory."
+        "Warns about out-of-date certificates and world-readable secrets.",
+        "Relative paths are resolved against the working directory."
       },
       footer = "  weir config check node.yaml")
   static final class CheckCommand implements CliCommand {
 
-    @Parameters(paramLabel = "FILE", description = "The configuration, in YAML.")
+    @Parameters(paramLabel = "FILE", description = "YAML configuration file.")
     private Path file = Path.of("node.yaml");
 
     @Override

@@ -14,19 +14,19 @@ final class ConfigOptions {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The configuration, in YAML; see weir config example.")
+      description = "YAML configuration file; see weir config example.")
   private @Nullable Path file;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Sets one key; wins over the environment and the file. May be repeated.")
+      description = "Set a key, overriding the environment and the file. Repeatable.")
   private Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Where clients connect; short for --set listen=HOST:PORT.")
+      description = "Address for clients; short for --set listen=HOST:PORT.")
   private @Nullable String listen;
 
   Optional<ConfigFile> file() {

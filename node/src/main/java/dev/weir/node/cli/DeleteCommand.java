@@ -19,10 +19,11 @@ import picocli.CommandLine.Parameters;
 /** Deletes messages. */
 @Command(
     name = "delete",
-    header = "Deletes a message, or all before a time.",
+    header = "Deletes one message, or all messages before a time.",
     description = {
-      "Deletes for ever: no edit and no repetition brings a message back. On a terminal --before"
-          + " asks first. With an ID, the status is 1 if there is no such message.",
+      "Deletion is permanent: no edit or repeated append restores a message. On a terminal,"
+          + " --before asks for confirmation. With an ID, exits with 1 if the message does not"
+          + " exist.",
       "",
       "T is " + TimeOrId.FORMS + ".",
     },
@@ -37,27 +38,19 @@ final class DeleteCommand implements CliCommand {
 
   @Mixin private NodeOptions nodes = new NodeOptions();
 
-  @Parameters(
-      index = "0",
-      paramLabel = "CHANNEL",
-      description = "The channel's number, or its name.")
+  @Parameters(index = "0", paramLabel = "CHANNEL", description = "Channel number or name.")
   private NumberOrName channel = NumberOrName.of(0);
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The message's id.")
+  @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "Message id.")
   private @Nullable MessageId message;
 
-  @Option(names = "--before", paramLabel = "T", description = "All messages before T.")
+  @Option(names = "--before", paramLabel = "T", description = "Delete all messages before T.")
   private @Nullable TimeOrId before;
 
   @Option(
       names = {"-y", "--yes"},
-      description = "Do not ask.")
+      description = "Skip the confirmation.")
   private boolean yes;
-
-  @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
 
   @Override
   public int run(CommandContext context) throws IOException {
@@ -67,7 +60,7 @@ final class DeleteCommand implements CliCommand {
     if (message == null && before != null) {
       return deleteMany(context, before);
     }
-    throw WeirException.invalid("give either a message's ID or --before T");
+    throw WeirException.invalid("give either a message ID or --before T");
   }
 
   private int deleteOne(CommandContext context, MessageId id) {
@@ -102,10 +95,8 @@ final class DeleteCommand implements CliCommand {
 
   private int deleteMany(CommandContext context, TimeOrId bound) throws IOException {
     bound.ambiguityWarning().ifPresent(context.output()::note);
-    String what =
-        "all messages of %s before %s"
-            .formatted(TerminalEscaping.text(channel.text()), bound.describe());
-    if (!yes && context.isInteractive() && !context.confirm("Delete " + what + ", for ever?")) {
+    String what = "all messages of %s before %s".formatted(channel.text(), bound.describe());
+    if (!yes && context.isInteractive() && !context.confirm("Delete " + what + " permanently?")) {
       context.output().note("nothing was deleted");
       return ExitStatus.FAILED;
     }

@@ -17,12 +17,11 @@ import picocli.CommandLine.Parameters;
 /** Moves a node's ranges to its peers. */
 @Command(
     name = "drain",
-    header = "Lets a node give its ranges away, so that it may be stopped.",
+    header = "Moves a node's ranges to its peers, so that it can be stopped.",
     description = {
-      "The others take the node's ranges over, a part at a time; meanwhile it goes on serving. It"
-          + " stays drained, and keeps its place in the region, until it is stopped or --undo is"
-          + " given. A node that is only restarted need not be drained: its ranges are kept for"
-          + " it.",
+      "The ranges move in steps while the node keeps serving. The node stays a drained member"
+          + " until it is stopped or --undo is given. The last serving node cannot be drained. A"
+          + " restart needs no drain, because a restarting node keeps its ranges.",
     },
     footer = {
       "  weir drain eu-2",
@@ -36,24 +35,23 @@ final class DrainCommand implements CliCommand {
 
   @Mixin private AdminOptions adminOptions = new AdminOptions();
 
-  @Parameters(paramLabel = "NODE", description = "The node's name, as weir status shows it.")
+  @Parameters(paramLabel = "NODE", description = "Node name, as shown by weir status.")
   private String node = "";
 
-  @Option(names = "--undo", description = "Let it take ranges again.")
+  @Option(names = "--undo", description = "Let the node own ranges again.")
   private boolean undo;
 
   @Option(
       names = "--wait",
       paramLabel = "DURATION",
-      description =
-          "How long to wait until it owns no ranges, or with --undo serves again; 0s: not at all"
-              + " (default: 60s).")
+      description = "Time to wait for completion; 0s returns at once (default: 60s).")
   private Duration maxWait = Duration.ofMinutes(1);
 
   @Override
   public int run(CommandContext context) {
     if (maxWait.compareTo(MAX_WAIT) > 0) {
-      throw WeirException.invalid("wait %s: at most 1h".formatted(maxWait));
+      throw WeirException.invalid(
+          "--wait must be at most 1h; got %s".formatted(Durations.format(maxWait)));
     }
     try (RegionAdminClient region = adminOptions.open(context)) {
       MemberView member = member(region.status());
@@ -65,7 +63,7 @@ final class DrainCommand implements CliCommand {
   }
 
   private MemberView member(NodeView seen) {
-    Members.require(node, seen.members().stream().map(MemberView::node).toList());
+    RegionAdminClient.requireMember(node, seen.members().stream().map(MemberView::node).toList());
     MemberView member = of(seen).orElseThrow();
     if (!member.present()) {
       throw new WeirException(
@@ -74,7 +72,7 @@ final class DrainCommand implements CliCommand {
     boolean drains = member.phase().equals(MemberView.DRAINING);
     if (!undo && !drains && seen.members().stream().noneMatch(this::takesRanges)) {
       throw WeirException.invalid(
-          "no other node of region %s serves: nobody would take the ranges of %s"
+          "region %s has no other serving node to take the ranges of %s"
               .formatted(seen.region(), node));
     }
     return member;
@@ -104,10 +102,10 @@ final class DrainCommand implements CliCommand {
             return now;
           }
           last = of(now).map(self -> "it owns %d ranges".formatted(self.owned())).orElse("");
-          line.show(TerminalEscaping.text("%s: %s".formatted(node, last)));
+          line.show("%s: %s".formatted(node, last));
         } catch (WeirException e) {
           last = String.valueOf(e.getMessage());
-          line.show(TerminalEscaping.text(last));
+          line.show(last);
         }
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       } while (context.ticker().nanos() - deadlineNanos < 0);
@@ -116,7 +114,7 @@ final class DrainCommand implements CliCommand {
     }
     throw new WeirException(
         ErrorCode.DEADLINE_EXCEEDED,
-        "%s was asked to, but is not there after %d s: %s; weir status%s shows how it goes on"
+        "%s has not finished after %d s: %s; follow the progress with weir status%s"
             .formatted(node, maxWait.toSeconds(), last, adminOptions.asGiven()));
   }
 
@@ -131,7 +129,7 @@ final class DrainCommand implements CliCommand {
         of(view)
             .orElseThrow(() ->
                 new WeirException(
-                    ErrorCode.UNAVAILABLE, "%s does not know itself yet".formatted(node)));
+                    ErrorCode.UNAVAILABLE, "%s has not joined its region yet".formatted(node)));
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("node", node);
@@ -144,13 +142,13 @@ final class DrainCommand implements CliCommand {
     } else if (undo) {
       output.line(
           isDone(self)
-              ? "%s serves, and is given ranges again".formatted(node)
-              : "%s was asked to serve again".formatted(node));
+              ? "%s is serving and receives ranges again".formatted(node)
+              : "%s is returning to service".formatted(node));
     } else {
       output.line(
           isDone(self)
-              ? "%s owns no ranges: it may be stopped".formatted(node)
-              : "%s gives its ranges away: it owns %d".formatted(node, self.owned()));
+              ? "%s owns no ranges and can be stopped".formatted(node)
+              : "%s is draining and still owns %d ranges".formatted(node, self.owned()));
     }
   }
 }

@@ -5,7 +5,7 @@ import java.time.format.DateTimeParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses durations such as {@code 500ms}, {@code 90s} and {@code 1d12h}. */
+/** Parses and formats durations such as {@code 500ms}, {@code 90s} and {@code 1d12h}. */
 final class Durations {
 
   private static final Pattern PART = Pattern.compile("\\s*(\\d{1,9})\\s*(ms|[smhdw])");
@@ -31,6 +31,16 @@ final class Durations {
           "'%s' is not a duration such as 500ms, 30s or 1h30m".formatted(text), text, end);
     }
     return sum;
+  }
+
+  /** Formats a duration with its two largest units, down to seconds. */
+  static String format(Duration duration) {
+    if (duration.toHours() > 0) {
+      return "%dh%dm".formatted(duration.toHours(), duration.toMinutesPart());
+    }
+    return duration.toMinutes() > 0
+        ? "%dm%ds".formatted(duration.toMinutes(), duration.toSecondsPart())
+        : "%ds".formatted(duration.toSeconds());
   }
 
   private static Duration of(long number, String unit) {

@@ -17,31 +17,22 @@ import picocli.CommandLine.Parameters;
 /** Replaces a message's text. */
 @Command(
     name = "edit",
-    header = "Changes what a message says.",
+    header = "Replaces a message's text.",
     description =
-        "Replaces a message's text; its author and payload stay. Ends with status 1 if there is no"
-            + " such message.",
+        "The author and the payload are kept. Exits with 1 if the message does not exist.",
     footer = "  weir edit 42 1234567890123456789 'hello, all'")
 final class EditCommand implements CliCommand {
 
   @Mixin private NodeOptions nodes = new NodeOptions();
 
-  @Parameters(
-      index = "0",
-      paramLabel = "CHANNEL",
-      description = "The channel's number, or its name.")
+  @Parameters(index = "0", paramLabel = "CHANNEL", description = "Channel number or name.")
   private NumberOrName channel = NumberOrName.of(0);
 
-  @Parameters(index = "1", paramLabel = "ID", description = "The message's id.")
+  @Parameters(index = "1", paramLabel = "ID", description = "Message id.")
   private MessageId message = MessageId.MIN;
 
-  @Parameters(index = "2", paramLabel = "TEXT", description = "What the message says from now on.")
+  @Parameters(index = "2", paramLabel = "TEXT", description = "New message text.")
   private String text = "";
-
-  @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
 
   @Override
   public int run(CommandContext context) {

@@ -18,9 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "errors",
     header = "Explains error codes, and what to do.",
-    description =
-        "Every error of Weir has a name and a number that never change their meaning. Without an"
-            + " argument: all of them.",
+    description = "Each error has a stable name and number. Without an argument, lists all errors.",
     footer = {"  weir errors OVERLOADED", "  weir errors 401"})
 final class ErrorsCommand implements CliCommand {
 
@@ -30,11 +28,6 @@ final class ErrorsCommand implements CliCommand {
       completionCandidates = Names.class,
       description = "A name such as OVERLOADED, or a number such as 301.")
   private @Nullable String code;
-
-  @Override
-  public Section section() {
-    return Section.HELP;
-  }
 
   @Override
   public int run(CommandContext context) {
@@ -70,9 +63,9 @@ final class ErrorsCommand implements CliCommand {
     output.line("  what to do: " + code.advice());
     output.line(
         code.isRetryable()
-            ? "  the same request may be sent again"
-            : "  the same request is not to be repeated as it is");
-    output.line("  weir ends with status " + ExitStatus.of(code));
+            ? "  the request can be retried"
+            : "  clients do not retry the request automatically");
+    output.line("  weir exits with status " + ExitStatus.of(code));
   }
 
   private static ErrorCode find(String text) {
@@ -82,7 +75,7 @@ final class ErrorsCommand implements CliCommand {
         .findFirst()
         .orElseThrow(() ->
             WeirException.invalid(
-                "no error '%s'; %s"
+                "unknown error '%s'; %s"
                     .formatted(
                         text,
                         SpellingSuggestions.suggestion(name, Names.ALL)

@@ -57,7 +57,7 @@ final class ExplainingReader {
     }
     steps.forEach(step -> output.note(ExplanationFormatter.line(step)));
     if (explain && steps.isEmpty()) {
-      output.note("no explanation: the node gave none");
+      output.note("the node returned no explanation");
     }
     degradedByRegion.values().forEach(each -> output.note("weir: degraded: the answer " + each));
   }

@@ -33,13 +33,14 @@ import picocli.CommandLine.Parameters;
     header = "Writes channels to a file that import reads back unchanged.",
     customSynopsis = "weir export [OPTIONS] (CHANNEL... | --all) FILE",
     description =
-        "Writes one JSON object a line, with ids, authors, edit times and payloads. FILE appears"
-            + " when it is complete. After an interruption the same command continues.",
+        "Writes one JSON object per line, with ids, authors, edit times and payloads. FILE"
+            + " appears only when it is complete. After an interruption, the same command"
+            + " resumes.",
     exitCodeList = {
       " 0:done",
       " 1:failed or interrupted, or a given channel has no messages",
-      " 2:a mistake in the command line",
-      "69:no node could serve it; the same command continues later",
+      " 2:invalid command line",
+      "69:no node could serve the request; the same command resumes",
     },
     footer = {
       "  weir export --all chat.ndjson.gz",
@@ -64,17 +65,17 @@ final class ExportCommand implements CliCommand {
       paramLabel = "CHANNEL... FILE",
       hideParamSyntax = true,
       description =
-          "Numbers or names of channels, then the file: gzip if its name ends in .gz, or - for"
-              + " standard output.")
+          "Channel numbers or names, then the output file. A name ending in .gz selects gzip; -"
+              + " is standard output.")
   private List<String> arguments = List.of();
 
-  @Option(names = "--all", description = "Every channel.")
+  @Option(names = "--all", description = "Export every channel.")
   private boolean all;
 
   @Option(
       names = "--level",
       paramLabel = "LEVEL",
-      description = "The level of the reads: eventual, session (the default) or strong.")
+      description = "Read level: eventual, session or strong (default: session).")
   private ReadLevel level = ReadLevel.SESSION;
 
   @Option(names = "--force", description = "Replace FILE if it exists.")
@@ -85,11 +86,6 @@ final class ExportCommand implements CliCommand {
 
   @Option(names = "--resume", description = "Continue an export that began over 12 hours ago.")
   private boolean resume;
-
-  @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
 
   @Override
   public int run(CommandContext context) {
@@ -116,7 +112,7 @@ final class ExportCommand implements CliCommand {
         reader.stop();
       }
       if (reader.missedNames()) {
-        output.note("names of channels may be missing: a node of an older version answered");
+        output.note("channel names may be missing: a node of an older version answered");
       }
       if (isWhole) {
         return ExitStatus.OK;

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "get",
     header = "Shows one message.",
-    description = "Shows a message; ends with status 1 if there is none, or it was deleted.",
+    description = "Exits with 1 if the message does not exist or was deleted.",
     footer = {"  weir get 42 1234567890123456789", "  weir get '#ubuntu' -1325837781564916736"})
 final class GetCommand implements CliCommand {
 
@@ -24,19 +24,11 @@ final class GetCommand implements CliCommand {
 
   @Mixin private ReadLevelOptions readOptions = new ReadLevelOptions();
 
-  @Parameters(
-      index = "0",
-      paramLabel = "CHANNEL",
-      description = "The channel's number, or its name.")
+  @Parameters(index = "0", paramLabel = "CHANNEL", description = "Channel number or name.")
   private NumberOrName channel = NumberOrName.of(0);
 
-  @Parameters(index = "1", paramLabel = "ID", description = "The message's id.")
+  @Parameters(index = "1", paramLabel = "ID", description = "Message id.")
   private MessageId message = MessageId.MIN;
-
-  @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
 
   @Override
   public int run(CommandContext context) {

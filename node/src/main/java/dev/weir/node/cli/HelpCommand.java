@@ -12,19 +12,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "help",
     header = "Explains a command.",
-    description = "Without a command: the overview.",
+    description = "Without an argument, lists all commands.",
     footer = "  weir help import")
 final class HelpCommand implements CliCommand {
 
-  @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command, such as import.")
+  @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "Command name, such as import.")
   private List<String> names = List.of();
 
   @Spec private CommandSpec spec = CommandSpec.create();
-
-  @Override
-  public Section section() {
-    return Section.HELP;
-  }
 
   @Override
   public int run(CommandContext context) {

@@ -24,9 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "history",
     header = "Shows a channel's messages.",
     description = {
-      "Shows the latest messages, or those of another time, the newest at the bottom; then the"
-          + " commands that go on from there. With -o json the newest comes first, as nodes"
-          + " answer.",
+      "Shows one page, by default the latest, with the newest message at the bottom. The commands"
+          + " for the adjacent pages follow. With -o json the newest message comes first.",
       "",
       "T is " + TimeOrId.FORMS + ".",
     },
@@ -36,8 +35,8 @@ import picocli.CommandLine.Parameters;
       "  weir history 42 --after '2h ago' --limit 500",
       "  weir history 42 --since '2h ago'            the latest 50 since then",
       "  weir history 42 --around 2014-12-25T09:14Z",
-      "  weir history 42 --level strong --explain    what is certain, and where it came from",
-      "  weir history 42 --all -o json               everything, a message a line, oldest first",
+      "  weir history 42 --level strong --explain    a strong read, and how it was served",
+      "  weir history 42 --all -o json               all messages, one per line, oldest first",
     })
 final class HistoryCommand implements CliCommand {
 
@@ -45,7 +44,7 @@ final class HistoryCommand implements CliCommand {
 
   @Mixin private NodeOptions nodes = new NodeOptions();
 
-  @Parameters(paramLabel = "CHANNEL", description = "The channel's number, or its name.")
+  @Parameters(paramLabel = "CHANNEL", description = "Channel number or name.")
   private NumberOrName channel = NumberOrName.of(0);
 
   @Mixin private ReadLevelOptions readOptions = new ReadLevelOptions();
@@ -53,10 +52,10 @@ final class HistoryCommand implements CliCommand {
   @Option(
       names = {"-n", "--limit"},
       paramLabel = "N",
-      description = "How many messages, up to 10000 (default: 50).")
+      description = "Number of messages, up to 10000 (default: 50).")
   private int limit = 50;
 
-  @Option(names = "--before", paramLabel = "T", description = "Messages before T.")
+  @Option(names = "--before", paramLabel = "T", description = "The latest messages before T.")
   private @Nullable TimeOrId before;
 
   @Option(
@@ -71,7 +70,7 @@ final class HistoryCommand implements CliCommand {
       description = "The latest messages after the id, or from the time on.")
   private @Nullable TimeOrId since;
 
-  @Option(names = "--around", paramLabel = "T", description = "Messages of both sides of T.")
+  @Option(names = "--around", paramLabel = "T", description = "Messages on both sides of T.")
   private @Nullable TimeOrId around;
 
   @Option(
@@ -80,21 +79,16 @@ final class HistoryCommand implements CliCommand {
   private boolean all;
 
   @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
-
-  @Override
   public int run(CommandContext context) {
     ChannelId id = new ChannelId(channel.id());
     bounds().values().forEach(bound -> bound.ambiguityWarning().ifPresent(context.output()::note));
     if (all) {
       if (around != null || since != null) {
         throw WeirException.invalid(
-            "--all goes with --after and --before, not with --since or --around");
+            "--all cannot be combined with --since or --around; use --after and --before");
       }
       if (readOptions.isExplained()) {
-        throw WeirException.invalid("--explain tells of one page: give it without --all");
+        throw WeirException.invalid("--explain cannot be combined with --all");
       }
       try (CliClient client = nodes.connect(context)) {
         long printed =
@@ -108,7 +102,7 @@ final class HistoryCommand implements CliCommand {
     }
     if (limit < 1 || limit > MAX_LIMIT) {
       throw WeirException.invalid(
-          "limit %d: ask for 1 to %d messages, or for --all".formatted(limit, MAX_LIMIT));
+          "--limit %d is out of range: use 1 to %d, or --all".formatted(limit, MAX_LIMIT));
     }
     Slice slice = slice();
     try (CliClient client = nodes.connect(context)) {
@@ -155,7 +149,7 @@ final class HistoryCommand implements CliCommand {
   private Slice slice() {
     if (bounds().size() > 1) {
       throw WeirException.invalid(
-          "give one of --before, --after, --since and --around, or with --all --after and"
+          "give only one of --before, --after, --since and --around; --all takes both --after and"
               + " --before");
     }
     if (before != null) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** Imports a file, see {@link Importer}. */
 @Command(
     name = "import",
-    header = "Stores a chat history from a file.",
+    header = "Imports a chat history from a file.",
     description = {
       "Reads Weir's export, the exports of Discord, Slack, Mattermost, Matrix and Telegram, IRC"
           + " logs, CSV, and JSON with one object a line. The format is detected from the content.",
@@ -32,18 +32,17 @@ import picocli.CommandLine.Parameters;
       "Further fields are id, author_id, channel_name, edited_at, reply_to, attachments, reactions"
           + " and payload. All others go into the payload. Messages may come in any order.",
       "",
-      "An id that is a snowflake is kept. Other messages get an id from their time and their place"
-          + " in the source. A stored message is not stored again, and an interrupted import"
-          + " resumes. Bad lines are reported, and the others are stored.",
+      "Snowflake ids are kept. Other messages get an id from their time and their position in the"
+          + " source. No message is stored twice, and an interrupted import resumes. Invalid"
+          + " lines are reported and skipped.",
       "",
-      "Import one file after the other into a channel: a second import at the same time is refused."
-          + " What was deleted from a channel stays deleted.",
+      "A channel accepts one import at a time. Deleted messages stay deleted.",
     },
     exitCodeList = {
       " 0:every line is stored",
       " 1:failed, or some lines were rejected",
-      " 2:a mistake in the command line",
-      "69:nodes did not answer for too long; the same command goes on",
+      " 2:invalid command line",
+      "69:the nodes were unavailable for too long; the same command resumes",
     },
     footer = {
       "  weir import slack-export.zip --check",
@@ -76,7 +75,7 @@ final class ImportCommand implements CliCommand {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      description = "Where a large source is sorted (default: TMPDIR, else the system's).")
+      description = "Directory for sorting a large source (default: $TMPDIR, else the system's).")
   private @Nullable Path tempDirectory;
 
   @Option(
@@ -89,23 +88,18 @@ final class ImportCommand implements CliCommand {
       names = "--state",
       paramLabel = "STATE",
       description =
-          "The file that remembers how far the import came (default: FILE plus .weir-import; none"
-              + " for standard input). Deleted at the end.")
+          "Checkpoint file, deleted on completion (default: FILE.weir-import; none for standard"
+              + " input).")
   private @Nullable Path state;
 
-  @Option(names = "--restart", description = "Begin anew, whatever the state file says.")
+  @Option(names = "--restart", description = "Ignore the checkpoint and start from the beginning.")
   private boolean restart;
-
-  @Override
-  public Section section() {
-    return Section.MESSAGES;
-  }
 
   @Override
   public int run(CommandContext context) {
     if (concurrency < 1 || concurrency > ImportOptions.MAX_CONCURRENCY) {
       throw WeirException.invalid(
-          "concurrency %d is not within 1..%d"
+          "--concurrency %d is out of range: use 1 to %d"
               .formatted(concurrency, ImportOptions.MAX_CONCURRENCY));
     }
     ImportSource source = source(context).with(format.toReadOptions());

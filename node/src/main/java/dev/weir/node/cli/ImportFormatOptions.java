@@ -32,20 +32,20 @@ final class ImportFormatOptions {
       split = ",",
       hideParamSyntax = true,
       description =
-          "The columns that hold Weir's fields, between commas. Numbers from 1 mean CSV"
-              + " without a header.")
+          "Source columns for Weir's fields, comma-separated. For CSV without a header, number"
+              + " the columns from 1.")
   private Map<String, String> columns = new LinkedHashMap<>();
 
   @Option(
       names = "--channel",
       paramLabel = "CHANNEL",
-      description = "The channel for all messages (default: as the source says).")
+      description = "Channel for all messages (default: taken from the source).")
   private @Nullable String channel;
 
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "The zone of times without one, such as Europe/Paris (default: UTC).")
+      description = "Time zone for times without one, such as Europe/Paris (default: UTC).")
   private @Nullable String zone;
 
   @Option(
@@ -57,7 +57,7 @@ final class ImportFormatOptions {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "The encoding of files without a byte order mark (default: UTF-8).")
+      description = "Encoding of files without a byte order mark (default: UTF-8).")
   private String encoding = "UTF-8";
 
   @Option(
@@ -65,7 +65,7 @@ final class ImportFormatOptions {
       paramLabel = "FIELDS",
       split = ",",
       hideParamSyntax = true,
-      description = "Further fields of the source that stay out of the payload, between commas.")
+      description = "Source fields to keep out of the payload, comma-separated.")
   private Set<String> omitted = new LinkedHashSet<>();
 
   ReadOptions toReadOptions() {
@@ -92,7 +92,7 @@ final class ImportFormatOptions {
       return ZoneId.of(name);
     } catch (DateTimeException _) {
       throw WeirException.invalid(
-          "--zone \"%s\" is no zone such as Europe/Paris or +01:00".formatted(name));
+          "--zone \"%s\" is not a time zone such as Europe/Paris or +01:00".formatted(name));
     }
   }
 
@@ -101,7 +101,7 @@ final class ImportFormatOptions {
       return Charset.forName(encoding);
     } catch (IllegalArgumentException _) {
       throw WeirException.invalid(
-          "--encoding \"%s\" is no encoding such as windows-1252".formatted(encoding));
+          "--encoding \"%s\" is not an encoding such as windows-1252".formatted(encoding));
     }
   }
 }

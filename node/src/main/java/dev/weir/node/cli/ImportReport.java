@@ -84,7 +84,7 @@ final class ImportReport implements ImportListener, AutoCloseable {
       json.put("line", location.line());
       json.put("reason", plain);
       rejections.add(json);
-      note(TerminalEscaping.text(location.toString()) + ": " + plain);
+      note(location + ": " + plain);
     } else if (rejected == SHOWN_REJECTIONS + 1) {
       note("more lines were rejected; the summary counts them");
     }
@@ -102,14 +102,13 @@ final class ImportReport implements ImportListener, AutoCloseable {
     remarks(summary.remarks(), output::note);
     if (summary.end().stopped()) {
       output.note(
-          "stopped after %,d messages: the same command goes on there"
-              .formatted(summary.messages()));
+          "stopped after %,d messages; the same command resumes".formatted(summary.messages()));
     }
     if (summary.deleted() > 0) {
       output.note(
           summary.deleted() == 1
-              ? "1 message was deleted before and stays so"
-              : "%,d messages were deleted before and stay so".formatted(summary.deleted()));
+              ? "1 message was deleted earlier and stays deleted"
+              : "%,d messages were deleted earlier and stay deleted".formatted(summary.deleted()));
     }
     if (output.isJson()) {
       output.json(json(summary));
@@ -221,21 +220,16 @@ final class ImportReport implements ImportListener, AutoCloseable {
   private static void remarks(ImportWarnings warnings, Consumer<String> lines) {
     warnings
         .assumed()
-        .forEach((kind, count) ->
-            lines.accept("assumed   %s (%,d)".formatted(TerminalEscaping.text(kind), count)));
+        .forEach((kind, count) -> lines.accept("assumed   %s (%,d)".formatted(kind, count)));
     warnings
         .lost()
-        .forEach((kind, count) ->
-            lines.accept("left out  %s (%,d)".formatted(TerminalEscaping.text(kind), count)));
+        .forEach((kind, count) -> lines.accept("left out  %s (%,d)".formatted(kind, count)));
   }
 
   private void list(String title, List<DryRun.Count> counts) {
     TextTable table = TextTable.of(title, "NAME", "MESSAGES");
-    counts.forEach(each ->
-        table.row(
-            Long.toString(each.id()),
-            TerminalEscaping.text(each.name()),
-            "%,d".formatted(each.messages())));
+    counts.forEach(
+        each -> table.row(Long.toString(each.id()), each.name(), "%,d".formatted(each.messages())));
     output.line("");
     table.print(output);
   }

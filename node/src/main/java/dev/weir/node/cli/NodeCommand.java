@@ -27,16 +27,16 @@ import picocli.CommandLine.Option;
     name = "node",
     header = "Runs one node.",
     description = {
-      "In front of an existing Scylla or Cassandra, as the configuration says; or with --embedded"
-          + " and a Cassandra of its own, whose data stays in DIR.",
+      "The node connects to the configured ScyllaDB or Cassandra. With --embedded it starts its"
+          + " own Cassandra instead.",
       "",
-      "Prints a line that begins with 'ready' once it serves, and runs until Ctrl-C or SIGTERM:"
-          + " then it answers what is in flight and stops. The log goes to standard error.",
+      "Prints a line that begins with 'ready' once it serves. On Ctrl-C or SIGTERM it completes"
+          + " the requests in flight and exits. The log goes to standard error.",
     },
     footer = {
       "  weir config example > node.yaml         every setting, explained",
       "  weir node --config node.yaml",
-      "  weir node --embedded --data ./data      a node to try things with",
+      "  weir node --embedded --data ./data      a node for development",
     })
 final class NodeCommand implements CliCommand {
 
@@ -46,34 +46,29 @@ final class NodeCommand implements CliCommand {
   private static final Logger log = LoggerFactory.getLogger(NodeCommand.class);
   private static final String DNS_CACHE_SECONDS = "1";
 
-  /**
-   * How long the JVM believes that a name has no address. Its own 10 s would keep nodes apart that
-   * start together, before DNS knows them.
-   */
-  private static final String UNKNOWN_NAME_SECONDS = "1";
-
   @Mixin private ConfigOptions configOptions = new ConfigOptions();
 
-  @Option(names = "--embedded", description = "Start a Cassandra for this node alone.")
+  @Option(names = "--embedded", description = "Start an embedded Cassandra. Needs --data.")
   private boolean embedded;
 
-  @Option(names = "--data", paramLabel = "DIR", description = "Where --embedded keeps its data.")
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Data directory of the embedded Cassandra.")
   private @Nullable Path data;
 
   @Option(
       names = "--until-input-ends",
       hidden = true,
-      description = "Stop when standard input ends: so that the node never outlives its parent.")
+      description = "Stop when standard input ends, so that the node never outlives its parent.")
   private boolean untilInputEnds;
 
   @Override
   public int run(CommandContext context) throws IOException, InterruptedException {
     shortenDnsCaching();
     if (embedded == (data == null)) {
-      throw WeirException.invalid("--embedded and --data DIR belong together");
+      throw WeirException.invalid("--embedded and --data DIR must be given together");
     }
-    // Read once, at the first look-up of a name.
-    Security.setProperty("networkaddress.cache.negative.ttl", UNKNOWN_NAME_SECONDS);
     Optional<ConfigFile> file = configOptions.file();
     Map<String, String> flags = configOptions.flags();
     NodeConfig config =
@@ -124,7 +119,7 @@ final class NodeCommand implements CliCommand {
     try {
       output.flush();
     } catch (Output.Closed | WeirException e) {
-      log.warn("nobody could be told that the node is ready: {}", e.getMessage());
+      log.warn("cannot print the ready line: {}", e.getMessage());
     }
   }
 
@@ -150,9 +145,8 @@ final class NodeCommand implements CliCommand {
         config.insecure()
             ? "  insecure: no encryption, no authentication; for closed test networks only"
             : config.isProtected()
-                ? "  protected by TLS, for those who prove who they are"
-                : "  reachable from this machine alone (loopback); see"
-                      + " docs/operations/security.md");
+                ? "  protected by TLS and authentication"
+                : "  reachable only from this machine (loopback); see docs/operations/security.md");
   }
 
   private static void awaitEndOfInput(CommandContext context, CountDownLatch stop) {

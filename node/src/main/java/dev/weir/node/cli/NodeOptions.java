@@ -1,7 +1,9 @@
 package dev.weir.node.cli;
 
+import dev.weir.messages.WeirException;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -16,8 +18,7 @@ public final class NodeOptions {
   @Option(
       names = {"-c", "--contact"},
       paramLabel = "HOST:PORT",
-      description =
-          "Nodes to connect to, with commas between (default: $WEIR_CONTACT, or " + DEFAULT + ").")
+      description = "Node addresses, comma-separated (default: $WEIR_CONTACT, or " + DEFAULT + ").")
   private @Nullable String contact;
 
   @Mixin private TimeoutOption timeout = new TimeoutOption();
@@ -26,16 +27,14 @@ public final class NodeOptions {
 
   /** Blocks until a node is connected. */
   public CliClient connect(CommandContext context) {
-    return context
-        .clientFactory()
-        .connect(contacts(context), timeout(), securityOptions.resolve(context));
+    return context.connect(contacts(context), timeout(), securityOptions.resolve(context));
   }
 
   /** Returns the addresses from the option, the environment or the default. */
   public List<NodeAddress> contacts(CommandContext context) {
     String given =
         contact != null ? contact : context.environment().getOrDefault(ENVIRONMENT, DEFAULT);
-    return Addresses.parse("contact", given);
+    return parseAddresses("contact", given);
   }
 
   /** How long each request may take. */
@@ -46,5 +45,14 @@ public final class NodeOptions {
   /** Returns the given options for use in a suggested command, each with a leading space. */
   String asGiven() {
     return (contact == null ? "" : " --contact " + contact) + securityOptions.asGiven();
+  }
+
+  /** Parses comma-separated addresses; an error begins with {@code option}. */
+  static List<NodeAddress> parseAddresses(String option, String text) {
+    try {
+      return Arrays.stream(text.split(",")).map(String::strip).map(NodeAddress::parse).toList();
+    } catch (IllegalArgumentException e) {
+      throw WeirException.invalid(option + " " + e.getMessage());
+    }
   }
 }

@@ -1,9 +1,11 @@
 package dev.weir.node.cli;
 
+import dev.weir.client.ClientConfig;
 import dev.weir.messages.Ticker;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * The parts of the process that tests replace.
@@ -15,7 +17,7 @@ record ProcessEnvironment(
     Map<String, String> environment,
     InstantSource clock,
     Ticker ticker,
-    CliClientFactory connector,
+    Function<ClientConfig, CliClient> connector,
     ShutdownSignals interrupts) {
 
   static ProcessEnvironment ofProcess() {

@@ -22,17 +22,11 @@ import picocli.CommandLine.Parameters;
     name = "ranges",
     header = "Shows which node owns which ranges of channels.",
     description =
-        "Channels are hashed into ranges; requests of a channel meet at the node that owns its"
-            + " range, or at its standby once the owner is gone.",
+        "Channels are hashed into ranges. A channel's requests go to the owner of its range, or"
+            + " to the standby if the owner is down.",
     subcommands = {RangesCommand.OwnerCommand.class, RangesCommand.ListCommand.class},
-    synopsisSubcommandLabel = "(owner CHANNEL | ls)",
     footer = {"  weir ranges owner '#ubuntu'", "  weir ranges ls --node eu-1"})
-final class RangesCommand implements CliCommand {
-
-  @Override
-  public int run(CommandContext context) {
-    throw WeirException.invalid("say weir ranges owner CHANNEL, or weir ranges ls");
-  }
+final class RangesCommand extends CommandGroup {
 
   private static String epoch(RangesView ranges) {
     return ranges.epoch().map(EpochView::toString).orElse("");
@@ -47,7 +41,7 @@ final class RangesCommand implements CliCommand {
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
 
-    @Parameters(paramLabel = "CHANNEL", description = "The channel's number, or its name.")
+    @Parameters(paramLabel = "CHANNEL", description = "Channel number or name.")
     private NumberOrName channel = NumberOrName.of(0);
 
     @Override
@@ -104,7 +98,7 @@ final class RangesCommand implements CliCommand {
   @Command(
       name = "ls",
       header = "Lists ranges with their owners and standbys.",
-      description = "Neighbouring ranges of the same owner and standby share a line.",
+      description = "Adjacent ranges with the same owner and standby share a line.",
       footer = {
         "  weir ranges ls",
         "  weir ranges ls --node eu-1 --limit 4096",
@@ -119,16 +113,16 @@ final class RangesCommand implements CliCommand {
     @Option(
         names = "--node",
         paramLabel = "NODE",
-        description = "Only ranges that this node owns or stands by for.")
+        description = "Show only ranges with this node as owner or standby.")
     private @Nullable String node;
 
     @Option(
         names = {"-n", "--limit"},
         paramLabel = "N",
-        description = "How many lines (default: 50, with --all: all).")
+        description = "Number of lines (default: 50; no limit with --all).")
     private @Nullable Integer limit;
 
-    @Option(names = "--all", description = "A line for each range.")
+    @Option(names = "--all", description = "Print one line per range.")
     private boolean all;
 
     @Override
@@ -136,14 +130,14 @@ final class RangesCommand implements CliCommand {
       int maxLines = limit != null ? limit : all ? ChannelRange.MAX_COUNT : DEFAULT_LIMIT;
       if (maxLines < 1 || maxLines > ChannelRange.MAX_COUNT) {
         throw WeirException.invalid(
-            "limit %d: ask for 1 to %d lines".formatted(maxLines, ChannelRange.MAX_COUNT));
+            "--limit %d is out of range: use 1 to %d".formatted(maxLines, ChannelRange.MAX_COUNT));
       }
       try (RegionAdminClient region = adminOptions.open(context)) {
         RangesView ranges = region.ranges();
         List<RangeSpan> wanted = spans(ranges);
         if (node != null) {
           String name = node;
-          Members.require(name, ranges.members());
+          RegionAdminClient.requireMember(name, ranges.members());
           wanted.removeIf(span -> !span.names(name));
         }
         print(context.output(), ranges, wanted, maxLines);
@@ -187,7 +181,7 @@ final class RangesCommand implements CliCommand {
             span.standby().orElse("-"));
       }
       table.print(output);
-      output.note(TerminalEscaping.text("epoch %s".formatted(epoch(ranges))));
+      output.note("epoch %s".formatted(epoch(ranges)));
       if (more > 0) {
         output.note("%d more lines: raise --limit".formatted(more));
       }

@@ -10,13 +10,11 @@ final class ReadLevelOptions {
       names = "--level",
       paramLabel = "LEVEL",
       description =
-          "How fresh the answer must be: eventual, session (the default), or strong, which misses"
-              + " nothing that was acknowledged in the region.")
+          "Read level: eventual, session or strong (default: session). A strong read sees every"
+              + " acknowledged write, or fails.")
   private ReadLevel level = ReadLevel.SESSION;
 
-  @Option(
-      names = "--explain",
-      description = "Also say how the answer came about: what each node on its way did.")
+  @Option(names = "--explain", description = "Show how each node handled the read.")
   private boolean explain;
 
   boolean isExplained() {

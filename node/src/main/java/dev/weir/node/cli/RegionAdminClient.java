@@ -72,7 +72,7 @@ final class RegionAdminClient implements AutoCloseable {
     RangesView ranges = getFromAny("/ranges", RangesView.class);
     if (ranges.epoch().isEmpty() || ranges.owners().isEmpty()) {
       throw new WeirException(
-          ErrorCode.UNAVAILABLE, "the region has no table of ranges yet: weir status shows more");
+          ErrorCode.UNAVAILABLE, "the region has no range table yet; see weir status");
     }
     return ranges;
   }
@@ -130,7 +130,7 @@ final class RegionAdminClient implements AutoCloseable {
     if (!view.node().equals(member.node())) {
       throw new WeirException(
           ErrorCode.NOT_CONNECTED,
-          "%s tells operators to come to %s, where %s answers: set its admin.listen"
+          "%s advertises the admin address %s, but %s answers there; set admin.listen on %1$s"
               .formatted(member.node(), member.admin(), view.node()));
     }
     return view;
@@ -142,13 +142,21 @@ final class RegionAdminClient implements AutoCloseable {
     return client.post(address(member), away ? "/drain" : "/drain?undo", NodeView.class);
   }
 
+  /** Checks a node name that the user gave. */
+  static void requireMember(String node, List<String> members) {
+    if (!members.contains(node)) {
+      throw WeirException.invalid(
+          "no node '%s' in this region; it has: %s".formatted(node, String.join(", ", members)));
+    }
+  }
+
   private static NodeAddress address(MemberView member) {
     try {
       return NodeAddress.parse(member.admin());
     } catch (IllegalArgumentException e) {
       throw new WeirException(
           ErrorCode.NOT_CONNECTED,
-          "%s tells operators to come to %s: %s"
+          "%s advertises the invalid admin address %s: %s"
               .formatted(member.node(), member.admin(), e.getMessage()),
           e);
     }

@@ -19,11 +19,11 @@ import picocli.CommandLine.Parameters;
 /** {@code weir region}: shows all regions, and sets overrides. */
 @Command(
     name = "region",
-    header = "Shows all regions; sends a region's requests to the others, and back.",
+    header = "Shows, evacuates and restores regions.",
     description =
-        "An order is kept in the database and told to every region: it holds in all of them, and"
-            + " after restarts. Of two orders for a region the later one holds. Any node takes it;"
-            + " ask one of another region if the region itself is in trouble.",
+        "Evacuating a region or declaring it lost sets an override. Overrides apply in every"
+            + " region and survive restarts. The latest override for a region wins. Any node"
+            + " accepts one, so use a node of a healthy region.",
     subcommands = {
       RegionCommands.RegionStatusCommand.class,
       RegionCommands.EvacuateCommand.class,
@@ -31,19 +31,12 @@ import picocli.CommandLine.Parameters;
       RegionCommands.DeclareLostCommand.class,
       RegionCommands.DeclareBackCommand.class
     },
-    synopsisSubcommandLabel = "(status | evacuate | restore | declare-lost | declare-back)",
     footer = {
       "  weir region status",
       "  weir region evacuate eu --expires 2h",
       "  weir region restore eu",
     })
-final class RegionCommands implements CliCommand {
-
-  @Override
-  public int run(CommandContext context) {
-    throw WeirException.invalid(
-        "say weir region status, evacuate, restore, declare-lost or declare-back");
-  }
+final class RegionCommands extends CommandGroup {
 
   /** Validates the name, which becomes part of a URL. */
   private static String checked(String region) {
@@ -84,25 +77,26 @@ final class RegionCommands implements CliCommand {
       output.json(json);
       return;
     }
-    output.line(TerminalEscaping.text(confirmation));
+    output.line(confirmation);
     if (!ordered.explained().isEmpty()) {
-      output.line("  " + TerminalEscaping.text(ordered.explained()));
+      output.line("  " + ordered.explained());
     }
     if (!ordered.kept()) {
       output.note(
-          "weir: the database does not answer: the order holds and is told to other regions, and is"
-              + " kept once the database answers; until then it is lost if all nodes restart");
+          "weir: the override is active and sent to the other regions, but the database does not"
+              + " answer. It is stored when the database returns; until then, a restart of all"
+              + " nodes loses it.");
     }
   }
 
   /** Shows all regions. */
   @Command(
       name = "status",
-      header = "Shows all regions: how they are, what they carry, what was ordered.",
+      header = "Shows the health, load and override of each region.",
       description = {
-        "As one node knows them. STATE is here (the node's own region), fresh (heard of in the last"
-            + " 3 s), stale, or unknown. CARRIES/S is an estimate, see weir region evacuate"
-            + " --help.",
+        "Shows one node's view. STATE is here (the local region), fresh (a digest arrived within"
+            + " 3 s), stale or unknown. CARRIES/S is the estimated capacity; see weir help region"
+            + " evacuate.",
       },
       footer = {
         "  weir region status",
@@ -141,8 +135,7 @@ final class RegionCommands implements CliCommand {
         return ExitStatus.OK;
       }
       RegionFormatter.printOverrides(output, view);
-      RegionFormatter.warnings(view)
-          .forEach(warning -> output.line(TerminalEscaping.text(warning)));
+      RegionFormatter.warnings(view).forEach(output::line);
       if (!view.bridged()) {
         output.note("%s has no bridge to other regions: see bridge.members".formatted(view.node()));
       }
@@ -153,20 +146,18 @@ final class RegionCommands implements CliCommand {
   /** Sends a region's requests to the others. */
   @Command(
       name = "evacuate",
-      header = "Sends the requests of a region's clients to the other regions, in steps.",
+      header = "Shifts a region's requests to the other regions, in steps.",
       description = {
-        "The region's nodes go on running; they send a growing part of their requests to the other"
-            + " regions, in the order of failover. The evacuation ends by itself when it expires.",
+        "The region's nodes keep running and forward a growing share of requests, in failover"
+            + " order. The evacuation ends when it expires.",
         "",
-        "Refused unless those other regions that are fresh, whose database is well and that are not"
-            + " evacuated themselves have together as many requests/s to spare as the region has"
-            + " now, and a fifth more. What a node carries is estimated by Little's law: its"
-            + " requests/s × its limit of requests in flight / those in flight now, at most ten"
-            + " times its present rate, at least 1,000/s. To spare is what it carries less what it"
-            + " has.",
+        "The other regions need spare capacity for 1.2 times this region's request rate, or the"
+            + " evacuation is refused. A region counts if it is fresh, has a healthy database and"
+            + " is neither evacuated nor lost. A node's capacity follows Little's law: request"
+            + " rate × concurrency limit / requests in flight. That estimate is at most ten times"
+            + " the current rate, and at least 1,000/s.",
         "",
-        "--force evacuates all the same. It risks that the other regions are overloaded: they then"
-            + " answer OVERLOADED to their own clients, too.",
+        "With --force, the other regions may answer OVERLOADED, also to their own clients.",
       },
       footer = {
         "  weir region evacuate eu --expires 2h",
@@ -177,30 +168,30 @@ final class RegionCommands implements CliCommand {
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
 
-    @Parameters(paramLabel = "REGION", description = "The region's name.")
+    @Parameters(paramLabel = "REGION", description = "Region name.")
     private String region = "";
 
     @Option(
         names = "--expires",
         paramLabel = "DURATION",
         required = true,
-        description = "When it ends by itself, from now; at most 30d.")
+        description = "Time until the evacuation ends, at most 30d.")
     private Duration expires = Duration.ZERO;
 
     @Option(
         names = "--in-steps",
         paramLabel = "PERCENT",
         split = ",",
-        description = "How much is sent away, step by step (default: 1,25,75,100).")
+        description = "Share of requests forwarded in each step (default: 1,25,75,100).")
     private List<Integer> steps = new ArrayList<>(List.of(1, 25, 75, 100));
 
     @Option(
         names = "--step",
         paramLabel = "DURATION",
-        description = "How long a step lasts (default: 30s).")
+        description = "Duration of each step (default: 30s).")
     private Duration step = Duration.ofSeconds(30);
 
-    @Option(names = "--force", description = "Whatever the other regions can carry.")
+    @Option(names = "--force", description = "Proceed even if the other regions lack the capacity.")
     private boolean force;
 
     @Override
@@ -214,12 +205,12 @@ final class RegionCommands implements CliCommand {
                   step.toMillis(),
                   force ? "&force" : "");
       String confirmation =
-          "%s is evacuated: %s %% of its requests are sent away, a step each %s; expires in %s"
+          "evacuating %s in steps of %s %%, %s each; expires in %s"
               .formatted(
                   region,
                   String.join(", ", shares),
-                  RegionFormatter.left(step.toMillis()),
-                  RegionFormatter.left(expires.toMillis()));
+                  Durations.format(step),
+                  Durations.format(expires));
       return override(context, adminOptions, checked(region), action, confirmation);
     }
   }
@@ -229,19 +220,19 @@ final class RegionCommands implements CliCommand {
       name = "restore",
       header = "Ends the evacuation of a region.",
       description =
-          "Its nodes serve their clients' requests again, at once. What was written elsewhere is in"
-              + " the region's database already if that was up all the while.",
+          "The region's nodes serve their clients again at once. If its database stayed up, it"
+              + " already has the writes made in other regions.",
       footer = "  weir region restore eu")
   static final class RestoreCommand implements CliCommand {
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
 
-    @Parameters(paramLabel = "REGION", description = "The region's name.")
+    @Parameters(paramLabel = "REGION", description = "Region name.")
     private String region = "";
 
     @Override
     public int run(CommandContext context) {
-      String confirmation = "%s serves its requests itself again".formatted(region);
+      String confirmation = "%s serves its own requests again".formatted(region);
       return override(context, adminOptions, checked(region), "restore", confirmation);
     }
   }
@@ -249,38 +240,36 @@ final class RegionCommands implements CliCommand {
   /** Declares a region lost. */
   @Command(
       name = "declare-lost",
-      header = "Counts a region as lost: the others wait for it no more.",
+      header = "Declares a region lost, so that writes stop waiting for it.",
       description = {
-        "For a region that is gone and will not be back soon. Writes that are to be kept in every"
-            + " region are then acknowledged once the others alone have them.",
+        "Use this for a long outage. Writes that require every region are then acknowledged"
+            + " without the lost one.",
         "",
-        "What it risks: if the region lives after all and only the way to it is cut, such writes"
-            + " are not there while it goes on serving; if its database comes back, they are"
-            + " missing there until hints or a repair have brought them; and if the others fail"
-            + " before that, they are lost. Say weir region declare-back once it is back and"
-            + " repaired.",
+        "The lost region lacks those writes until hints or a repair deliver them. If it is only"
+            + " cut off, it keeps serving without them. If the other regions fail first, the"
+            + " writes are lost. Run weir region declare-back after the repair.",
       },
       footer = "  weir region declare-lost us --yes-i-am-sure")
   static final class DeclareLostCommand implements CliCommand {
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
 
-    @Parameters(paramLabel = "REGION", description = "The region's name.")
+    @Parameters(paramLabel = "REGION", description = "Region name.")
     private String region = "";
 
-    @Option(names = "--yes-i-am-sure", description = "That what it risks is understood.")
+    @Option(names = "--yes-i-am-sure", description = "Accept the risk of losing writes. Required.")
     private boolean sure;
 
     @Override
     public int run(CommandContext context) {
       if (!sure) {
         throw WeirException.invalid(
-            "from then on writes meant for every region are acknowledged without %s: they are missing"
+            "writes that require every region will be acknowledged without %s, which lacks them"
                     .formatted(region)
-                + " there if it lives, and until it is repaired; if so be it, add --yes-i-am-sure");
+                + " until it is repaired; add --yes-i-am-sure to accept this");
       }
       String confirmation =
-          "%s counts as lost: writes meant for every region no longer wait for it";
+          "%s is declared lost: writes that require every region do not wait for it";
       return override(
           context,
           adminOptions,
@@ -293,21 +282,21 @@ final class RegionCommands implements CliCommand {
   /** Undoes {@code declare-lost}. */
   @Command(
       name = "declare-back",
-      header = "Counts a region that was declared lost as there again.",
+      header = "Declares a lost region available again.",
       description =
-          "Once its database is up and what it missed is there: hints are replayed, or a repair is"
-              + " done. Writes that are to be kept in every region wait for it again.",
+          "Run this once the region's database is up, and hints are replayed or a repair is done."
+              + " Writes that require every region then wait for it again.",
       footer = "  weir region declare-back us")
   static final class DeclareBackCommand implements CliCommand {
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
 
-    @Parameters(paramLabel = "REGION", description = "The region's name.")
+    @Parameters(paramLabel = "REGION", description = "Region name.")
     private String region = "";
 
     @Override
     public int run(CommandContext context) {
-      String confirmation = "%s counts as there again".formatted(region);
+      String confirmation = "%s is declared available again".formatted(region);
       return override(context, adminOptions, checked(region), "declare-back", confirmation);
     }
   }

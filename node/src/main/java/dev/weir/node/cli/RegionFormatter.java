@@ -60,7 +60,11 @@ final class RegionFormatter {
           region.load().map(load -> Long.toString(load.carries())).orElse(NOTHING),
           order.map(OrderView::kind).orElse(NOTHING),
           order.map(each -> each.awayShare() + " %").orElse(NOTHING),
-          order.flatMap(OrderView::expiresInMillis).map(RegionFormatter::left).orElse(NOTHING));
+          order
+              .flatMap(OrderView::expiresInMillis)
+              .map(Duration::ofMillis)
+              .map(Durations::format)
+              .orElse(NOTHING));
     }
     table.print(output);
   }
@@ -77,12 +81,12 @@ final class RegionFormatter {
     boolean expired = order.expiresInMillis().filter(left -> left == 0).isPresent();
     if (expired) {
       return Optional.of(
-          "the order to %s %s, by %s, has expired and is obeyed no more"
+          "the override '%s' for %s, set by %s, has expired"
               .formatted(order.kind(), region.region(), order.by()));
     }
     return order.inForce()
         ? Optional.of(
-            "%s: %s by order of %s, since %s"
+            "%s: %s by %s, since %s"
                 .formatted(
                     region.region(),
                     order.kind().equals(OrderView.LOST) ? "declared lost" : "evacuated",
@@ -114,17 +118,6 @@ final class RegionFormatter {
                 clock.offsetMicros() / MICROS_PER_MILLI,
                 clock.errorMicros() / MICROS_PER_MILLI))
         .orElse(NOTHING);
-  }
-
-  /** Formats a duration with its two largest units. */
-  static String left(long millis) {
-    Duration left = Duration.ofMillis(millis);
-    if (left.toHours() > 0) {
-      return "%dh%dm".formatted(left.toHours(), left.toMinutesPart());
-    }
-    return left.toMinutes() > 0
-        ? "%dm%ds".formatted(left.toMinutes(), left.toSecondsPart())
-        : "%ds".formatted(left.toSeconds());
   }
 
   static Map<String, Object> json(RegionView region) {

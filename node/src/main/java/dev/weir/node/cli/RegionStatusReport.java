@@ -112,7 +112,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
     views.forEach((node, view) -> {
       if (view.degraded()) {
         warnings.add(
-            "DEGRADED: %s is cut off from most of its region; it serves by the table that it has"
+            "DEGRADED: %s is cut off from most of its region and uses its last range table"
                 .formatted(node));
       }
     });
@@ -125,10 +125,11 @@ final class RegionStatusReport implements WatchOption.Snapshot {
     disagreement(views, RegionStatusReport::epoch)
         .ifPresent(parts ->
             warnings.add(
-                "members disagree on the epoch (%s): unless it passes in a moment, the region is split"
+                "members disagree on the epoch (%s); if this persists, the region is split"
                     .formatted(parts)));
     disagreement(views, RegionStatusReport::presentMembers)
-        .ifPresent(parts -> warnings.add("members disagree on who is there (%s)".formatted(parts)));
+        .ifPresent(
+            parts -> warnings.add("members disagree on the membership (%s)".formatted(parts)));
     return warnings;
   }
 
@@ -183,15 +184,14 @@ final class RegionStatusReport implements WatchOption.Snapshot {
             .filter(member -> member.present() && health(member).equals(READY))
             .count();
     String head =
-        TerminalEscaping.text(
-            "region %s: %s, %d of %d members healthy"
-                .formatted(
-                    seen.region(),
-                    seen.epoch()
-                        .map(epoch -> "epoch %s, %d ranges".formatted(epoch, seen.ranges()))
-                        .orElse("no table of ranges yet"),
-                    healthy,
-                    present));
+        "region %s: %s, %d of %d members healthy"
+            .formatted(
+                seen.region(),
+                seen.epoch()
+                    .map(epoch -> "epoch %s, %d ranges".formatted(epoch, seen.ranges()))
+                    .orElse("no range table yet"),
+                healthy,
+                present);
     output.line(isHealthy() ? output.style().green(head) : output.style().red(head));
     summary().print(output);
     TextTable table =
@@ -213,7 +213,7 @@ final class RegionStatusReport implements WatchOption.Snapshot {
       RegionFormatter.printRemoteRegions(output, remoteRegions);
     }
     for (String warning : warnings()) {
-      output.line(output.style().bold(output.style().red(TerminalEscaping.text(warning))));
+      output.line(output.style().bold(output.style().red(warning)));
     }
   }
 

@@ -7,15 +7,13 @@ import picocli.CommandLine.ScopeType;
 /** The top-level command, with the options that all commands inherit. */
 @Command(
     name = "weir",
-    header = "Weir: chat messages in front of ScyllaDB and Cassandra, in every region.",
-    description =
-        "Reads, writes, imports and operates. Every command explains itself: weir help COMMAND.",
-    synopsisSubcommandLabel = "COMMAND",
+    header = "Weir: a multi-region data service for chat messages on ScyllaDB and Cassandra.",
+    description = "Run weir help COMMAND for a command's options and examples.",
     footer = {
-      "  weir demo                               several regions on this machine, to play with",
-      "  weir import chat.ndjson.gz              store a chat history",
+      "  weir demo                               run two regions on this machine",
+      "  weir import chat.ndjson.gz              import a chat history",
       "  weir history '#ubuntu' --limit 20       read the latest messages of a channel",
-      "  weir history 42 --before 2h -o json     the same for programs",
+      "  weir history 42 --before 2h -o json     read older messages as JSON",
     })
 final class RootCommand {
 
@@ -24,8 +22,8 @@ final class RootCommand {
       paramLabel = "FORMAT",
       scope = ScopeType.INHERIT,
       description =
-          "table (the default), or json: the last line of standard output is then one JSON object,"
-              + " for errors too.")
+          "table or json (default: table). With json, the last line of standard output is the"
+              + " result or the error.")
   private Output.Format format = Output.Format.TABLE;
 
   @Option(

@@ -22,27 +22,28 @@ public final class SecurityOptions {
   @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
-      description = "Speak TLS, and trust whom this file names, in PEM (default: $WEIR_TLS_CA).")
+      description =
+          "Use TLS and trust the CA certificates in this PEM file (default: $WEIR_TLS_CA).")
   private @Nullable Path authorities;
 
   @Option(
       names = "--tls-certificate",
       paramLabel = "FILE",
       hidden = true,
-      description = "Your own certificate, in PEM (default: $WEIR_TLS_CERTIFICATE).")
+      description = "Client certificate in PEM (default: $WEIR_TLS_CERTIFICATE).")
   private @Nullable Path certificate;
 
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
       hidden = true,
-      description = "Its key (default: $WEIR_TLS_KEY).")
+      description = "Private key of the client certificate (default: $WEIR_TLS_KEY).")
   private @Nullable Path key;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "Your access token (default: $WEIR_TOKEN_FILE).")
+      description = "File with an access token (default: $WEIR_TOKEN_FILE).")
   private @Nullable Path token;
 
   /** Checks the combination of options and returns the client's settings. Reads no file. */
@@ -52,11 +53,10 @@ public final class SecurityOptions {
     Optional<Path> keyFile = path(context, key, KEY);
     Optional<Path> tokenFile = path(context, token, TOKEN);
     if (certificateFile.isPresent() != keyFile.isPresent()) {
-      throw WeirException.invalid("--tls-certificate and --tls-key belong together");
+      throw WeirException.invalid("--tls-certificate and --tls-key must be given together");
     }
     if (trusted.isEmpty() && (certificateFile.isPresent() || tokenFile.isPresent())) {
-      throw WeirException.invalid(
-          "say --tls-ca as well: nobody proves who he is to nodes that prove nothing");
+      throw WeirException.invalid("credentials are sent only over TLS; add --tls-ca");
     }
     Optional<Tls> tls =
         trusted

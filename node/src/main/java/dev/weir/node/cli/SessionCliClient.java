@@ -6,9 +6,7 @@ import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
-import dev.weir.topology.NodeAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** A {@link CliClient} backed by one session of a {@link WeirClient}. */
@@ -22,15 +20,11 @@ record SessionCliClient(WeirClient client, Session session) implements CliClient
    */
   private static final Duration MIN_CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
-  static CliClient connect(
-      List<NodeAddress> contacts, Duration timeout, ClientConfig.Security security) {
+  /** Connects within the request timeout, clamped to 1–5 s. */
+  static CliClient connect(ClientConfig config) {
     WeirClient client =
         WeirClient.connect(
-            ClientConfig.of(contacts)
-                .withName(NAME)
-                .withTimeout(timeout)
-                .withConnecting(connectingWithin(timeout))
-                .withSecurity(security));
+            config.withName(NAME).withConnecting(connectingWithin(config.timeout())));
     return new SessionCliClient(client, client.session());
   }
 

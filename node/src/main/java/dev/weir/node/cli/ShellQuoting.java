@@ -3,13 +3,13 @@ package dev.weir.node.cli;
 import java.util.regex.Pattern;
 
 /** Quotes words so that a suggested command can be pasted into a shell. */
-final class ShellQuoting {
+public final class ShellQuoting {
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
 
   private ShellQuoting() {}
 
-  static String quoted(String word) {
+  public static String quoted(String word) {
     return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -100,7 +100,7 @@ final class StandardOutput extends PrintStream {
     }
     throw new WeirException(
         ErrorCode.FILE_UNREADABLE,
-        "the result could not be written to standard output: " + failure.getMessage(),
+        "cannot write to standard output: " + failure.getMessage(),
         failure);
   }
 }

@@ -11,23 +11,21 @@ import picocli.CommandLine.Mixin;
 /** Shows a region's health. */
 @Command(
     name = "status",
-    header = "Shows a region: its members, what they own, how they are.",
+    header = "Shows a region's members, their ranges and their health.",
     description = {
-      "The first lines show the region's own database, and the requests, the worst member's p99 and"
-          + " the errors of the last ten seconds.",
+      "The first lines show the local database's health. They also show the request rate, the"
+          + " worst member's p99 and the errors of the last 10 s.",
       "",
-      "One node tells who is in its region; then each member is asked itself how it is. STATE is"
-          + " up, DRAINING (it gives its ranges away), RESTARTING (it is back in a moment), or"
-          + " gone; HEALTH is what the member says of itself.",
+      "One node lists the members, and each member reports its own HEALTH at its admin port."
+          + " STATE is up, DRAINING, RESTARTING or gone.",
       "",
-      "With a bridge to other regions, what the node knows of them follows: how many of their nodes"
-          + " are ready, how they find their database, how old the newest digest is, how far their"
-          + " clock is ahead, how many hot channels they told of.",
+      "With a bridge, a table of the remote regions follows. CLOCK OFFSET is how far a region's"
+          + " clock is ahead.",
     },
     exitCodeList = {
       " 0:every member is ready",
-      " 1:a member is not ready, out of reach, cut off from its region, or without its database",
-      " 2:a mistake in the command line",
+      " 1:a member is not ready, unreachable, cut off from its region, or without its database",
+      " 2:invalid command line",
       "69:no node answered",
     },
     footer = {

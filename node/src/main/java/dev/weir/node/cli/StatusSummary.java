@@ -26,9 +26,7 @@ record StatusSummary(List<NodeView> members) {
     AnsiStyle style = output.style();
     if (knowsDatabase()) {
       output.line(
-          problems().isEmpty()
-              ? "database  well"
-              : style.red("database  NOT WELL: " + TerminalEscaping.text(problems())));
+          problems().isEmpty() ? "database  well" : style.red("database  NOT WELL: " + problems()));
     }
     if (traffic().isEmpty()) {
       return;
@@ -43,7 +41,7 @@ record StatusSummary(List<NodeView> members) {
                 "requests  %,.1f/s in the last 10 s, p99 %,.1f ms at %s",
                 perSecond(),
                 p99Micros(slowest()) / 1_000.0,
-                TerminalEscaping.text(slowest().node())));
+                slowest().node()));
     output.line(
         errors == 0
             ? "errors    none"
@@ -52,7 +50,7 @@ record StatusSummary(List<NodeView> members) {
                     Locale.ROOT,
                     "errors    %.2f %%: %s",
                     100.0 * errors / requests,
-                    TerminalEscaping.text(errorsByCode()))));
+                    errorsByCode())));
   }
 
   void addTo(Map<String, Object> json) {

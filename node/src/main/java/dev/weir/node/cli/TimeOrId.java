@@ -24,8 +24,8 @@ record TimeOrId(MessageId id, boolean isTime) {
 
   /** The forms that {@link #parse} accepts, for help texts. */
   static final String FORMS =
-      "a message's id, a time (2014-12-25, 2014-12-25T09:14Z, UTC if it says no zone), or an age"
-          + " (2h ago, 3d12h ago)";
+      "a message id, a time (2014-12-25, 2014-12-25T09:14Z; UTC by default), or an age (2h ago,"
+          + " 3d12h ago)";
 
   /** Unix times from 2001 on have ten digits of seconds. */
   private static final Pattern UNIX_TIME = Pattern.compile("([1-3]\\d{9})(\\d{3}){0,2}");
@@ -68,7 +68,7 @@ record TimeOrId(MessageId id, boolean isTime) {
       // Reported below.
     }
     throw new IllegalArgumentException(
-        "'%s' is not a message's id: a 64-bit number, %s or higher".formatted(text, MessageId.MIN));
+        "'%s' is not a message id: a 64-bit number, %s or higher".formatted(text, MessageId.MIN));
   }
 
   /** Describes how the argument was parsed. */

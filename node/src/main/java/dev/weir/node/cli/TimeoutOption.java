@@ -14,7 +14,7 @@ final class TimeoutOption {
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
-      description = "How long to wait for each answer, such as 500ms or 30s (default: 5s).")
+      description = "Timeout of each request, such as 500ms or 30s (default: 5s).")
   private @Nullable Duration timeout;
 
   /** Returns the timeout, after checking its range. */
@@ -22,7 +22,8 @@ final class TimeoutOption {
     Duration each = timeout != null ? timeout : DEFAULT;
     if (!each.isPositive() || each.compareTo(Deadline.MAX) > 0) {
       throw WeirException.invalid(
-          "timeout %s is not within 1ms..%ds".formatted(each, Deadline.MAX.toSeconds()));
+          "--timeout %s is out of range: use 1ms to %ds"
+              .formatted(Durations.format(each), Deadline.MAX.toSeconds()));
     }
     return each;
   }

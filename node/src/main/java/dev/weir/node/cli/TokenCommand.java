@@ -23,26 +23,20 @@ import picocli.CommandLine.Option;
 @Command(
     name = "token",
     header = "Issues access tokens.",
-    description = "An access token proves who somebody is, and says what he may do until when.",
+    description = "An access token names a client, its roles, its channels and an expiry time.",
     subcommands = TokenCommand.IssueCommand.class,
-    synopsisSubcommandLabel = "issue",
     footer = "  weir token issue --key issuer.key --subject api > api.token")
-final class TokenCommand implements CliCommand {
-
-  @Override
-  public int run(CommandContext context) {
-    throw WeirException.invalid("say weir token issue --key FILE --subject NAME");
-  }
+final class TokenCommand extends CommandGroup {
 
   /** Signs and prints a token. */
   @Command(
       name = "issue",
       header = "Issues an access token, and prints it.",
       description = {
-        "Signed by the issuer's key, whose public half the nodes have in auth.keys. Nobody is told"
-            + " of it: keep its id if you may want to revoke it.",
+        "The nodes verify the token with the issuer's public key in auth.keys. They keep no list"
+            + " of issued tokens, so record the id if you may need to revoke it.",
         "",
-        "Whoever has the key can issue any token: no node needs it.",
+        "The private key can sign any token. Keep it off the nodes.",
       },
       footer = {
         "  openssl genpkey -algorithm ed25519 -out issuer.key",
@@ -63,33 +57,31 @@ final class TokenCommand implements CliCommand {
         names = "--subject",
         paramLabel = "NAME",
         required = true,
-        description = "Who gets it, for the nodes' logs.")
+        description = "Name of the client, for the nodes' logs.")
     private String subject = "";
 
     @Option(
         names = "--role",
         paramLabel = "ROLE",
-        description =
-            "What he may do: read, write, observe or admin, with commas between (default:"
-                + " read,write).")
+        description = "Roles, comma-separated: read, write, observe, admin (default: read,write).")
     private String roles = "read,write";
 
     @Option(
         names = "--channels",
         paramLabel = "CHANNELS",
-        description = "Where: 42, 1000..1999, with commas between, or * for all (default: *).")
+        description = "Allowed channels and ranges, such as 42,1000..1999 (default: * for all).")
     private String channels = "*";
 
     @Option(
         names = "--for",
         paramLabel = "DURATION",
-        description = "How long it counts, such as 15m or 8h (default: 1h).")
+        description = "Lifetime, such as 15m or 8h (default: 1h).")
     private Duration life = Duration.ofHours(1);
 
     @Option(
         names = "--audience",
         paramLabel = "NAME",
-        description = "auth.audience of the nodes (default: weir).")
+        description = "Must match the nodes' auth.audience (default: weir).")
     private String audience = "weir";
 
     @Override
@@ -113,7 +105,7 @@ final class TokenCommand implements CliCommand {
         context.output().json(json);
       }
       context.output().line(token);
-      context.output().note("id %s, counts until %s".formatted(id, until));
+      context.output().note("id %s, valid until %s".formatted(id, until));
       return ExitStatus.OK;
     }
 
@@ -126,7 +118,7 @@ final class TokenCommand implements CliCommand {
                   Role.of(word)
                       .orElseThrow(() ->
                           WeirException.invalid(
-                              "no role '%s': use %s"
+                              "unknown role '%s': use %s"
                                   .formatted(word, String.join(", ", Role.words()))))));
       return roles;
     }

@@ -22,15 +22,14 @@ import picocli.CommandLine.Option;
     name = "top",
     header = "Shows the channels that are read most.",
     description = {
-      "Adds up what all members of the region counted in the last second: reads that clients asked"
-          + " of nodes, and reads that nodes asked of the database. NODES is more than 1 while the"
-          + " readers of a hot channel are spread. Names need the role read and the ports for"
-          + " clients.",
+      "Sums the client reads and database reads of the last second over all members. NODES is"
+          + " above 1 while a hot channel is spread. Showing names needs the read role and access"
+          + " to the client ports.",
     },
     exitCodeList = {
       " 0:done",
       " 1:failed, or the reads of a member are missing",
-      " 2:a mistake in the command line",
+      " 2:invalid command line",
       "69:no node answered",
     },
     footer = {"  weir top", "  weir top --watch --limit 10", "  weir top -o json"})
@@ -51,14 +50,14 @@ final class TopCommand implements CliCommand {
   @Option(
       names = {"-n", "--limit"},
       paramLabel = "N",
-      description = "How many channels (default: 20).")
+      description = "Number of channels (default: 20).")
   private int limit = 20;
 
   @Override
   public int run(CommandContext context) throws InterruptedException {
     if (limit < 1 || limit > AdminServer.MAX_TOP) {
       throw WeirException.invalid(
-          "limit %d: ask for 1 to %d channels".formatted(limit, AdminServer.MAX_TOP));
+          "--limit %d is out of range: use 1 to %d".formatted(limit, AdminServer.MAX_TOP));
     }
     ChannelNameCache cache = new ChannelNameCache();
     try (RegionAdminClient region = adminOptions.open(context)) {
@@ -113,8 +112,8 @@ final class TopCommand implements CliCommand {
               names.getOrDefault(id(each), "")));
       table.print(output);
     }
-    missing.forEach((node, problem) ->
-        output.note(TerminalEscaping.text("without the reads of %s: %s".formatted(node, problem))));
+    missing.forEach(
+        (node, problem) -> output.note("the reads of %s are missing: %s".formatted(node, problem)));
     return missing.isEmpty() ? ExitStatus.OK : ExitStatus.FAILED;
   }
 

@@ -11,29 +11,30 @@ import picocli.CommandLine.Command;
 @Command(
     name = "version",
     header = "Shows the version.",
-    description = "Shows the versions of Weir and of the Java that runs it.",
+    description = "Shows the versions of Weir and Java, and the operating system.",
     footer = "  weir version -o json")
-final class VersionCommand implements CliCommand {
+public final class VersionCommand implements CliCommand {
 
   private static final String POM = "/META-INF/maven/dev.weir/weir-node/pom.properties";
 
   @Override
-  public Section section() {
-    return Section.HELP;
-  }
-
-  @Override
   public int run(CommandContext context) throws IOException {
-    Map<String, String> version = new LinkedHashMap<>();
-    version.put("weir", version());
-    version.put("java", Runtime.version().toString());
-    version.put("system", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+    Map<String, String> version = versions();
     Output output = context.output();
     if (output.isJson()) {
       output.json(version);
     }
     version.forEach((what, which) -> output.line(what + " " + which));
     return ExitStatus.OK;
+  }
+
+  /** Returns the versions of Weir and Java, and the operating system. */
+  public static Map<String, String> versions() throws IOException {
+    Map<String, String> versions = new LinkedHashMap<>();
+    versions.put("weir", version());
+    versions.put("java", Runtime.version().toString());
+    versions.put("system", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+    return versions;
   }
 
   /** Reads the version that Maven puts into the jar. */

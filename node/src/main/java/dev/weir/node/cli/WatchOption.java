@@ -13,8 +13,7 @@ public final class WatchOption {
 
   @Option(
       names = "--watch",
-      description =
-          "Show it anew every second, until Ctrl-C; with -o json, one object a line each time.")
+      description = "Refresh every second until Ctrl-C. With -o json, print one line each time.")
   private boolean watch;
 
   /** A fetched result, ready to print. */
@@ -58,9 +57,7 @@ public final class WatchOption {
       output.redraw();
       return snapshot.show(output);
     } catch (WeirException e) {
-      output.note(
-          "weir: %s: %s"
-              .formatted(e.code(), TerminalEscaping.text(String.valueOf(e.getMessage()))));
+      output.note("weir: %s: %s".formatted(e.code(), e.getMessage()));
       return ExitStatus.of(e.code());
     }
   }

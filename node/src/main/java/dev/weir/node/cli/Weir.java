@@ -22,11 +22,11 @@ public final class Weir {
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
   private final ProcessEnvironment process;
-  private final Collection<CliCommand> cliCommands;
+  private final Collection<CliCommand> commands;
 
-  Weir(ProcessEnvironment process, Collection<CliCommand> cliCommands) {
+  Weir(ProcessEnvironment process, Collection<CliCommand> commands) {
     this.process = process;
-    this.cliCommands = List.copyOf(cliCommands);
+    this.commands = List.copyOf(commands);
   }
 
   /** Runs the command and ends the process with its status. */
@@ -88,7 +88,7 @@ public final class Weir {
     StandardStreams streams = process.streams();
     AnsiStyle style = style();
     RootCommand root = new RootCommand();
-    CommandLine tree = CommandTree.of(root, cliCommands, process.clock(), style);
+    CommandLine tree = CommandTree.of(root, commands, process.clock(), style);
     Output output = new Output(streams, Output.Format.TABLE, style);
     int status = ExitStatus.OK;
     String command = tree.getCommandName();
@@ -115,7 +115,7 @@ public final class Weir {
           ErrorCode.INTERNAL.name(),
           ErrorCode.INTERNAL.number(),
           e.toString(),
-          "Report it with what --debug shows.");
+          "Run the command with --debug and report the output.");
       status = ExitStatus.FAILED;
     }
     // Ignore write errors here, so that a failure keeps its exit status.

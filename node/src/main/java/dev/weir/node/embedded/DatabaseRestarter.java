@@ -56,13 +56,13 @@ public final class DatabaseRestarter implements AutoCloseable {
               .formatted(directory, MIN_FREE_MEGABYTES));
       return;
     }
-    logOnce("the embedded database in %s has ended; it is started again".formatted(directory));
+    logOnce("the embedded database in %s has exited; restarting it".formatted(directory));
     try {
       database.restart(member);
-      LOG.warn("the embedded database runs again");
+      LOG.warn("the embedded database is running again");
       lastLogged = "";
     } catch (DatabaseException e) {
-      logOnce("the embedded database does not start: " + e.getMessage());
+      logOnce("the embedded database failed to start: " + e.getMessage());
     }
   }
 
@@ -79,7 +79,7 @@ public final class DatabaseRestarter implements AutoCloseable {
     thread.shutdownNow();
     try {
       if (!thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("the embedded database is still being started");
+        LOG.warn("the embedded database is still starting");
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -52,7 +52,7 @@ public record DatabaseSpec(
       for (int port : new int[] {member.cqlPort(), member.storagePort()}) {
         if (!sockets.add(member.address() + ":" + port)) {
           throw new IllegalArgumentException(
-              "member '%s' wants %s:%d twice or after another member"
+              "member '%s' uses %s:%d, which is already assigned"
                   .formatted(member.name(), member.address(), port));
         }
       }

@@ -86,7 +86,7 @@ final class DirectoryLock {
                 .orElseThrow()
                 .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
-        throw TimedFutures.interrupted("process " + pid + " is gone", e);
+        throw TimedFutures.interrupted("process " + pid + " has exited", e);
       } catch (ExecutionException | TimeoutException | NoSuchElementException e) {
         // The caller checks the lock again.
       }

@@ -33,21 +33,14 @@ public final class EmbeddedCassandra implements AutoCloseable {
     this.launcher = launcher;
   }
 
-  /**
-   * Builds the launcher jar and the start-up cache, which takes half a minute once per JDK and
-   * Cassandra version. Idempotent, and safe across processes. {@link #start} does this too.
-   */
-  public static void prepare(CassandraInstallation installation) {
-    var _ = StartupCache.provide(installation);
-  }
-
   /** Starts a database with the jars under Weir's home. */
   public static EmbeddedCassandra start(DatabaseSpec spec) {
     return start(spec, CassandraInstallation.located());
   }
 
   /**
-   * Starts all members together and blocks until the cluster is ready.
+   * Starts all members together and blocks until the cluster is ready. The first start builds the
+   * {@link StartupCache}, which takes half a minute.
    *
    * @throws DatabaseException if a port or the directory is taken, the jars are missing, a member
    *     dies or the start limit passes; then nothing is left running
@@ -181,7 +174,7 @@ public final class EmbeddedCassandra implements AutoCloseable {
   private MemberProcess running(String name) {
     @Nullable MemberProcess process = processes.get(member(name).name());
     if (process == null || !process.isAlive()) {
-      throw new DatabaseException(Reason.NOT_RUNNING, "member '%s' does not run".formatted(name));
+      throw new DatabaseException(Reason.NOT_RUNNING, "member '%s' is not running".formatted(name));
     }
     return process;
   }

@@ -98,7 +98,7 @@ record LauncherJar(Path path, String key) {
     try {
       return new URI(null, null, directory.relativize(jar).toString(), null).getRawPath();
     } catch (URISyntaxException e) {
-      throw new IllegalArgumentException("not a path for a class path: " + jar, e);
+      throw new IllegalArgumentException("invalid class path entry: " + jar, e);
     }
   }
 

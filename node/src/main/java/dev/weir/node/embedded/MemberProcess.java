@@ -76,7 +76,7 @@ final class MemberProcess {
       childInput.write("await " + identities + "\n");
       childInput.flush();
     } catch (IOException e) {
-      LOG.debug("member {} does not listen any more: {}", member.name(), e.toString());
+      LOG.debug("cannot write to member {}: {}", member.name(), e.toString());
     }
     if (!process.isAlive()) {
       failWaiters();
@@ -117,7 +117,8 @@ final class MemberProcess {
     try {
       process.onExit().orTimeout(KILL_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {
-      LOG.error("process {} of member {} does not die", process.pid(), member.name());
+      LOG.error(
+          "process {} of member {} is still running after SIGKILL", process.pid(), member.name());
     }
   }
 
@@ -125,7 +126,7 @@ final class MemberProcess {
     try {
       return process.waitFor(limit);
     } catch (InterruptedException e) {
-      throw TimedFutures.interrupted("member '" + member.name() + "' is gone", e);
+      throw TimedFutures.interrupted("member '" + member.name() + "' has exited", e);
     }
   }
 
@@ -135,7 +136,7 @@ final class MemberProcess {
         onReport(report);
       }
     } catch (IOException e) {
-      LOG.debug("member {} reports no more: {}", member.name(), e.toString());
+      LOG.debug("cannot read from member {}: {}", member.name(), e.toString());
     }
   }
 
@@ -147,7 +148,7 @@ final class MemberProcess {
     var pendingView =
         report.startsWith("seen ") ? pendingViews.remove(report.substring("seen ".length())) : null;
     if (pendingView == null) {
-      LOG.debug("member {} says: {}", member.name(), report);
+      LOG.debug("member {} printed: {}", member.name(), report);
     } else {
       pendingView.complete(report);
     }
@@ -160,7 +161,7 @@ final class MemberProcess {
     var dead =
         new DatabaseException(
             Reason.DIED_AT_START,
-            "member '%s' ended with status %d before it was ready. The end of %s:%n%s"
+            "member '%s' exited with status %d before it was ready. Last lines of %s:%n%s"
                 .formatted(
                     member.name(),
                     process.exitValue(),

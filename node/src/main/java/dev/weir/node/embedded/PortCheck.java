@@ -60,10 +60,10 @@ final class PortCheck {
     String who =
         holder
             .map(h -> "process %d holds it: %s".formatted(h.pid(), abbreviated(h.command())))
-            .orElse("this user may not see who holds it");
+            .orElse("the process that holds it is not visible to this user");
     return new DatabaseException(
         Reason.PORT_TAKEN,
-        "member '%s' cannot listen on %s:%d; %s. Look with: ss -ltnp 'sport = :%d'"
+        "member '%s' cannot listen on %s:%d; %s. Check with: ss -ltnp 'sport = :%d'"
             .formatted(member.name(), member.address(), port, who, port));
   }
 

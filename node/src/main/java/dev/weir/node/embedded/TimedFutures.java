@@ -34,7 +34,7 @@ final class TimedFutures {
     } catch (TimeoutException e) {
       throw new DatabaseException(
           Reason.START_TOO_SLOW,
-          "after %d s still waiting until %s".formatted(limit.toSeconds(), what),
+          "timed out after %d s waiting until %s".formatted(limit.toSeconds(), what),
           e);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof DatabaseException known

@@ -1,5 +1,5 @@
-<!-- Three files of 10 MB at most per member. Nothing to standard output: that pipe belongs to the parent,
-     and a paused parent must not stop a database that fills it. -->
+<!-- At most three files of 10 MB per member. Nothing goes to standard output: if the parent is paused, that pipe
+     would fill up and block the database. -->
 <configuration scan="false">
   <appender name="FILE" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${cassandra.logdir}/system.log</file>

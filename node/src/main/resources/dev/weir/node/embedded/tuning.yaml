@@ -1,17 +1,17 @@
-# What every member of the embedded database has in common: small, quick to start, several on one machine.
-# One "key: value" a line; a spec's own entries replace these.
+# Settings for every member of the embedded database: small and quick to start. One "key: value" per line;
+# DatabaseTuning can override each.
 
-# The rack and data center come from cassandra-rackdc.properties. No dynamic snitch: it reorders replicas
-# behind a drill's back.
+# The rack and data center come from cassandra-rackdc.properties. The dynamic snitch is off, because it
+# would reorder replicas during a drill.
 endpoint_snitch: GossipingPropertyFileSnitch
 dynamic_snitch: false
 
-# Tokens are given, so nobody streams when it joins.
+# Tokens are fixed, so a joining member streams nothing.
 auto_bootstrap: false
 
-# A write is acknowledged when it is on the disk. In the default mode (periodic) a killed process loses up to
-# a tenth of a second of acknowledged writes: the log's pages survive it, but the marker that says how far to
-# replay is set every 100 ms only. Many writers share one sync, hence their number below.
+# A write is acknowledged after its sync. In the default mode (periodic), a killed process loses up to 100
+# ms of acknowledged writes, because the replay marker is set only that often. Concurrent writes share one
+# sync, so concurrent_writes is high.
 commitlog_sync: batch
 commitlog_segment_size: 8MiB
 commitlog_total_space: 64MiB

@@ -85,7 +85,7 @@ class AdminCommandsTest {
     region.node("eu-1").ranges = new RangesView(Optional.empty(), List.of(), List.of(), List.of());
     assertThat(fixture.run("ranges", "ls")).isEqualTo(ExitStatus.UNAVAILABLE);
     assertThat(fixture.run("ranges", "owner", "42")).isEqualTo(ExitStatus.UNAVAILABLE);
-    assertThat(fixture.err()).contains("no table of ranges yet");
+    assertThat(fixture.err()).contains("no range table yet");
   }
 
   @Test
@@ -129,7 +129,7 @@ class AdminCommandsTest {
     region.stop("eu-2");
     assertThat(fixture.run("top")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.out()).contains("42       500");
-    assertThat(fixture.err()).startsWith("without the reads of eu-2: nobody answers");
+    assertThat(fixture.err()).startsWith("the reads of eu-2 are missing: cannot connect");
     region.change("eu-2", FakeRegion::gone);
     assertThat(fixture.run("top")).isZero();
   }

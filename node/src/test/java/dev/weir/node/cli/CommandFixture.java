@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -44,7 +45,7 @@ final class CommandFixture {
   Duration timeout = Duration.ZERO;
   ClientConfig.Security security = ClientConfig.Security.NONE;
   boolean isReachable = true;
-  CliClientFactory clientFactory = this::connect;
+  Function<ClientConfig, CliClient> clientFactory = this::connect;
   private ByteArrayOutputStream out = new ByteArrayOutputStream();
   private ByteArrayOutputStream err = new ByteArrayOutputStream();
   private long names;
@@ -53,12 +54,12 @@ final class CommandFixture {
     return run(Weir.allCommands(), arguments);
   }
 
-  int run(List<CliCommand> cliCommands, String... arguments) {
+  int run(List<CliCommand> commands, String... arguments) {
     out = new ByteArrayOutputStream();
-    return run(cliCommands, new StandardOutput(out, () -> true), arguments);
+    return run(commands, new StandardOutput(out, () -> true), arguments);
   }
 
-  int run(List<CliCommand> cliCommands, StandardOutput stdout, String... arguments) {
+  int run(List<CliCommand> commands, StandardOutput stdout, String... arguments) {
     err = new ByteArrayOutputStream();
     StandardStreams streams =
         new StandardStreams(
@@ -74,7 +75,7 @@ final class CommandFixture {
             System::nanoTime,
             clientFactory,
             signals);
-    return new Weir(process, cliCommands).run(arguments);
+    return new Weir(process, commands).run(arguments);
   }
 
   String out() {
@@ -110,12 +111,12 @@ final class CommandFixture {
     return id;
   }
 
-  private CliClient connect(List<NodeAddress> to, Duration patience, ClientConfig.Security how) {
-    security = how;
-    contacts = to;
-    timeout = patience;
+  private CliClient connect(ClientConfig config) {
+    security = config.security();
+    contacts = config.contacts();
+    timeout = config.timeout();
     if (!isReachable) {
-      throw new WeirException(ErrorCode.NOT_CONNECTED, "nobody answers at " + to);
+      throw new WeirException(ErrorCode.NOT_CONNECTED, "cannot connect to " + contacts);
     }
     return new CliClient() {
       @Override
@@ -125,7 +126,7 @@ final class CommandFixture {
 
       @Override
       public Call call() {
-        return Call.by(Deadline.in(patience, System::nanoTime));
+        return Call.by(Deadline.in(config.timeout(), System::nanoTime));
       }
 
       @Override

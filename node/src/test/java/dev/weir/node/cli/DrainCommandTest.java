@@ -46,7 +46,7 @@ class DrainCommandTest {
     assertThat(emptied).isDone();
     assertThat(region.node("eu-2").asked).containsExactly("drain");
     assertThat(region.node("eu-1").asked).isEmpty();
-    assertThat(fixture.out()).isEqualTo("eu-2 owns no ranges: it may be stopped\n");
+    assertThat(fixture.out()).isEqualTo("eu-2 owns no ranges and can be stopped\n");
     assertThat(fixture.err()).contains("eu-2: it owns 100 ranges");
   }
 
@@ -103,7 +103,7 @@ class DrainCommandTest {
   void lastThatServes_isNotDrained() {
     become("eu-1", MemberView.DRAINING, 0);
     assertThat(fixture.run("drain", "eu-2")).isEqualTo(ExitStatus.USAGE);
-    assertThat(fixture.err()).contains("nobody would take the ranges of eu-2");
+    assertThat(fixture.err()).contains("no other serving node to take the ranges of eu-2");
     become("eu-1", MemberView.SERVING, 0);
     region.change("eu-1", FakeRegion::gone);
     assertThat(fixture.run("drain", "eu-2")).isEqualTo(ExitStatus.USAGE);

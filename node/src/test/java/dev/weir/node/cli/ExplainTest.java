@@ -101,13 +101,13 @@ class ExplainTest {
     fixture.run("history", "42", "-o", "json");
     assertThat(fixture.json().has("explain")).isFalse();
     fixture.run("history", "42", "--explain");
-    assertThat(fixture.err()).isEqualTo("no explanation: the node gave none\n");
+    assertThat(fixture.err()).isEqualTo("the node returned no explanation\n");
   }
 
   @Test
   void explain_isNotForAll() {
     assertThat(fixture.run("history", "42", "--all", "--explain")).isEqualTo(ExitStatus.USAGE);
-    assertThat(fixture.err()).contains("give it without --all");
+    assertThat(fixture.err()).contains("cannot be combined with --all");
   }
 
   @Test

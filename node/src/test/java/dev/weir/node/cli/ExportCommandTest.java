@@ -186,7 +186,7 @@ class ExportCommandTest {
         });
     assertThat(export("1")).isZero();
     assertThat(lines()).hasSize(1);
-    assertThat(fixture.err()).contains("names of channels may be missing");
+    assertThat(fixture.err()).contains("channel names may be missing");
   }
 
   @Test

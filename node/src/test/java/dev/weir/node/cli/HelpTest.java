@@ -3,7 +3,6 @@ package dev.weir.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /**
- * Help is part of the product: its texts are kept beside the test, and changes are seen in review.
- * {@code -Dweir.golden=write} writes them anew.
+ * Checks the layout of help against two golden files, which {@code -Dweir.docs.write} rewrites.
+ * {@code CommandReferenceTest} checks the texts of all commands.
  */
 class HelpTest {
 
@@ -25,34 +24,14 @@ class HelpTest {
   private final CommandFixture fixture = new CommandFixture();
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "history",
-        "get",
-        "append",
-        "edit",
-        "delete",
-        "channels",
-        "import",
-        "export",
-        "completion",
-        "status",
-        "top",
-        "ranges",
-        "drain",
-        "region",
-        "region evacuate",
-        "region declare-lost",
-        "token issue",
-        "errors"
-      })
-  void help_isAsReviewed(String verb) throws IOException {
-    String[] words = (verb + " --help").split(" ");
-    assertThat(fixture.run(words)).isZero();
-    compare(verb.replace(' ', '-'), fixture.out());
-    String help = fixture.out();
-    assertThat(fixture.run(("help " + verb).split(" "))).isZero();
-    assertThat(fixture.out()).isEqualTo(help);
+  @ValueSource(strings = {"history", "region"})
+  void help_isAsReviewed(String name) throws IOException {
+    assertThat(fixture.run(name, "--help")).isZero();
+    Path golden = GOLDEN.resolve(name + ".txt");
+    if (System.getProperty("weir.docs.write") != null) {
+      Files.writeString(golden, fixture.out());
+    }
+    assertThat(fixture.out()).isEqualTo(Files.readString(golden));
   }
 
   @Test
@@ -69,8 +48,12 @@ class HelpTest {
 
   @ParameterizedTest
   @MethodSource("commands")
-  void everyCommand_teaches(CommandLine command) {
-    String help = command.getUsageMessage();
+  void everyCommand_hasCompleteHelp(CommandLine command) {
+    String name = command.getCommandSpec().qualifiedName(" ").substring("weir".length());
+    assertThat(fixture.run((name + " --help").strip().split(" "))).isZero();
+    String help = fixture.out();
+    assertThat(fixture.run(("help" + name).split(" "))).isZero();
+    assertThat(fixture.out()).isEqualTo(help);
 
     assertThat(command.getCommandSpec().usageMessage().header()).hasSize(1);
     assertThat(help).contains("\nExamples:\n").contains("\nExit codes:\n").contains("--output");
@@ -88,13 +71,5 @@ class HelpTest {
     return Stream.concat(
         Stream.of(command),
         List.copyOf(command.getSubcommands().values()).stream().flatMap(HelpTest::flat));
-  }
-
-  private static void compare(String name, String text) throws IOException {
-    Path golden = GOLDEN.resolve(name + ".txt");
-    if (System.getProperty("weir.golden", "").equals("write")) {
-      Files.writeString(golden, text);
-    }
-    assertThat(text).isEqualTo(Files.readString(golden, StandardCharsets.UTF_8));
   }
 }

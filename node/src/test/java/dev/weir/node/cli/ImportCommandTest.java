@@ -119,7 +119,7 @@ class ImportCommandTest {
     String[] command = {"import", file.toString(), "-o", "json", "--state", state.toString()};
     assertThat(fixture.run(command)).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.json().get("stopped").asBoolean()).isTrue();
-    assertThat(fixture.err()).contains("the same command goes on there");
+    assertThat(fixture.err()).contains("the same command resumes");
     assertThat(state).exists();
 
     fixture.node.failWhen(_ -> Optional.empty());

@@ -74,7 +74,7 @@ class RegionCommandsTest {
             eu      here     1/2    well: breaker closed  100         1000       evacuate  1 %        2h0m
             us      fresh    1/2    well: breaker closed  100         1000       -         -          -
             ap      unknown  -      -                     -           -          -         -          -
-            eu: evacuated by order of me, since 2026-01-01T00:00:00Z
+            eu: evacuated by me, since 2026-01-01T00:00:00Z
             """);
     fixture.run("region", "status", "-o", "json");
     assertThat(fixture.json().at("/regions/0/order/away_share").asInt()).isEqualTo(1);
@@ -93,7 +93,7 @@ class RegionCommandsTest {
     assertThat(fixture.out())
         .isEqualTo(
             """
-            eu is evacuated: 1, 25, 75, 100 % of its requests are sent away, a step each 30s; expires in 2h0m
+            evacuating eu in steps of 1, 25, 75, 100 %, 30s each; expires in 2h0m
               eu has 10 requests/s
             """);
     assertThat(fixture.err()).isEmpty();

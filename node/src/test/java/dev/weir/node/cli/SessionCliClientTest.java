@@ -21,19 +21,19 @@ class SessionCliClientTest {
 
   @Test
   void nodeThatCannotBeReached_isWaitedFor_noLongerThanTheUserWants() throws Exception {
-    NodeAddress nobody = nobody();
+    NodeAddress closedPort = closedPort();
     long begun = System.nanoTime();
     assertThatThrownBy(() ->
             SessionCliClient.connect(
-                List.of(nobody), Duration.ofMillis(100), ClientConfig.Security.NONE))
+                ClientConfig.of(List.of(closedPort)).withTimeout(Duration.ofMillis(100))))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_CONNECTED))
-        .hasMessageContaining(nobody.toString());
+        .hasMessageContaining(closedPort.toString());
     assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(USUAL);
   }
 
   /** Returns an address whose port is closed. */
-  private static NodeAddress nobody() throws IOException {
+  private static NodeAddress closedPort() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket socket = new ServerSocket(0, 1, loopback)) {
       return new NodeAddress(loopback.getHostAddress(), socket.getLocalPort());

@@ -118,7 +118,7 @@ class StatusCommandTest {
         .contains("2 of 3 members healthy")
         .contains("eu-2  eu-2:7400  up     unreachable")
         .contains("eu-3  eu-3:7400  up     ready")
-        .contains("eu-2 is unreachable: nobody answers operators at " + region.admin("eu-2"));
+        .contains("eu-2 is unreachable: cannot connect to admin port " + region.admin("eu-2"));
   }
 
   @Test
@@ -126,7 +126,7 @@ class StatusCommandTest {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       region.change("eu-2", at -> FakeRegion.at(at, "127.0.0.1:" + silent.getLocalPort()));
       assertThat(status("--timeout", "300ms")).isEqualTo(ExitStatus.FAILED);
-      assertThat(fixture.out()).contains("did not answer operators within 300 ms");
+      assertThat(fixture.out()).contains("did not answer within 300 ms");
     }
   }
 
@@ -135,7 +135,7 @@ class StatusCommandTest {
     region.change("eu-2", member -> FakeRegion.at(member, region.admin("eu-3")));
 
     assertThat(status()).isEqualTo(ExitStatus.FAILED);
-    assertThat(fixture.out()).contains("where eu-3 answers: set its admin.listen");
+    assertThat(fixture.out()).contains("but eu-3 answers there; set admin.listen on eu-2");
   }
 
   @Test
@@ -173,7 +173,7 @@ class StatusCommandTest {
     assertThat(status()).isZero();
     assertThat(fixture.out())
         .contains(
-            "members disagree on who is there"
+            "members disagree on the membership"
                 + " (eu-2: eu-1 eu-2; eu-1 and eu-3: eu-1 eu-2 eu-3)");
   }
 

@@ -62,7 +62,7 @@ class TokenCommandTest {
         .isEqualTo(new Permissions(Set.of(Role.READ, Role.WRITE), ChannelScope.ALL));
     assertThat(principal.untilMillis())
         .isEqualTo(CommandFixture.NOW.plusSeconds(3_600).toEpochMilli());
-    assertThat(weir.err()).contains("counts until 2020-06-01T13:00:00Z");
+    assertThat(weir.err()).contains("valid until 2020-06-01T13:00:00Z");
   }
 
   @Test
@@ -95,7 +95,7 @@ class TokenCommandTest {
   void mistakes_areNamed() {
     String[] good = {"token", "issue", "--key", key.toString(), "--subject", "x"};
     assertThat(weir.run(and(good, "--role", "king"))).isEqualTo(2);
-    assertThat(weir.err()).contains("no role 'king': use read, write, observe, admin");
+    assertThat(weir.err()).contains("unknown role 'king': use read, write, observe, admin");
     assertThat(weir.run(and(good, "--channels", "#ubuntu"))).isEqualTo(2);
     assertThat(weir.err()).contains("'#ubuntu' is not channels");
     assertThat(weir.run("token", "issue", "--key", "/nowhere", "--subject", "x")).isEqualTo(1);
@@ -121,7 +121,7 @@ class TokenCommandTest {
         .isEqualTo(Payload.of((byte) 'a', (byte) 'b', (byte) 'c'));
     weir.environment.put("WEIR_TOKEN_FILE", token.toString());
     assertThat(weir.run("history", "42")).isEqualTo(2);
-    assertThat(weir.err()).contains("say --tls-ca as well");
+    assertThat(weir.err()).contains("add --tls-ca");
     weir.environment.put("WEIR_TLS_CA", "ca.pem");
     assertThat(weir.run("history", "42")).isZero();
     assertThat(weir.security.credentials().get().size()).isEqualTo(3);

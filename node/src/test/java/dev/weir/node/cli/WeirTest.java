@@ -28,21 +28,22 @@ class WeirTest {
       quoteCharacter = '`',
       textBlock =
           """
-              histry 42              | unknown command 'histry'; did you mean history?
-              history                | Missing required parameter: 'CHANNEL'
-              history 42 --limt 5    | unknown option '--limt'; did you mean --limit?
-              history 42 --limit x   | 'x' is not a whole number
-              history 42 --limit -5  | limit -5: ask for 1 to 10000 messages
-              history 42 43          | unexpected argument '43'
-              get 42 nonsense        | 'nonsense' is not a message's id
-              get 42 -99999999999999999999 | '-99999999999999999999' is not a message's id
-              get 42 1 --timeout -5s | '-5s' is not a duration
-              get 42 1 --timeout 2m  | timeout PT2M is not within 1ms..60s
-          get 42 1 --timeout 0s  | timeout PT0S is not within
+          histry 42              | unknown command 'histry'; did you mean history?
+          history                | Missing required parameter: 'CHANNEL'
+          history 42 --limt 5    | unknown option '--limt'; did you mean --limit?
+          history 42 --limit x   | 'x' is not a whole number
+          history 42 --limit -5  | --limit -5 is out of range: use 1 to 10000
+          history 42 43          | unexpected argument '43'
+          get 42 nonsense        | 'nonsense' is not a message id
+          get 42 -99999999999999999999 | '-99999999999999999999' is not a message id
+          get 42 1 --timeout -5s | '-5s' is not a duration
+          get 42 1 --timeout 2m  | --timeout 2m0s is out of range: use 1ms to 60s
+          get 42 1 --timeout 0s  | --timeout 0s is out of range
           get 42 1 --contact x   | 'x' is not HOST:PORT
-              delete 42              | give either a message's ID or --before T
-              errors NONSENSE        | no error 'NONSENSE'
-              help histor            | unknown command 'histor'; did you mean history?
+          ranges                 | missing subcommand: use one of owner, ls
+          delete 42              | give either a message ID or --before T
+          errors NONSENSE        | unknown error 'NONSENSE'
+          help histor            | unknown command 'histor'; did you mean history?
           """)
   void mistakes_areToldWithWhatToDo(String command, String message) {
     assertThat(fixture.run(command.split(" "))).isEqualTo(ExitStatus.USAGE);
@@ -65,12 +66,12 @@ class WeirTest {
     assertThat(fixture.run("history", "42", "-o", "json")).isEqualTo(ExitStatus.UNAVAILABLE);
     assertThat(fixture.err())
         .isEqualTo(
-            "weir: NOT_CONNECTED: nobody answers at [127.0.0.1:7400]\n  what to do: "
+            "weir: NOT_CONNECTED: cannot connect to [127.0.0.1:7400]\n  what to do: "
                 + ErrorCode.NOT_CONNECTED.advice()
                 + "\n");
     assertThat(fixture.out().lines().toList())
         .containsExactly(
-            "{\"error\":{\"code\":\"NOT_CONNECTED\",\"number\":401,\"message\":\"nobody answers at"
+            "{\"error\":{\"code\":\"NOT_CONNECTED\",\"number\":401,\"message\":\"cannot connect to"
                 + " [127.0.0.1:7400]\",\"advice\":\""
                 + ErrorCode.NOT_CONNECTED.advice()
                 + "\"}}");
@@ -129,7 +130,7 @@ class WeirTest {
     StandardOutput stdout = new StandardOutput(refusing("No space left on device"), () -> false);
     assertThat(fixture.run(Weir.allCommands(), stdout, "history", "42", "--all")).isEqualTo(1);
     assertThat(fixture.err())
-        .startsWith("weir: FILE_UNREADABLE: the result could not be written to standard output: No")
+        .startsWith("weir: FILE_UNREADABLE: cannot write to standard output: No")
         .contains("No space left on device");
   }
 
@@ -159,15 +160,15 @@ class WeirTest {
 
   @Test
   void defects_areToldWithoutATrace_unlessDebugging() {
-    List<CliCommand> cliCommands = List.of(new Broken());
+    List<CliCommand> commands = List.of(new Broken());
 
-    assertThat(fixture.run(cliCommands, "broken", "-o", "json")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.run(commands, "broken", "-o", "json")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err())
         .startsWith("weir: INTERNAL: java.lang.IllegalStateException: as it happens\n")
         .doesNotContain("\tat ");
     assertThat(fixture.json().at("/error/number").asInt()).isEqualTo(399);
 
-    assertThat(fixture.run(cliCommands, "broken", "--debug")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.run(commands, "broken", "--debug")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err()).contains("\tat " + Broken.class.getName());
   }
 
