@@ -2,7 +2,6 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.report.RunComparison;
-import dev.weir.chaos.failover.Scenario;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CliCommand;
 import dev.weir.node.cli.CommandContext;
@@ -140,7 +139,7 @@ public final class BenchCommand extends CommandGroup {
         description =
             "Drills of the failover scenario: database-killed, database-frozen, nodes-killed,"
                 + " hot-channel, link-cut, durability (default: all).")
-    private List<String> drills = Scenario.words();
+    private List<String> drills = FailoverDrill.words();
 
     @Option(
         names = "--node-jvm",

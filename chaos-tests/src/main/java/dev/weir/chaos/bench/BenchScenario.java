@@ -9,12 +9,6 @@ import java.util.function.Consumer;
 /** A benchmark that {@code weir bench run} can run. */
 interface BenchScenario {
 
-  /** The name on the command line. */
-  String name();
-
-  /** One line for {@code weir bench ls}. */
-  String description();
-
   /**
    * Starts the processes, measures, prints the report and stops the processes. Returns the exit
    * status.

@@ -2,6 +2,7 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
@@ -85,16 +86,12 @@ final class CoalescingTestRegion implements AutoCloseable {
         ticker);
   }
 
-  void freezeDatabase() {
-    cluster.pauseDatabase(plan);
-  }
-
-  void thawDatabase() {
-    cluster.resumeDatabase(plan);
+  Freeze freezeDatabase() {
+    return cluster.faults().freezeDatabase(plan);
   }
 
   void kill(NodePlan node) {
-    cluster.kill(node.id());
+    cluster.faults().kill(node.id());
   }
 
   void restart(NodePlan node) {

@@ -1,45 +1,144 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.failover.DrillPlan;
-import dev.weir.chaos.failover.FailoverBench;
-import dev.weir.chaos.failover.FailoverReport;
-import dev.weir.chaos.failover.Finding;
-import dev.weir.chaos.failover.Scenario;
+import dev.weir.chaos.bench.FailoverChecks.Result;
+import dev.weir.chaos.drill.DrillRun;
+import dev.weir.chaos.drill.report.DrillRecording;
+import dev.weir.chaos.drill.report.ObjectiveResult;
+import dev.weir.chaos.drill.spec.DrillSpec;
+import dev.weir.chaos.nemesis.TwoRegionCluster;
+import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
+import dev.weir.node.cli.Output;
+import dev.weir.node.cli.TextTable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 
-/** Regions that lose their database, their nodes or each other. */
-final class FailoverScenario implements BenchScenario {
+/**
+ * Runs each {@link FailoverDrill} with the drill engine on one pair of regions. {@link
+ * FailoverChecks} then applies the benchmark's targets to the recordings.
+ */
+final class FailoverScenario {
 
-  @Override
-  public String name() {
-    return "failover";
+  /** Noise can spoil a latency comparison, so each kind of cut gets several tries. */
+  private static final int CUT_TRIES = 5;
+
+  private final TwoRegionCluster regions;
+  private final Map<String, String> overrides;
+  private final Ticker ticker;
+  private final Consumer<String> progress;
+
+  /** Prepares drills whose files are changed by {@code overrides}. */
+  FailoverScenario(
+      TwoRegionCluster regions,
+      Map<String, String> overrides,
+      Ticker ticker,
+      Consumer<String> progress) {
+    this.regions = regions;
+    this.overrides = overrides;
+    this.ticker = ticker;
+    this.progress = progress;
   }
 
-  @Override
-  public String description() {
-    return "what callers notice when a region's database or nodes die: a drill for each";
-  }
-
-  @Override
-  public int run(CommandContext context, BenchOptions options)
+  static int runAll(CommandContext context, BenchOptions options)
       throws IOException, InterruptedException {
-    List<Scenario> drills = options.drills().stream().map(FailoverScenario::drill).toList();
-    List<Finding> findings =
-        new FailoverBench(DrillPlan.FULL, context.ticker(), BenchScenario.progress(context))
-            .run(drills, BenchScenario.directory());
-    FailoverReport.tell(context.output(), findings);
-    return findings.stream().allMatch(Finding::isMet) ? ExitStatus.OK : ExitStatus.FAILED;
+    List<FailoverDrill> drills = options.drills().stream().map(FailoverDrill::of).toList();
+    Consumer<String> progress = BenchScenario.progress(context);
+    List<Result> results = new ArrayList<>();
+    try (var regions =
+        TwoRegionCluster.start(BenchScenario.directory(), context.ticker(), progress)) {
+      var scenario = new FailoverScenario(regions, Map.of(), context.ticker(), progress);
+      for (FailoverDrill drill : drills) {
+        results.add(scenario.run(drill));
+      }
+    }
+    print(context.output(), results);
+    return results.stream().allMatch(Result::isMet) ? ExitStatus.OK : ExitStatus.FAILED;
   }
 
-  private static Scenario drill(String word) {
-    return Scenario.of(word)
-        .orElseThrow(() ->
-            WeirException.invalid(
-                "no drill '%s'; there are %s"
-                    .formatted(word, String.join(", ", Scenario.words()))));
+  /** Runs one drill. A drill that cannot continue is reported as invalid. */
+  Result run(FailoverDrill drill) throws InterruptedException {
+    DrillSpec spec = drill.spec(overrides);
+    progress.accept(spec.name() + ": " + spec.about());
+    FailoverChecks checks = new FailoverChecks();
+    try (var injector = new LocalFaultInjector(spec, regions, ticker)) {
+      switch (drill) {
+        case DATABASE_KILLED, DATABASE_FROZEN -> {
+          DrillRecording recording = record(injector, checks, _ -> {});
+          checks.databaseOutage(recording, regions.eu().nodes(), injector.databaseBackNanos());
+          if (drill == FailoverDrill.DATABASE_FROZEN) {
+            checks.remoteLatency(recording);
+          }
+        }
+        case NODES_KILLED -> checks.nodeOutage(record(injector, checks, _ -> {}));
+        case DURABILITY -> checks.durability(record(injector, checks, _ -> {}));
+        case HOT_CHANNEL -> {
+          try (var probe = new HotChannelProbe(regions, spec, checks, ticker)) {
+            record(injector, checks, probe::onPhase);
+          }
+        }
+        case LINK_CUT -> {
+          cut("both ways", "partition", "eu", checks);
+          cut("eu to us", "one-way", "eu", checks);
+          cut("us to eu", "one-way", "us", checks);
+        }
+      }
+    } catch (WeirException | IllegalStateException e) {
+      checks.require(false, "the drill stopped: " + e.getMessage());
+    }
+    return checks.result(drill);
+  }
+
+  private void cut(String what, String mode, String from, FailoverChecks checks)
+      throws InterruptedException {
+    if (!regions.hasLinks()) {
+      throw new IllegalStateException("cutting links needs network namespaces; run as root");
+    }
+    Map<String, String> set = new HashMap<>(overrides);
+    set.putAll(Map.of("mode", mode, "scope.region", from));
+    try (var injector = new LocalFaultInjector(FailoverDrill.LINK_CUT.spec(set), regions, ticker)) {
+      for (int tries = 1; tries <= CUT_TRIES; tries++) {
+        if (checks.linkCut(what, record(injector, checks, _ -> {}), tries == CUT_TRIES)) {
+          return;
+        }
+      }
+    }
+  }
+
+  private DrillRecording record(
+      LocalFaultInjector injector, FailoverChecks checks, Consumer<String> phase)
+      throws InterruptedException {
+    DrillRecording recording =
+        DrillRun.runOn(regions.cluster(), injector.spec(), injector, ticker, progress, phase);
+    if (recording.evidence().isEmpty()) {
+      throw new IllegalStateException(
+          recording.aborted().orElse(String.join("; ", recording.inconclusive())));
+    }
+    checks.add(injector.spec(), recording);
+    return recording;
+  }
+
+  private static void print(Output output, List<Result> results) {
+    if (output.isJson()) {
+      output.json(results);
+      return;
+    }
+    TextTable table = TextTable.of("DRILL", "OBJECTIVE", "MEASURED", "BOUND", "MET");
+    for (Result result : results) {
+      String name = result.scenario().word();
+      output.line(name);
+      result.details().forEach(line -> output.line("  " + line));
+      output.line("");
+      result.invalid().forEach(why -> table.row(name, "valid", why, "yes", "INVALID"));
+      for (ObjectiveResult each : result.bars()) {
+        table.row(name, each.what(), each.measured(), each.bound(), each.met() ? "met" : "MISSED");
+      }
+    }
+    table.print(output);
   }
 }

@@ -34,17 +34,6 @@ final class FanoutScenario implements BenchScenario {
           "redis", new Goal("P6", 1.0));
 
   @Override
-  public String name() {
-    return "fanout";
-  }
-
-  @Override
-  public String description() {
-    return "8 KiB to 50 connections that ask 16 times at once: a node, Netty alone, grpc-java,"
-        + " Redis";
-  }
-
-  @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
     List<String> warnings = new ArrayList<>();
     List<ServerUnderTest> contenders = new ArrayList<>();
@@ -58,7 +47,7 @@ final class FanoutScenario implements BenchScenario {
           .ifPresentOrElse(contenders::add, () -> warnings.add("no redis-server here, so no P6"));
       Map<String, List<Measurement>> measurements =
           measure(contenders, options.rounds().orElse(ROUNDS), context);
-      return new BenchReport(name(), ratios(measurements), List.of(table(measurements)), warnings)
+      return new BenchReport("fanout", ratios(measurements), List.of(table(measurements)), warnings)
           .print(context.output());
     } finally {
       contenders.forEach(ServerUnderTest::close);
@@ -94,7 +83,7 @@ final class FanoutScenario implements BenchScenario {
             MeasuredRatio.of(
                 goal.id,
                 "the server's processor time of an answer, weir ÷ " + rival,
-                cpuMicros(measurements.getOrDefault(WeirAndBareDriver.WEIR, List.of())),
+                cpuMicros(measurements.getOrDefault(SideBySideSetup.WEIR, List.of())),
                 cpuMicros(theirs),
                 Threshold.atMost(goal.most)));
       }

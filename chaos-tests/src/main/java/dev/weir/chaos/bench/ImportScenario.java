@@ -12,16 +12,6 @@ import java.util.List;
 final class ImportScenario implements BenchScenario {
 
   @Override
-  public String name() {
-    return "import";
-  }
-
-  @Override
-  public String description() {
-    return "a history through a node, against the bare driver's inserts one by one: messages/s";
-  }
-
-  @Override
   public int run(CommandContext context, BenchOptions options)
       throws IOException, InterruptedException {
     ImportBench.Plan plan =
@@ -51,7 +41,7 @@ final class ImportScenario implements BenchScenario {
                     plan.messages(),
                     plan.concurrency(),
                     MeasuredRatio.median(result.weir()))));
-    return new BenchReport(name(), List.of(ratio), List.of(figures), List.of())
+    return new BenchReport("import", List.of(ratio), List.of(figures), List.of())
         .print(context.output());
   }
 }

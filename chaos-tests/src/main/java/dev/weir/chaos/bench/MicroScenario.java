@@ -27,16 +27,6 @@ final class MicroScenario implements BenchScenario {
   private static final int ROUNDS = 5;
 
   @Override
-  public String name() {
-    return "micro";
-  }
-
-  @Override
-  public String description() {
-    return "frames, flights, owners of channels and plans, each alone: JMH";
-  }
-
-  @Override
   public int run(CommandContext context, BenchOptions options)
       throws IOException, InterruptedException {
     Path log = BenchScenario.directory().resolve("jmh.txt");
@@ -47,7 +37,7 @@ final class MicroScenario implements BenchScenario {
     }
     ResultTable figures =
         new ResultTable("micro", List.of("benchmark", "of", "nanos", "error_nanos", "bytes"), rows);
-    return new BenchReport(name(), List.of(), List.of(figures), List.of()).print(context.output());
+    return new BenchReport("micro", List.of(), List.of(figures), List.of()).print(context.output());
   }
 
   private static Options options(int rounds, Path log) {

@@ -1,5 +1,6 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.client.WeirClient;
@@ -8,6 +9,7 @@ import dev.weir.messages.History;
 import dev.weir.messages.Page;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +17,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 
 /**
  * Sends many reads at once and counts the resulting queries. The database stays frozen until all
@@ -25,14 +28,13 @@ import java.util.function.IntFunction;
  */
 final class ReadBurst {
 
-  private static final String QUERIES = "weir_reads_total{at=\"database\"}";
+  static final String QUERIES = "weir_reads_total{at=\"database\"}";
   private static final String RETRIES = "weir_failover_retries_total";
   private static final String RECEIVED = "weir_reads_total{at=\"clients\"}";
 
   /** Must stay below the two seconds after which nodes drop a silent database. */
   private static final long MAX_FREEZE_NANOS = 1_000_000_000L;
 
-  private static final long PAUSE_NANOS = 20_000_000;
   private static final int TRIES = 5;
   private static final int WARMING_READS = 200;
 
@@ -89,41 +91,37 @@ final class ReadBurst {
    *     quick
    */
   Cost fire(String what, int reads, IntFunction<History> request, Disturbance disturbance) {
-    warmConnections(request);
+    // A node pings a database connection after one idle second and drops it a second later.
+    // These reads keep that ping from starting before the freeze.
+    var _ = failures(send(WARMING_READS, request));
     Map<NodePlan, Long> queriesBefore = count(QUERIES);
     Map<NodePlan, Long> retriesBefore = count(RETRIES);
-    long cameInBefore = total(count(RECEIVED));
-    List<CompletableFuture<Page>> pages = new ArrayList<>(reads);
-    long cameIn;
+    LongSupplier received = () -> CoalescingTestRegion.sum(region.nodes(), RECEIVED);
+    long before = received.getAsLong();
+    List<CompletableFuture<Page>> pages;
+    AtomicLong cameIn = new AtomicLong();
     long taken;
-    region.freezeDatabase();
-    long end = ticker.nanos() + MAX_FREEZE_NANOS;
-    try {
-      for (int i = 0; i < reads; i++) {
-        WeirClient client = clients.get(i % clients.size());
-        pages.add(client.history(request.apply(i), client.call()).toCompletableFuture());
-      }
-      cameIn = awaitAll(cameInBefore + reads, end) - cameInBefore;
+    try (var _ = region.freezeDatabase()) {
+      long end = ticker.nanos() + MAX_FREEZE_NANOS;
+      pages = send(reads, request);
+      Eventually.holdsWithin(
+          Duration.ofNanos(end - ticker.nanos()),
+          () -> cameIn.updateAndGet(_ -> received.getAsLong() - before) >= reads,
+          ticker);
       taken = disturbance.disturb();
-    } finally {
-      region.thawDatabase();
     }
     Map<ErrorCode, Integer> failed = failures(pages);
     long queries = taken + grown(QUERIES, queriesBefore);
-    return new Cost(what, reads, cameIn, failed, queries, grown(RETRIES, retriesBefore));
+    return new Cost(what, reads, cameIn.get(), failed, queries, grown(RETRIES, retriesBefore));
   }
 
-  /**
-   * Uses the connections that the burst will use. A node pings a database connection after one idle
-   * second and drops it a second later. That ping must not start early.
-   */
-  private void warmConnections(IntFunction<History> request) {
-    List<CompletableFuture<Page>> pages = new ArrayList<>();
-    for (int i = 0; i < WARMING_READS; i++) {
+  private List<CompletableFuture<Page>> send(int reads, IntFunction<History> request) {
+    List<CompletableFuture<Page>> pages = new ArrayList<>(reads);
+    for (int i = 0; i < reads; i++) {
       WeirClient client = clients.get(i % clients.size());
       pages.add(client.history(request.apply(i), client.call()).toCompletableFuture());
     }
-    Map<ErrorCode, Integer> unused = failures(pages);
+    return pages;
   }
 
   /** Blocks until all reads have ended. */
@@ -137,16 +135,6 @@ final class ReadBurst {
       }
     }
     return failures;
-  }
-
-  /** Waits until the nodes have received {@code reads} reads in total, and returns their count. */
-  private long awaitAll(long reads, long endNanos) {
-    long cameIn = total(count(RECEIVED));
-    while (cameIn < reads && ticker.nanos() - endNanos < 0) {
-      LockSupport.parkNanos(PAUSE_NANOS);
-      cameIn = total(count(RECEIVED));
-    }
-    return cameIn;
   }
 
   /** Returns a node's query counter. Read it before killing the node. */
@@ -168,9 +156,5 @@ final class ReadBurst {
     Map<NodePlan, Long> counts = new HashMap<>();
     region.nodes().forEach(node -> counts.put(node, (long) NodeMetrics.of(node).value(series)));
     return counts;
-  }
-
-  private static long total(Map<NodePlan, Long> counts) {
-    return counts.values().stream().mapToLong(Long::longValue).sum();
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.LocalCluster;
@@ -9,7 +10,6 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.ChatLoadConfig;
 import dev.weir.chaos.workload.LoadStats;
-import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Append;
 import dev.weir.messages.Get;
@@ -70,8 +70,7 @@ final class RegionUnderLoad implements AutoCloseable {
     this.region = region;
     this.cluster = cluster;
     this.formedMillis = formedMillis;
-    this.client =
-        WeirClient.connect(ClientConfig.of(region.nodes().stream().map(NodePlan::listen).toList()));
+    this.client = WeirClient.connect(ClientConfigs.of(region));
     this.load =
         new ChatLoad(
             client,
@@ -184,6 +183,14 @@ final class RegionUnderLoad implements AutoCloseable {
 
   void sleep(Duration time) {
     Eventually.sleep(time, ticker);
+  }
+
+  /** Restarts the nodes gracefully, one at a time. */
+  void restartAll() {
+    for (NodePlan node : region.nodes()) {
+      cluster.faults().restart(region, node);
+      sleep(Duration.ofSeconds(1));
+    }
   }
 
   /** Blocks until exactly these nodes share one range table newer than {@code afterEpoch}. */

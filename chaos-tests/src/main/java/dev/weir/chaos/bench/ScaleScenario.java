@@ -1,11 +1,8 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.bench.load.AlternatingRounds;
-import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
-import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
@@ -18,66 +15,36 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 
 /** Measures how a node's cost grows with channels, connections, ranges and members. */
 final class ScaleScenario implements BenchScenario {
 
-  private static final int ROUNDS = 5;
   private static final Duration WINDOW = Duration.ofSeconds(3);
-  private static final int WARM_UP = 6;
   private static final List<Long> CHANNELS = List.of(1_000L, 100_000L, 10_000_000L);
   private static final List<Integer> CONNECTIONS = List.of(10, 1_000, 10_000);
   private static final double MEGABYTE = 1 << 20;
 
   @Override
-  public String name() {
-    return "scale";
-  }
-
-  @Override
-  public String description() {
-    return "what a node costs as channels, idle connections, ranges and members grow";
-  }
-
-  @Override
-  public int run(CommandContext context, BenchOptions options)
-      throws IOException, InterruptedException {
-    try (SideBySideSetup setup = SideBySideSetup.start(context, options)) {
-      AlternatingRounds rounds =
-          setup.rounds(new RoundPlan(options.rounds().orElse(ROUNDS), WINDOW, WARM_UP));
-      Map<String, List<RoundResult>> results =
-          rounds.run(
-              options.concurrency() + " callers",
-              new ClosedLoopLoad(options.concurrency()),
-              CHANNELS.stream().map(channels -> side(setup, channels)).toList());
-      MedianTable table = new MedianTable();
-      table.add(options.concurrency() + " callers", results);
-      List<List<Object>> idle = new ArrayList<>();
-      double extra = connect(setup, context, idle);
-      MeasuredRatio cost =
+  public int run(CommandContext context, BenchOptions options) throws IOException {
+    try (var setup = new SideBySideSetup(context, options, new RoundPlan(5, WINDOW, 6))) {
+      Contender[] sizes =
+          CHANNELS.stream().map(each -> side(setup, each)).toArray(Contender[]::new);
+      var results = setup.measureCallers(options.concurrency(), sizes);
+      setup.add(
           MeasuredRatio.of(
               "P11",
-              "the node's processor time of a read, 10^7 channels ÷ 10^3",
+              "node CPU per read, 10^7 channels ÷ 10^3",
               costs(results, CHANNELS.getLast()),
               costs(results, CHANNELS.getFirst()),
-              Threshold.atMost(1.1));
-      MeasuredRatio memory =
-          new MeasuredRatio(
-              "P12",
-              "10,000 idle connections: the node's extra RSS, MB",
-              List.of(extra),
-              Threshold.atMost(200));
-      return new BenchReport(
-              name(),
-              List.of(cost, memory),
-              List.of(
-                  table.figures(),
-                  new ResultTable("idle", List.of("connections", "node_rss_megabytes"), idle),
-                  new RangeTableTimings(context.ticker()).figures()),
-              rounds.warnings())
-          .print(context.output());
+              Threshold.atMost(1.1)));
+      List<List<Object>> idle = new ArrayList<>();
+      double extra = connect(setup, context, idle);
+      setup.add(MeasuredRatio.single("P12", "10,000 idle connections: extra RSS, MB", extra, 200));
+      return setup.report(
+          "scale",
+          new ResultTable("idle", List.of("connections", "node_rss_megabytes"), idle),
+          RangeTableTimings.bySize(context.ticker()));
     }
   }
 
@@ -93,9 +60,8 @@ final class ScaleScenario implements BenchScenario {
   }
 
   private static List<Double> costs(Map<String, List<RoundResult>> results, long channels) {
-    return MedianTable.each(
-        Objects.requireNonNull(results.get(channels + " channels")),
-        each -> each.microsPerAnswer(each.cpu().nodeNanos()));
+    return SideBySideSetup.values(
+        results, channels + " channels", each -> each.microsPerAnswer(each.cpu().nodeNanos()));
   }
 
   private static double connect(

@@ -1,9 +1,21 @@
 package dev.weir.chaos.bench;
 
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.LoadGenerator;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.bench.rival.BareDriver;
+import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
@@ -11,6 +23,8 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
+import dev.weir.messages.Append;
+import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.History;
@@ -25,22 +39,34 @@ import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /**
  * One node and one database in separate processes, with a Weir client and a bare driver in this
- * process. Both clients complete their futures on the thread that reads the socket, because the
- * driver always does.
+ * process. Measures contenders against them and collects the report.
+ *
+ * <p>Both clients complete their futures on the thread that reads the socket, because the driver
+ * always does.
  */
 final class SideBySideSetup implements AutoCloseable {
 
+  static final String WEIR = "weir";
+  private static final String BARE = "bare driver";
   private static final int PORT = 7_470;
   private static final String DATABASE = "127.0.1.10";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(20_000, 64 << 20, 3);
+  private static final long BUCKET_MILLIS = Duration.ofDays(10).toMillis();
+  private static final long MESSAGE_AGE_MILLIS = Duration.ofHours(1).toMillis();
+  private static final int FILL_CONCURRENCY = 256;
+  private static final long AUTHOR = 7;
 
   /** Limits high enough that the node accepts all callers on one connection. */
   private static final Map<String, String> SETTINGS =
@@ -49,53 +75,102 @@ final class SideBySideSetup implements AutoCloseable {
           "limits.connection-in-flight", "20000",
           "limits.connections", "20000");
 
+  private static final List<String> COLUMNS =
+      List.of(
+          "load",
+          "side",
+          "per_second",
+          "p50_millis",
+          "p99_millis",
+          "p999_millis",
+          "client_cpu_micros",
+          "node_cpu_micros",
+          "database_cpu_micros");
+
   private final RegionPlan region = RegionUnderLoad.plan(1, PORT, DATABASE).with(SETTINGS);
+  private final List<List<Object>> rows = new ArrayList<>();
+  private final List<MeasuredRatio> ratios = new ArrayList<>();
+  private final CommandContext context;
   private final Ticker ticker;
-  private final Consumer<String> progress;
   private final LocalCluster cluster;
   private final WeirClient client;
   private final BareDriver driver;
-  private final BenchChannels channels;
+  private final AlternatingRounds rounds;
+  private final long firstMillis;
 
-  private SideBySideSetup(CommandContext context, BenchOptions options) throws IOException {
+  /** Starts the database, the node and both clients. Blocks until they are ready. */
+  SideBySideSetup(CommandContext context, BenchOptions options, RoundPlan defaults)
+      throws IOException {
+    this.context = context;
     ticker = context.ticker();
-    progress = BenchScenario.progress(context);
-    cluster =
-        LocalCluster.start(
-            List.of(region),
-            ClusterTuning.FAST.withNodeJvm(options.nodeJvm()),
-            BenchScenario.directory(),
-            progress);
+    Consumer<String> progress = BenchScenario.progress(context);
+    ClusterTuning tuning = ClusterTuning.FAST.withNodeJvm(options.nodeJvm());
+    cluster = LocalCluster.start(List.of(region), tuning, BenchScenario.directory(), progress);
     try {
       client =
           WeirClient.connect(
-              ClientConfig.of(region.nodes().stream().map(NodePlan::listen).toList())
+              ClientConfigs.of(region)
                   .withTimeout(TIMEOUT)
                   .withLimits(LIMITS)
                   .withCallbacks(Runnable::run));
       driver =
           new BareDriver(
               new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT), region.region().name());
-      channels = new BenchChannels(driver, context.clock().millis());
+      int count = options.rounds().orElse(defaults.rounds());
+      rounds =
+          new AlternatingRounds(
+              new RoundPlan(count, defaults.window(), defaults.warmUp()),
+              new CpuTime.Meter(pid(), cluster.databasePid(region)),
+              ticker,
+              progress);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
     }
+    long now = context.clock().millis();
+    long intoBucket = Math.floorMod(now - MessageId.EPOCH_MILLIS, BUCKET_MILLIS);
+    firstMillis = now - Math.min(intoBucket, MESSAGE_AGE_MILLIS);
   }
 
-  /** Starts the database, the node and both clients. Blocks until they are ready. */
-  static SideBySideSetup start(CommandContext context, BenchOptions options) throws IOException {
-    return new SideBySideSetup(context, options);
+  static Contender weir(RequestSender requests) {
+    return new Contender(WEIR, requests);
   }
 
-  /** Stores {@code messages} messages in each of the first {@code howMany} channels. Blocks. */
-  void fill(int howMany, int messages) throws InterruptedException {
-    progress.accept("filling %d channels with %d messages".formatted(howMany, messages));
-    channels.fill(howMany, messages);
+  static Contender bare(RequestSender requests) {
+    return new Contender(BARE, requests);
   }
 
-  BenchChannels channels() {
-    return channels;
+  static ChannelId channel(long number) {
+    return ChannelId.ofName("bench-" + number);
+  }
+
+  static String content(long number) {
+    return "message " + number + " lorem ipsum dolor sit amet, consectetur adipiscing elit";
+  }
+
+  /** Returns a stored message's id. It is the same in every channel and lies in today's bucket. */
+  MessageId id(long message) {
+    return MessageId.of(firstMillis + message, 0, MessageId.IMPORT_WORKER, 0);
+  }
+
+  /** Stores a bucket index entry and {@code messages} messages in each of the first channels. */
+  void fill(int channels, int messages) {
+    BenchScenario.progress(context)
+        .accept("filling %d channels with %d messages".formatted(channels, messages));
+    long perChannel = messages + 1L;
+    RequestSender inserts =
+        n -> {
+          ChannelId channel = channel(n / perChannel);
+          long message = n % perChannel - 1;
+          Supplier<CompletionStage<AsyncResultSet>> insert =
+              () ->
+                  message < 0
+                      ? driver.index(channel, id(0))
+                      : driver.insert(channel, id(message), content(message));
+          // Retries once, because a freshly started database may stall briefly.
+          return insert.get().exceptionallyCompose(_ -> insert.get());
+        };
+    inserts.sendAll(channels * perChannel, FILL_CONCURRENCY);
   }
 
   WeirClient client() {
@@ -110,19 +185,17 @@ final class SideBySideSetup implements AutoCloseable {
     return Call.by(Deadline.in(TIMEOUT, ticker));
   }
 
-  /** Reads a page through Weir. */
   CompletionStage<Page> read(ChannelId channel, Slice slice, int limit) {
     return client.history(new History(channel, slice, limit), call());
   }
 
   /** Reads the newest page with the bare driver. */
   CompletionStage<List<Message>> readBare(ChannelId channel, int limit) {
-    return driver.newest(channel, last(), limit);
+    return driver.newest(channel, id(0), limit);
   }
 
-  /** Returns an id in the bucket that holds all messages. */
-  MessageId last() {
-    return channels.id(0);
+  CompletionStage<?> append(ChannelId channel, MessageId id, String content) {
+    return client.append(new Append(channel, id, AUTHOR, Body.of(content)), call());
   }
 
   NodePlan node() {
@@ -133,14 +206,74 @@ final class SideBySideSetup implements AutoCloseable {
     return NodeMetrics.of(node());
   }
 
-  /** Returns the node's process id. */
   long pid() {
     return cluster.pid(node().id());
   }
 
-  AlternatingRounds rounds(RoundPlan plan) {
-    return new AlternatingRounds(
-        plan, new CpuTime.Meter(pid(), cluster.databasePid(region)), ticker, progress);
+  Map<String, List<RoundResult>> measureCallers(int callers, Contender... contenders) {
+    return measure(callers + " callers", new ClosedLoopLoad(callers), contenders);
+  }
+
+  Map<String, List<RoundResult>> measureRate(double perSecond, Contender... contenders) {
+    return measure("%.0f/s".formatted(perSecond), new OpenLoopLoad(perSecond), contenders);
+  }
+
+  /** Applies a load to the contenders in turns, and adds their medians to the report. */
+  Map<String, List<RoundResult>> measure(
+      String label, LoadGenerator load, Contender... contenders) {
+    Map<String, List<RoundResult>> results = rounds.run(label, load, List.of(contenders));
+    List<ToDoubleFunction<RoundResult>> columns =
+        List.of(
+            RoundResult::perSecond,
+            percentile(50),
+            percentile(99),
+            percentile(99.9),
+            each -> each.microsPerAnswer(each.cpu().clientNanos()),
+            each -> each.microsPerAnswer(each.cpu().nodeNanos()),
+            each -> each.microsPerAnswer(each.cpu().databaseNanos()));
+    for (String contender : results.keySet()) {
+      List<Object> row = new ArrayList<>(List.of(label, contender));
+      columns.forEach(column -> row.add(MeasuredRatio.median(values(results, contender, column))));
+      rows.add(row);
+    }
+    return results;
+  }
+
+  static ToDoubleFunction<RoundResult> percentile(double percent) {
+    return result -> result.latencies().millis(percent);
+  }
+
+  /** Extracts one value from each round of a contender. */
+  static List<Double> values(
+      Map<String, List<RoundResult>> results,
+      String contender,
+      ToDoubleFunction<RoundResult> value) {
+    return Objects.requireNonNull(results.get(contender)).stream()
+        .map(value::applyAsDouble)
+        .toList();
+  }
+
+  /** Adds the ratio of Weir's value to the bare driver's to the report. */
+  void compare(
+      String id,
+      String what,
+      Map<String, List<RoundResult>> results,
+      ToDoubleFunction<RoundResult> value,
+      Threshold target) {
+    List<Double> weir = values(results, WEIR, value);
+    List<Double> bare = values(results, BARE, value);
+    add(MeasuredRatio.of(id, what + ", weir ÷ bare driver", weir, bare, target));
+  }
+
+  void add(MeasuredRatio ratio) {
+    ratios.add(ratio);
+  }
+
+  /** Prints the report and returns the exit status. */
+  int report(String scenario, ResultTable... more) {
+    List<ResultTable> tables = new ArrayList<>(List.of(more));
+    tables.addFirst(new ResultTable("sides", COLUMNS, rows));
+    return new BenchReport(scenario, ratios, tables, rounds.warnings()).print(context.output());
   }
 
   @Override

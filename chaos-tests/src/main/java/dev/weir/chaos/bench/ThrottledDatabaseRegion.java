@@ -1,5 +1,9 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RequestSender;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.cluster.ClientConfigs;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.CpuQuota;
 import dev.weir.chaos.cluster.LocalCluster;
@@ -12,16 +16,23 @@ import dev.weir.messages.AppendAll;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -48,18 +59,49 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   private static final Map<String, String> FIXED =
       Map.of("limits.connection-in-flight", "65536", "limits.adaptive", "false");
 
+  /**
+   * The outcome of a load.
+   *
+   * @param good requests answered by their deadline
+   * @param late requests answered after it
+   * @param refused requests that failed with OVERLOADED
+   * @param failed requests that failed otherwise
+   * @param seconds time spent sending
+   * @param p99Millis p99 of the answered requests
+   */
+  record Goodput(
+      long offered,
+      long good,
+      long late,
+      long refused,
+      long failed,
+      double seconds,
+      double p99Millis) {
+
+    double perSecond() {
+      return good / seconds;
+    }
+
+    @Override
+    public String toString() {
+      return "offered %6.0f/s, in time %6.0f/s, late %d, refused %d, failed %d, p99 %.0f ms"
+          .formatted(offered / seconds, perSecond(), late, refused, failed, p99Millis);
+    }
+  }
+
   private final RegionPlan plan = RegionUnderLoad.plan(1, BASE_PORT, DATABASE).with(FIXED);
   private final LocalCluster cluster;
   private final Ticker ticker;
+  private final Consumer<String> progress;
   private WeirClient client;
-  private OpenLoad load;
+  private int nextChannel;
   private Optional<CpuQuota> quota = Optional.empty();
 
   private ThrottledDatabaseRegion(Path directory, Ticker ticker, Consumer<String> progress) {
     this.ticker = ticker;
     this.cluster = LocalCluster.start(List.of(plan), ClusterTuning.FAST, directory, progress);
     this.client = connect();
-    this.load = new OpenLoad(client, CHANNELS, TIMEOUT, ticker);
+    this.progress = progress;
   }
 
   /** Starts, fills and warms the region, then throttles the database. Blocks for about a minute. */
@@ -67,11 +109,12 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
     ThrottledDatabaseRegion region = new ThrottledDatabaseRegion(directory, ticker, progress);
     try {
       progress.accept("filling %d channels".formatted(CHANNELS));
-      region.fill();
-      progress.accept("warming up");
-      region.load.offer(WARM_RATE, WARMING);
+      RequestSender fill = n -> region.client.appendAll(messages(n), region.client.call());
+      fill.sendAll(CHANNELS, AT_ONCE);
+      region.offer("warm-up", WARM_RATE, WARMING);
       progress.accept("the database gets %.0f %% of a processor".formatted(100 * DATABASE_SHARE));
-      region.quota = Optional.of(region.cluster.limitDatabase(region.plan, DATABASE_SHARE));
+      region.quota =
+          Optional.of(region.cluster.faults().limitDatabase(region.plan, DATABASE_SHARE));
       return region;
     } catch (RuntimeException e) {
       region.close();
@@ -79,17 +122,55 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
     }
   }
 
-  OpenLoad load() {
-    return load;
+  /** Reads the channels in turn, so that no reads coalesce. Blocks until all have ended. */
+  Goodput offer(String what, double perSecond, Duration time) {
+    OpenLoopLoad load = new OpenLoopLoad(perSecond);
+    LongAdder late = new LongAdder();
+    LongAdder refused = new LongAdder();
+    long begun = ticker.nanos();
+    AtomicLong lastSent = new AtomicLong(begun);
+    RequestSender reads =
+        number -> {
+          lastSent.set(ticker.nanos());
+          return read(begun + load.dueNanos(number) + TIMEOUT.toNanos(), late, refused);
+        };
+    RoundResult result = load.run(reads, time, ticker);
+    Goodput goodput =
+        new Goodput(
+            result.answers() + result.errors(),
+            result.answers() - late.sum(),
+            late.sum(),
+            refused.sum(),
+            result.errors() - refused.sum(),
+            Math.max(time.toNanos(), lastSent.get() - begun) / 1e9,
+            result.latencies().millis(99));
+    progress.accept("%-20s %s".formatted(what, goodput));
+    return goodput;
+  }
+
+  private CompletionStage<Page> read(long deadlineNanos, LongAdder late, LongAdder refused) {
+    nextChannel = (nextChannel + 1) % CHANNELS;
+    History request = new History(channel(nextChannel), Slice.newest(), MESSAGES);
+    return client
+        .history(request, Call.by(new Deadline(deadlineNanos)))
+        .whenComplete((_, failure) -> {
+          if (failure == null) {
+            late.add(ticker.nanos() - deadlineNanos > 0 ? 1 : 0);
+          } else if (WeirException.of(failure).code() == ErrorCode.OVERLOADED) {
+            refused.increment();
+          }
+        });
+  }
+
+  private static ChannelId channel(long number) {
+    return ChannelId.ofName("overload-" + number);
   }
 
   /** Restarts the node with the adaptive limit and blocks until it is ready. */
   void restartAdaptive() {
     client.close();
-    cluster.stop(node().id());
-    cluster.start(plan.with(ADAPTIVE), node());
+    cluster.faults().restart(plan.with(ADAPTIVE), node());
     client = connect();
-    load = new OpenLoad(client, CHANNELS, TIMEOUT, ticker);
   }
 
   /** Returns the number of requests that the node has completed, including failures. */
@@ -114,34 +195,12 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   }
 
   private WeirClient connect() {
-    return WeirClient.connect(
-        ClientConfig.of(plan.nodes().stream().map(NodePlan::listen).toList())
-            .withTimeout(FILL_TIMEOUT)
-            .withLimits(LIMITS));
+    return WeirClient.connect(ClientConfigs.of(plan).withTimeout(FILL_TIMEOUT).withLimits(LIMITS));
   }
 
-  private void fill() {
-    Semaphore free = new Semaphore(AT_ONCE);
-    AtomicInteger failures = new AtomicInteger();
-    for (int i = 0; i < CHANNELS; i++) {
-      free.acquireUninterruptibly();
-      var _ =
-          client
-              .appendAll(messages(i), Call.by(Deadline.in(FILL_TIMEOUT, ticker)))
-              .whenComplete((done, failure) -> {
-                failures.addAndGet(failure == null ? 0 : 1);
-                free.release();
-              });
-    }
-    free.acquireUninterruptibly(AT_ONCE);
-    if (failures.get() > 0) {
-      throw new IllegalStateException(failures + " channels could not be filled");
-    }
-  }
-
-  private static AppendAll messages(int channel) {
+  private static AppendAll messages(long channel) {
     return new AppendAll(
-        OpenLoad.channel(channel),
+        channel(channel),
         IntStream.range(0, MESSAGES)
             .mapToObj(i ->
                 Message.created(

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * Acknowledged writes that are missing from the final contents of their channels (I1).
@@ -31,6 +32,11 @@ public record LostWrites(Map<Kind, Count> counts, List<Operation> first) {
    * @param region the region whose database acknowledged them
    */
   public record Kind(String durability, int region) implements Comparable<Kind> {
+
+    public boolean isEveryRegion() {
+      return durability.equals("every_region");
+    }
+
     @Override
     public int compareTo(Kind other) {
       int byDurability = durability.compareTo(other.durability);
@@ -78,8 +84,16 @@ public record LostWrites(Map<Kind, Count> counts, List<Operation> first) {
     return new LostWrites(counts, first);
   }
 
+  /** Sums the counts of some kinds of writes. */
+  public Count count(Predicate<Kind> which) {
+    List<Count> some = counts.keySet().stream().filter(which).map(counts::get).toList();
+    return new Count(
+        some.stream().mapToLong(Count::acknowledged).sum(),
+        some.stream().mapToLong(Count::missing).sum());
+  }
+
   public long missing() {
-    return counts.values().stream().mapToLong(Count::missing).sum();
+    return count(_ -> true).missing();
   }
 
   public long acknowledged() {

@@ -1,13 +1,20 @@
 package dev.weir.chaos.cluster;
 
-import java.util.ArrayList;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.FailoverView;
+import dev.weir.node.admin.RegionsView;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.core.JacksonException;
 
 /**
  * Polls the nodes' circuit breaker transitions four times a second, because a killed node loses its
@@ -16,42 +23,62 @@ import java.util.concurrent.TimeUnit;
 public final class BreakerMonitor implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 250;
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-  private final List<NodePlan> nodes;
-  private final AdminHttpClient port;
-  private final Set<NodeBreakers.Transition> transitions = new LinkedHashSet<>();
+  /**
+   * A change of a circuit breaker's state, or of a returning region's share.
+   *
+   * @param atMicros Unix time
+   * @param node the node that has the breaker
+   * @param region the region that the breaker guards
+   * @param what the old state, the new state and the reason
+   */
+  public record Transition(long atMicros, String node, String region, String what) {
+
+    /** Whether the breaker went from closed to open. */
+    public boolean isOpening() {
+      return what.toUpperCase(Locale.ROOT).matches("CLOSED\\W+OPEN\\b.*");
+    }
+  }
+
+  private final Set<Transition> transitions = new LinkedHashSet<>();
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("breaker-watch").factory());
 
+  /** Starts polling nodes without TLS. */
   public BreakerMonitor(List<NodePlan> nodes) {
     this(nodes, AdminHttpClient.PLAIN);
   }
 
   /** Starts polling. */
-  public BreakerMonitor(List<NodePlan> nodes, AdminHttpClient port) {
-    this.port = port;
-    this.nodes = List.copyOf(nodes);
-    var _ = scheduler.scheduleWithFixedDelay(this::poll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  public BreakerMonitor(List<NodePlan> nodes, AdminHttpClient admin) {
+    Runnable poll =
+        () ->
+            nodes.forEach(
+                node -> admin.poll(node.admin(), "/regions", TIMEOUT).ifPresent(this::add));
+    var _ = scheduler.scheduleWithFixedDelay(poll, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void poll() {
-    for (NodePlan node : nodes) {
-      List<NodeBreakers.Transition> reported = NodeBreakers.of(node, port);
-      synchronized (transitions) {
-        transitions.addAll(reported);
+  /** Adds the transitions in a response from {@code /regions}. */
+  synchronized void add(byte[] json) {
+    try {
+      RegionsView view = AdminJson.read(json, RegionsView.class);
+      for (var change : view.failover().map(FailoverView::timeline).orElse(List.of())) {
+        long micros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.parse(change.at()));
+        transitions.add(new Transition(micros, view.node(), change.region(), change.what()));
       }
+    } catch (JacksonException _) {
+      // The next poll returns the same transitions.
     }
   }
 
   /** Returns the transitions since a wall time, oldest first. */
-  public List<NodeBreakers.Transition> since(long wallMicros) {
-    synchronized (transitions) {
-      List<NodeBreakers.Transition> later = new ArrayList<>(transitions);
-      later.removeIf(transition -> transition.atMicros() < wallMicros);
-      later.sort(Comparator.comparingLong(NodeBreakers.Transition::atMicros));
-      return later;
-    }
+  public synchronized List<Transition> since(long wallMicros) {
+    return transitions.stream()
+        .filter(each -> each.atMicros() >= wallMicros)
+        .sorted(Comparator.comparingLong(Transition::atMicros))
+        .toList();
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class LocalCluster implements AutoCloseable {
   private final NodeCommandLine java;
   private final Map<NodeId, NodeProcess> nodes = new LinkedHashMap<>();
   private final EmbeddedCassandra database;
+  private final ClusterFaults faults;
 
   private LocalCluster(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, EmbeddedCassandra database) {
@@ -49,6 +50,7 @@ public final class LocalCluster implements AutoCloseable {
     this.java = new NodeCommandLine(tuning.nodeJvm(), tuning.patchedClasses());
     this.directory = directory;
     this.database = database;
+    this.faults = new ClusterFaults(this, regions, database);
   }
 
   /**
@@ -178,27 +180,6 @@ public final class LocalCluster implements AutoCloseable {
     process(node.id()).awaitReady(READY_LIMIT);
   }
 
-  /** Kills a node (SIGKILL). */
-  public void kill(NodeId node) {
-    process(node).kill();
-  }
-
-  /** Freezes a node (SIGSTOP). */
-  public void pause(NodeId node) {
-    process(node).signal("STOP");
-  }
-
-  /** Resumes a frozen node (SIGCONT). */
-  public void resume(NodeId node) {
-    process(node).signal("CONT");
-  }
-
-  /** Kills all running nodes of a region at nearly the same time (SIGKILL). */
-  public void killNodes(RegionPlan region) {
-    alive(region).forEach(node -> node.signal("KILL"));
-    alive(region).forEach(NodeProcess::kill);
-  }
-
   /** Starts a region's stopped nodes and blocks until they are ready. */
   public void startNodes(RegionPlan region) {
     Set<NodeId> running =
@@ -209,7 +190,7 @@ public final class LocalCluster implements AutoCloseable {
     missing.forEach(node -> process(node.id()).awaitReady(READY_LIMIT));
   }
 
-  private List<NodeProcess> alive(RegionPlan region) {
+  List<NodeProcess> alive(RegionPlan region) {
     return region.nodes().stream()
         .map(node -> nodes.get(node.id()))
         .filter(Objects::nonNull)
@@ -220,11 +201,6 @@ public final class LocalCluster implements AutoCloseable {
   /** Whether a node's process runs, frozen or not. */
   public boolean isRunning(NodeId node) {
     return process(node).isAlive();
-  }
-
-  /** Kills a region's database (SIGKILL); returns when it is gone. */
-  public void killDatabase(RegionPlan region) {
-    database.kill(memberOf(region));
   }
 
   /**
@@ -251,34 +227,18 @@ public final class LocalCluster implements AutoCloseable {
     return process(node).pid();
   }
 
-  /** Runs a full garbage collection in a node. Blocks. */
-  public void collectGarbage(NodeId node) {
-    JvmCommand.run(process(node).pid(), "GC.run");
-  }
-
-  /** Counts a node's open file descriptors. */
+  /** Counts a node's open file descriptors; 0 if it has exited. Linux only. */
   public int openFiles(NodeId node) {
-    return OpenFiles.count(process(node).pid());
+    String[] open = Path.of("/proc/" + pid(node), "fd").toFile().list();
+    return open == null ? 0 : open.length;
   }
 
-  /** Limits a node's file descriptors. Those already open stay open. */
-  public void limitFiles(NodeId node, int most) {
-    OpenFiles.limit(process(node).pid(), most);
+  public ClusterFaults faults() {
+    return faults;
   }
 
-  /** Freezes a region's database (SIGSTOP): what it is asked waits. */
-  public void pauseDatabase(RegionPlan region) {
-    Signals.send("STOP", database.pid(memberOf(region)));
-  }
-
-  /** Lets a frozen database go on (SIGCONT). */
-  public void resumeDatabase(RegionPlan region) {
-    Signals.send("CONT", database.pid(memberOf(region)));
-  }
-
-  /** Limits a region's database to a share of one processor until the quota is closed. */
-  public CpuQuota limitDatabase(RegionPlan region, double share) {
-    return CpuQuota.of(database.pid(memberOf(region)), share);
+  public List<RegionPlan> regions() {
+    return regions;
   }
 
   /** Stops a node gracefully, like SIGTERM, and blocks until it has exited. */
@@ -287,7 +247,7 @@ public final class LocalCluster implements AutoCloseable {
     process(node).awaitEnd(STOP_LIMIT);
   }
 
-  private NodeProcess process(NodeId node) {
+  NodeProcess process(NodeId node) {
     NodeProcess process = nodes.get(node);
     if (process == null) {
       throw WeirException.invalid("no node %s; there are %s".formatted(node, nodes.keySet()));
@@ -336,6 +296,7 @@ public final class LocalCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    faults.thawAll();
     nodes.values().forEach(NodeProcess::requestStop);
     nodes.values().forEach(node -> node.awaitEnd(STOP_LIMIT));
     database.close();

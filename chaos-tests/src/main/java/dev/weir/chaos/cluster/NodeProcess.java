@@ -152,11 +152,6 @@ final class NodeProcess {
     }
   }
 
-  /** Sends the process a signal, such as {@code STOP}; blocks until it is sent. */
-  void signal(String name) {
-    Signals.send(name, process.pid());
-  }
-
   /** Kills the process and its descendants (SIGKILL), as a power cut would. */
   void kill() {
     List<ProcessHandle> all =

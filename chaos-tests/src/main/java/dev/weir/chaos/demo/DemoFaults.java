@@ -1,20 +1,17 @@
 package dev.weir.chaos.demo;
 
-import dev.weir.chaos.cluster.BlockingTasks;
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.demo.PromptCommand.Target;
 import dev.weir.chaos.nemesis.DatabaseFaultProxy;
-import dev.weir.chaos.nemesis.HealingWatchdog;
-import dev.weir.chaos.nemesis.ProcessThrottle;
 import dev.weir.chaos.nemesis.RegionHosts;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.CassandraMember;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,22 +22,15 @@ import org.jspecify.annotations.Nullable;
 /** Injects faults into a demo's cluster, and heals them. Blocking and thread-safe. */
 final class DemoFaults implements AutoCloseable {
 
-  /** A watchdog resumes a frozen process after this time, even if the demo was killed. */
-  private static final Duration LONGEST = Duration.ofHours(1);
-
   /** Too low to open a breaker, which takes 50 %, but high enough to exhaust the retry budget. */
   private static final double ERROR_SHARE = 0.25;
-
-  private static final Duration GUARDIAN_LIMIT = Duration.ofSeconds(10);
 
   private final LocalCluster cluster;
   private final List<RegionPlan> regions;
   private final Optional<RegionHosts> hosts;
   private final Map<Integer, DatabaseFaultProxy> proxies;
-  private final List<ProcessThrottle> slow = new ArrayList<>();
-  private final List<HealingWatchdog> watchdogs = new ArrayList<>();
+  private int throttled;
   private final Set<String> frozen = new LinkedHashSet<>();
-  private final List<Runnable> thaws = new ArrayList<>();
   private final Set<RegionPlan> spoilt = new LinkedHashSet<>();
   private PromptCommand.@Nullable Cut cut;
 
@@ -53,81 +43,41 @@ final class DemoFaults implements AutoCloseable {
 
   synchronized void kill(Target target) {
     switch (target) {
-      case Target.WholeRegion whole -> {
-        killDatabase(whole.region());
-        cluster.killNodes(whole.region());
-      }
-      case Target.Database database -> killDatabase(database.region());
-      case Target.Node node -> cluster.kill(node.node().id());
-    }
-  }
-
-  private void killDatabase(RegionPlan region) {
-    if (cluster.isDatabaseRunning(region)) {
-      cluster.killDatabase(region);
+      case Target.WholeRegion whole -> cluster.faults().killRegion(whole.region());
+      case Target.Database database -> cluster.faults().killDatabase(database.region());
+      case Target.Node node -> cluster.faults().kill(node.node().id());
     }
   }
 
   /** Throttles the target's processes to a tenth of the time. */
   synchronized void slow(Target target) {
-    for (Process each : processes(target)) {
-      guard(each);
-      slow.add(new ProcessThrottle(each.pause(), each.resume()));
+    for (long pid : pids(target).values()) {
+      cluster.faults().throttle(pid);
+      throttled++;
     }
   }
 
   synchronized void freeze(Target target) {
-    for (Process each : processes(target)) {
-      guard(each);
-      each.pause().run();
-      frozen.add(each.name());
-      thaws.add(each.resume());
-    }
+    Map<String, Long> pids = pids(target);
+    pids.values().forEach(cluster.faults()::freeze);
+    frozen.addAll(pids.keySet());
   }
 
-  private void guard(Process process) {
-    watchdogs.add(
-        HealingWatchdog.watch(
-            LONGEST,
-            "kill -CONT " + process.pid(),
-            GUARDIAN_LIMIT,
-            cluster.directory().resolve("guardian.log").toFile()));
-  }
-
-  /** A running node or database. */
-  private record Process(String name, long pid, Runnable pause, Runnable resume) {}
-
-  private List<Process> processes(Target target) {
-    List<Process> all = new ArrayList<>();
-    switch (target) {
-      case Target.WholeRegion whole -> {
-        all.addAll(processes(new Target.Database(whole.region())));
-        whole.region().nodes().forEach(node -> all.addAll(processes(new Target.Node(node))));
+  /** Returns the ids of the target's running processes, by name. */
+  private Map<String, Long> pids(Target target) {
+    return switch (target) {
+      case Target.Database(RegionPlan region) ->
+          cluster.isDatabaseRunning(region)
+              ? Map.of(target.word(), cluster.databasePid(region))
+              : Map.of();
+      case Target.Node(NodePlan node) ->
+          cluster.isRunning(node.id()) ? Map.of(target.word(), cluster.pid(node.id())) : Map.of();
+      case Target.WholeRegion(RegionPlan region) -> {
+        Map<String, Long> all = new LinkedHashMap<>(pids(new Target.Database(region)));
+        region.nodes().forEach(node -> all.putAll(pids(new Target.Node(node))));
+        yield all;
       }
-      case Target.Database database -> {
-        RegionPlan region = database.region();
-        if (cluster.isDatabaseRunning(region)) {
-          all.add(
-              new Process(
-                  target.word(),
-                  cluster.databasePid(region),
-                  () -> cluster.pauseDatabase(region),
-                  () -> cluster.resumeDatabase(region)));
-        }
-      }
-      case Target.Node each -> {
-        NodePlan node = each.node();
-        if (cluster.isRunning(node.id())) {
-          all.add(
-              new Process(
-                  target.word(),
-                  cluster.pid(node.id()),
-                  () -> cluster.pause(node.id()),
-                  () -> cluster.resume(node.id())));
-        }
-      }
-    }
-    return all;
+    };
   }
 
   /**
@@ -158,8 +108,7 @@ final class DemoFaults implements AutoCloseable {
                 ? whole.equals(region)
                 : target instanceof Target.Node(NodePlan one) && one.equals(node);
         if (isMeant) {
-          cluster.stop(node.id());
-          cluster.start(region, node);
+          cluster.faults().restart(region, node);
         }
       }
     }
@@ -194,9 +143,7 @@ final class DemoFaults implements AutoCloseable {
   /** Ends all faults, and blocks until all databases and nodes serve. */
   synchronized void heal() {
     close();
-    // A starting node waits for its database.
-    BlockingTasks.both(
-        () -> regions.forEach(cluster::startDatabase), () -> regions.forEach(cluster::startNodes));
+    cluster.faults().restoreAll();
   }
 
   /** Probes the cluster and describes the active faults. */
@@ -216,8 +163,8 @@ final class DemoFaults implements AutoCloseable {
     }
     frozen.forEach(name -> status.add(name + " is frozen"));
     spoilt.forEach(region -> status.add(describeErrors(region)));
-    if (!slow.isEmpty()) {
-      status.add("%d in slow motion".formatted(slow.size()));
+    if (throttled > 0) {
+      status.add("%d in slow motion".formatted(throttled));
     }
     if (cut != null) {
       status.add(describeCut(cut));
@@ -254,26 +201,14 @@ final class DemoFaults implements AutoCloseable {
   /** Ends every fault except kills. */
   @Override
   public synchronized void close() {
-    slow.forEach(ProcessThrottle::close);
-    slow.clear();
-    thaws.forEach(DemoFaults::thaw);
-    thaws.clear();
+    cluster.faults().thawAll();
+    throttled = 0;
     frozen.clear();
-    watchdogs.forEach(HealingWatchdog::close);
-    watchdogs.clear();
     spoilt.clear();
     proxies.values().forEach(proxy -> proxy.refuse(0));
     if (cut != null) {
       hosts.ifPresent(RegionHosts::heal);
       cut = null;
-    }
-  }
-
-  private static void thaw(Runnable resume) {
-    try {
-      resume.run();
-    } catch (RuntimeException _) {
-      // The process has exited.
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.BreakerMonitor;
-import dev.weir.chaos.cluster.NodeBreakers.Transition;
+import dev.weir.chaos.cluster.BreakerMonitor.Transition;
 import dev.weir.chaos.demo.EventLog.Event;
 import java.time.Instant;
 import java.time.InstantSource;

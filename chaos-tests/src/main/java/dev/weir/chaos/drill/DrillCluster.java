@@ -51,8 +51,7 @@ final class DrillCluster implements AutoCloseable {
       return Optional.of(new DrillCluster(spec, spec.targets(), port, null, null));
     }
     return ControlClient.to(demoDirectory)
-        .map(link ->
-            new DrillCluster(spec, DemoSitesText.targets(link.send("sites")), port, null, link));
+        .map(link -> new DrillCluster(spec, endpoints(link), port, null, link));
   }
 
   /** Starts a demo if one is needed. That demo exits with this process. */
@@ -73,11 +72,16 @@ final class DrillCluster implements AutoCloseable {
     DemoProcess process = DemoProcess.start(options, demoDirectory, progress);
     try {
       ControlClient link = process.await(demoDirectory, ticker);
-      return new DrillCluster(spec, DemoSitesText.targets(link.send("sites")), port, process, link);
+      return new DrillCluster(spec, endpoints(link), port, process, link);
     } catch (RuntimeException e) {
       process.close();
       throw e;
     }
+  }
+
+  private static List<RegionEndpoints> endpoints(ControlClient demo) {
+    String[] parts = demo.send("sites").split("\\|", 2);
+    return RegionEndpoints.parse(parts[0], parts.length > 1 ? parts[1] : "");
   }
 
   private static List<String> neededBy(FaultMode mode) {
@@ -112,13 +116,13 @@ final class DrillCluster implements AutoCloseable {
    * @param firstChannel the first of the channels reserved for the drill
    * @param directory holds the healing watchdog's log
    */
-  DrillContext scene(long firstChannel, boolean force, Path directory, Ticker ticker) {
+  DrillContext prepare(long firstChannel, boolean force, Path directory, Ticker ticker) {
     List<DrillRegion> sites = DrillRegion.of(targets, port, ticker);
     return new DrillContext(
-        spec, sites, port, hands(sites, firstChannel, force, directory, ticker), firstChannel);
+        spec, sites, port, injector(sites, firstChannel, force, directory, ticker), firstChannel);
   }
 
-  private FaultInjector hands(
+  private FaultInjector injector(
       List<DrillRegion> sites, long firstChannel, boolean force, Path directory, Ticker ticker) {
     if (spec.mode() == FaultMode.SURGE) {
       return new NoFaultInjector();
@@ -129,7 +133,7 @@ final class DrillCluster implements AutoCloseable {
     if (demo == null) {
       return new CommandFaultInjector(spec, directory);
     }
-    DrillRegion harmed =
+    DrillRegion affected =
         sites.stream()
             .filter(site -> site.name().equals(spec.scope().region()))
             .findFirst()
@@ -138,12 +142,12 @@ final class DrillCluster implements AutoCloseable {
         demo,
         new DemoCommands(
             spec,
-            harmed.nodeNames(),
+            affected.nodeNames(),
             sites.stream()
                 .map(DrillRegion::name)
-                .filter(name -> !name.equals(harmed.name()))
+                .filter(name -> !name.equals(affected.name()))
                 .toList(),
-            harmed.ownerOfMost(port, firstChannel, spec.load().channels())),
+            affected.ownerOfMost(port, firstChannel, spec.load().channels())),
         ticker);
   }
 

@@ -5,6 +5,7 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.drill.injectors.FaultInjector;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.RegionEndpoints;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -17,11 +18,19 @@ record DrillContext(
     DrillSpec spec,
     List<DrillRegion> sites,
     AdminHttpClient port,
-    FaultInjector hands,
+    FaultInjector injector,
     long firstChannel) {
+
+  private static final long FIRST_CHANNEL = 1L << 40;
+  private static final long CHANNELS_PER_DRILL = 10_000;
 
   DrillContext {
     sites = List.copyOf(sites);
+  }
+
+  /** Lies far above real channels. The start time separates the channels of different drills. */
+  static long firstChannelAt(Instant started) {
+    return FIRST_CHANNEL + started.getEpochSecond() * CHANNELS_PER_DRILL;
   }
 
   List<RegionEndpoints> targets() {

@@ -1,6 +1,7 @@
 package dev.weir.chaos.drill;
 
 import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.drill.spec.LoadSpec;
 import dev.weir.chaos.drill.spec.RegionEndpoints;
@@ -91,9 +92,9 @@ final class DrillLoad implements AutoCloseable {
     SessionBehaviour behaviour =
         new SessionBehaviour(
                 0,
-                true,
+                asked.crossRegionSessions(),
                 asked.strongPercent() / PERCENT,
-                0,
+                asked.eventualPercent() / PERCENT,
                 asked.everyRegionPercent() / PERCENT,
                 asked.think())
             .repeating(REPEATS);
@@ -190,21 +191,13 @@ final class DrillLoad implements AutoCloseable {
     return load.history();
   }
 
-  long firstChannel() {
-    return firstChannel;
-  }
-
   RecentOperations recent() {
     return recent;
   }
 
   /** Summarises a home region's requests that need only one region. */
   OperationStats stretch(int home, long fromNanos, long toNanos) {
-    return OperationStats.of(
-        load.history(),
-        fromNanos,
-        toNanos,
-        each -> each.terms().home() == home && OperationStats.needsOneRegion(each));
+    return OperationStats.of(load.history(), fromNanos, toNanos, DrillRecording.callersOf(home));
   }
 
   /** Stops the load and blocks until the last answer. */

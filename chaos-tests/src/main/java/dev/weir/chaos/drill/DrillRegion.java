@@ -3,6 +3,7 @@ package dev.weir.chaos.drill;
 import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.drill.spec.RegionEndpoints;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -52,6 +53,13 @@ record DrillRegion(RegionEndpoints target, List<NodePlan> nodes) {
       nodes.add(new NodePlan(new NodeId(name), any, admin, any, any, Optional.empty()));
     }
     return new DrillRegion(target, nodes);
+  }
+
+  static DrillRegion of(RegionPlan plan) {
+    List<NodeAddress> clients = plan.nodes().stream().map(NodePlan::listen).toList();
+    List<NodeAddress> admin = plan.nodes().stream().map(NodePlan::admin).toList();
+    return new DrillRegion(
+        new RegionEndpoints(plan.region(), plan.number(), clients, admin), plan.nodes());
   }
 
   String name() {

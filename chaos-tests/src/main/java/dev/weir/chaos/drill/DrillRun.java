@@ -1,6 +1,9 @@
 package dev.weir.chaos.drill;
 
+import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.chaos.cluster.BreakerMonitor;
+import dev.weir.chaos.cluster.LocalCluster;
+import dev.weir.chaos.drill.injectors.FaultInjector;
 import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.PhaseTimes;
 import dev.weir.chaos.drill.spec.DrillSpec;
@@ -12,6 +15,7 @@ import dev.weir.chaos.workload.LoadStats;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +29,7 @@ import java.util.function.Consumer;
  * Runs one drill, from the preconditions to the final read of all channels. Even an aborted drill
  * heals its fault and returns its recording.
  */
-final class DrillRun {
+public final class DrillRun {
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,7 +50,7 @@ final class DrillRun {
   private final List<FaultEvidence> evidence = new ArrayList<>();
   private final List<String> inconclusive = new ArrayList<>();
   private Optional<String> aborted = Optional.empty();
-  private final RecordingBuilder tape;
+  private final RecordingBuilder recorder;
   private long baseline;
   private long fault;
   private long heal;
@@ -72,9 +76,29 @@ final class DrillRun {
     this.drillLoad =
         new DrillLoad(
             spec, context.targets(), context.port().security(), context.firstChannel(), ticker);
-    this.counters = new NodeCounterSampler(context.nodes(), context.port(), "", ticker);
+    this.counters = new NodeCounterSampler(context.nodes(), context.port(), log, ticker);
     this.breakers = new BreakerMonitor(context.nodes(), context.port());
-    this.tape = new RecordingBuilder(context, drillLoad, counters, breakers, ticker);
+    this.recorder = new RecordingBuilder(context, drillLoad, counters, breakers, ticker);
+  }
+
+  /**
+   * Runs a drill on a cluster that this process has started, without the capacity check.
+   *
+   * @param phase receives the name of each phase as it starts, on the calling thread
+   */
+  public static DrillRecording runOn(
+      LocalCluster cluster,
+      DrillSpec spec,
+      FaultInjector injector,
+      Ticker ticker,
+      Consumer<String> progress,
+      Consumer<String> phase)
+      throws InterruptedException {
+    List<DrillRegion> regions = cluster.regions().stream().map(DrillRegion::of).toList();
+    long channel = DrillContext.firstChannelAt(InstantSource.system().instant());
+    var context = new DrillContext(spec, regions, AdminHttpClient.PLAIN, injector, channel);
+    var stop = new StopConditionMonitor(spec.stop(), RunningDrill.stopFile(cluster.directory()));
+    return new DrillRun(context, ticker, stop, new DrillLog(ticker, progress), phase).run();
   }
 
   /** Blocks until the drill is complete. */
@@ -177,14 +201,14 @@ final class DrillRun {
       return;
     }
     if (spec.cold()) {
-      addEvidence("cold", context.hands().restartSurvivors());
+      addEvidence("cold", context.injector().restartSurvivors());
     }
     enter("fault");
     counters.begin(DrillRecording.DURING);
-    tape.mark();
+    recorder.mark();
     fault = ticker.nanos();
     heal = fault;
-    FaultEvidence done = context.hands().inject();
+    FaultEvidence done = context.injector().inject();
     addEvidence("fault", done);
     if (spec.mode() == FaultMode.SURGE) {
       drillLoad.startHotReads();
@@ -192,7 +216,7 @@ final class DrillRun {
     enter("hold");
     hold(spec.timing().away(spec.mode()));
     if (spec.mode() != FaultMode.GRACEFUL) {
-      addEvidence("check", context.hands().check());
+      addEvidence("check", context.injector().check());
     }
     readSurvivor();
   }
@@ -214,7 +238,7 @@ final class DrillRun {
             || ((spec.mode() == FaultMode.KILL || spec.mode() == FaultMode.PAUSE)
                 && (spec.scope().part() == Part.REGION || spec.scope().part() == Part.DATABASE));
     if (isAway) {
-      tape.away(context.others().getFirst().target());
+      recorder.readSurvivor();
     }
   }
 
@@ -236,7 +260,7 @@ final class DrillRun {
     }
     enter("heal");
     try {
-      addEvidence("heal", context.hands().heal());
+      addEvidence("heal", context.injector().heal());
     } catch (WeirException e) {
       inconclusive.add("it could not be healed, and heals by itself: " + e.getMessage());
     }
@@ -305,7 +329,7 @@ final class DrillRun {
     enter("sweep");
     PhaseTimes times = new PhaseTimes(baseline, fault, heal, healed, ticker.nanos());
     requireTraffic(times);
-    return tape.make(times, log, evidence, inconclusive, aborted);
+    return recorder.build(times, log, evidence, inconclusive, aborted);
   }
 
   private void requireSurge(LoadStats beyond, int perSecond) {

@@ -53,11 +53,6 @@ final class DrillRunCommand implements CliCommand {
   /** Time for an interrupted drill to heal and write its report. */
   private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
 
-  /** Far above real channels. The start time separates the channels of different drills. */
-  private static final long FIRST_CHANNEL = 1L << 40;
-
-  private static final long CHANNELS_A_DRILL = 10_000;
-
   @Mixin private DrillOptions options = new DrillOptions();
 
   @Option(
@@ -112,10 +107,10 @@ final class DrillRunCommand implements CliCommand {
             context.ticker(),
             step -> output.note("  demo: " + step))) {
       cluster.requireRegion();
-      long channel = FIRST_CHANNEL + started.getEpochSecond() * CHANNELS_A_DRILL;
-      DrillContext drillContext = cluster.scene(channel, force, state, context.ticker());
+      long channel = DrillContext.firstChannelAt(started);
+      DrillContext drillContext = cluster.prepare(channel, force, state, context.ticker());
       DrillRecording recording;
-      try (var _ = drillContext.hands()) {
+      try (var _ = drillContext.injector()) {
         requireCapacity(spec, cluster, stopMonitor, log, context.ticker());
         recording =
             new DrillRun(

@@ -6,7 +6,6 @@ import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.drill.report.NodeRequestCounts;
 import dev.weir.chaos.drill.report.TimelineEvent;
 import dev.weir.messages.Ticker;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,25 +42,22 @@ final class NodeCounterSampler implements AutoCloseable {
   /** The gauge of a node's remaining retry budget. */
   private static final String CREDIT = "weir_failover_budget";
 
-  /** A membership or bridge change, at a ticker time. */
-  record Change(long nanos, String kind, String who, String what) {}
-
   private final AdminHttpClient port;
   private final Ticker ticker;
   private final ScheduledExecutorService scheduler;
   private final Map<String, Map<Count, Double>> last = new HashMap<>();
   private final Map<String, String> seen = new HashMap<>();
   private final Map<String, Map<String, Map<Count, Double>>> grown = new LinkedHashMap<>();
-  private final List<Change> changes = new ArrayList<>();
+  private final DrillLog log;
   private final Map<String, Double> credits = new HashMap<>();
   private final Map<String, Map<String, Double>> creditsAtBegin = new HashMap<>();
-  private String part;
+  private String part = "";
 
   /** Starts sampling. */
-  NodeCounterSampler(List<NodePlan> nodes, AdminHttpClient port, String part, Ticker ticker) {
+  NodeCounterSampler(List<NodePlan> nodes, AdminHttpClient port, DrillLog log, Ticker ticker) {
     this.port = port;
     this.ticker = ticker;
-    this.part = part;
+    this.log = log;
     this.scheduler =
         Executors.newScheduledThreadPool(
             Math.max(1, nodes.size()),
@@ -110,7 +106,7 @@ final class NodeCounterSampler implements AutoCloseable {
   private void recordChange(String node, String kind, String what) {
     String before = seen.put(node + kind, what);
     if (before != null && !before.equals(what)) {
-      changes.add(new Change(ticker.nanos(), kind, node, what));
+      log.observed(ticker.nanos(), kind, node, what);
     }
   }
 
@@ -118,11 +114,6 @@ final class NodeCounterSampler implements AutoCloseable {
   synchronized void begin(String next) {
     part = next;
     creditsAtBegin.put(next, Map.copyOf(credits));
-  }
-
-  /** Returns the changes in the order observed. */
-  synchronized List<Change> changes() {
-    return List.copyOf(changes);
   }
 
   /** Returns the increases during a phase in which callers sent {@code asked} reads. */

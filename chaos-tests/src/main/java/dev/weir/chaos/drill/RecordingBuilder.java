@@ -4,27 +4,39 @@ import dev.weir.chaos.checker.CheckerSettings;
 import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.LostWrites;
 import dev.weir.chaos.cluster.BreakerMonitor;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.chaos.drill.report.DrillRecording;
 import dev.weir.chaos.drill.report.NodeRequestCounts;
 import dev.weir.chaos.drill.report.PhaseTimes;
+import dev.weir.chaos.drill.report.RegionSnapshot;
 import dev.weir.chaos.drill.report.TimelineEvent;
-import dev.weir.chaos.drill.spec.RegionEndpoints;
 import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.chaos.evidence.FinalContents;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.history.Action;
-import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.history.OperationStats;
 import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.workload.ChannelContentsReader;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /** Collects a drill's measurements and reads the channels' final contents. */
 final class RecordingBuilder {
@@ -33,11 +45,10 @@ final class RecordingBuilder {
   private final DrillLoad drillLoad;
   private final NodeCounterSampler counters;
   private final BreakerMonitor breakers;
-  private final ContentCheck contentCheck;
   private final Ticker ticker;
   private final Clock wall = Clock.systemUTC();
   private final long beganMicros;
-  private Optional<Map<Integer, Map<Long, Integer>>> away = Optional.empty();
+  private Optional<RegionSnapshot> survivor = Optional.empty();
 
   /** The same instant in ticker time and wall time. */
   private long markNanos;
@@ -54,7 +65,6 @@ final class RecordingBuilder {
     this.drillLoad = drillLoad;
     this.counters = counters;
     this.breakers = breakers;
-    this.contentCheck = new ContentCheck(context.spec(), drillLoad, ticker);
     this.ticker = ticker;
     mark();
     this.beganMicros = markMicros;
@@ -67,17 +77,79 @@ final class RecordingBuilder {
   }
 
   /** Reads a surviving region's contents. Losses are computed when the history is complete. */
-  void away(RegionEndpoints survivor) {
-    away = contentCheck.contents(survivor);
+  void readSurvivor() {
+    RegionSnapshot snapshot = new RegionSnapshot(ticker.nanos(), new HashMap<>());
+    retry(
+        context.others().getFirst(),
+        Duration.ZERO,
+        client -> {
+          readRemaining(client, ReadLevel.SESSION, snapshot.contents());
+          survivor = Optional.of(snapshot);
+          return true;
+        });
   }
 
-  private Optional<LostWrites> lossesAway(RecordedHistory history, PhaseTimes times) {
-    RecordedHistory before = ContentCheck.before(history, times.fault());
-    return away.map(
-        there -> LostWrites.of(before, channel -> there.getOrDefault(channel, Map.of())));
+  /**
+   * Waits for a region to hold all acknowledged writes. Returns how many it lacks; -1 if it is
+   * unreadable.
+   */
+  private long missingIn(DrillRegion region) {
+    AtomicLong missing = new AtomicLong(-1);
+    retry(
+        region,
+        context.spec().timing().patience(),
+        client -> {
+          missing.set(-1);
+          missing.set(
+              LostWrites.of(drillLoad.history(), reader(client, ReadLevel.SESSION)).missing());
+          return missing.get() == 0;
+        });
+    return missing.get();
   }
 
-  DrillRecording make(
+  /** Reads the channels at level STRONG. Omits those that stay unreadable. */
+  private Map<Integer, Map<Long, Integer>> finalContents() {
+    Map<Integer, Map<Long, Integer>> contents = new HashMap<>();
+    retry(
+        context.others().getFirst(),
+        context.spec().timing().patience(),
+        client -> {
+          readRemaining(client, ReadLevel.STRONG, contents);
+          return true;
+        });
+    return contents;
+  }
+
+  private void readRemaining(
+      WeirClient client, ReadLevel level, Map<Integer, Map<Long, Integer>> contents) {
+    for (int channel = 0; channel < context.spec().load().channels(); channel++) {
+      contents.computeIfAbsent(channel, reader(client, level)::apply);
+    }
+  }
+
+  private IntFunction<Map<Long, Integer>> reader(WeirClient client, ReadLevel level) {
+    ChannelContentsReader reader = new ChannelContentsReader(client, level, ticker);
+    return channel -> reader.of(new ChannelId(context.firstChannel() + channel));
+  }
+
+  /** Repeats an attempt against one region until it returns true or the limit has passed. */
+  private void retry(DrillRegion region, Duration limit, Predicate<WeirClient> attempt) {
+    try (WeirClient client = drillLoad.direct(region.target())) {
+      BooleanSupplier succeeds =
+          () -> {
+            try {
+              return attempt.test(client);
+            } catch (WeirException _) {
+              return false;
+            }
+          };
+      Eventually.holdsWithin(limit, succeeds, ticker);
+    } catch (WeirException _) {
+      // The region is unreachable. The caller reports what was not read.
+    }
+  }
+
+  DrillRecording build(
       PhaseTimes times,
       DrillLog log,
       List<FaultEvidence> evidence,
@@ -85,9 +157,9 @@ final class RecordingBuilder {
       Optional<String> aborted) {
     RecordedHistory history = drillLoad.history();
     // Must precede the STRONG reads, which repair what a region lacks.
-    Map<String, Long> missing = contentCheck.missing(context.targets());
-    Map<Integer, Map<Long, Integer>> contents =
-        contentCheck.everywhere(context.others().getFirst().target());
+    Map<String, Long> missing = new LinkedHashMap<>();
+    context.sites().forEach(site -> missing.put(site.name(), missingIn(site)));
+    Map<Integer, Map<Long, Integer>> contents = finalContents();
     List<String> why = new ArrayList<>(inconclusive);
     missing.forEach((region, count) -> {
       if (count < 0) {
@@ -105,10 +177,11 @@ final class RecordingBuilder {
         times,
         history,
         events(times, log),
+        breakers.since(markMicros),
         usage(times, history),
         evidence,
         contents,
-        lossesAway(history, times),
+        survivor,
         missing,
         Checkers.all(history, observations, CheckerSettings.ofSeveralRegions()),
         why,
@@ -133,39 +206,15 @@ final class RecordingBuilder {
   }
 
   private static long asked(RecordedHistory history, long from, long to) {
-    long reads = 0;
-    for (int i = 0; i < history.size(); i++) {
-      Operation each = history.operation(i);
-      boolean isThen =
-          each.span().startedNanos() - from >= 0 && each.span().startedNanos() - to < 0;
-      reads += isThen && each.action() instanceof Action.Read ? 1 : 0;
-    }
-    return reads;
+    return OperationStats.of(history, from, to, each -> each.action() instanceof Action.Read)
+        .operations();
   }
 
   private List<TimelineEvent> events(PhaseTimes times, DrillLog log) {
-    List<TimelineEvent> events = new ArrayList<>();
-    log.entries()
-        .forEach(entry ->
-            events.add(
-                new TimelineEvent(
-                    times.seconds(entry.nanos()), TimelineEvent.DRILL, entry.who(), entry.what())));
-    counters
-        .changes()
-        .forEach(change ->
-            events.add(
-                new TimelineEvent(
-                    times.seconds(change.nanos()), change.kind(), change.who(), change.what())));
-    breakers
-        .since(beganMicros)
-        .forEach(transition ->
-            events.add(
-                new TimelineEvent(
-                    times.seconds(markNanos + (transition.atMicros() - markMicros) * 1_000),
-                    TimelineEvent.BREAKER,
-                    transition.node(),
-                    transition.region() + ": " + transition.what())));
-    events.sort(Comparator.comparingDouble(TimelineEvent::seconds));
-    return events;
+    for (BreakerMonitor.Transition each : breakers.since(beganMicros)) {
+      long nanos = markNanos + (each.atMicros() - markMicros) * 1_000;
+      log.observed(nanos, TimelineEvent.BREAKER, each.node(), each.region() + ": " + each.what());
+    }
+    return log.events(times);
   }
 }

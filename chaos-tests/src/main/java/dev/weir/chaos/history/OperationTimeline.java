@@ -20,7 +20,7 @@ public record OperationTimeline(List<Second> seconds) {
    * @param second counted from 0; negative before the start
    * @param home the region's number
    */
-  public record Second(long second, int home, OperationStats stats) {}
+  public record Second(long second, int home, OperationStats stretch) {}
 
   private record Key(long second, int home) implements Comparable<Key> {
     @Override
@@ -70,7 +70,7 @@ public record OperationTimeline(List<Second> seconds) {
   public List<String> lines(List<String> names) {
     return seconds.stream()
         .map(each ->
-            "%+4d s  %-4s %s".formatted(each.second(), names.get(each.home()), each.stats()))
+            "%+4d s  %-4s %s".formatted(each.second(), names.get(each.home()), each.stretch()))
         .collect(Collectors.toList());
   }
 }

@@ -140,11 +140,6 @@ public final class TwoRegionCluster implements AutoCloseable {
     return Stream.concat(eu().nodes().stream(), us().nodes().stream()).toList();
   }
 
-  /** Returns the region names, indexed by region number. */
-  public List<String> names() {
-    return plans.stream().map(plan -> plan.region().name()).toList();
-  }
-
   /** Connects a client with this home region that can fail over to the other. */
   public WeirClient client(RegionPlan home) {
     return connect(ClientConfigs.of(home, plans));
@@ -183,28 +178,11 @@ public final class TwoRegionCluster implements AutoCloseable {
   /** Restores all links, resumes the databases and restarts stopped processes. */
   public void healAll() {
     healLinks();
-    for (RegionPlan region : plans) {
-      if (cluster.isDatabaseRunning(region)) {
-        cluster.resumeDatabase(region);
-      }
-      restore(region);
-    }
+    cluster.faults().restoreAll();
   }
 
   public void healLinks() {
     hosts.ifPresent(RegionHosts::heal);
-  }
-
-  /** Kills a region's database and nodes. */
-  public void lose(RegionPlan region) {
-    cluster.killDatabase(region);
-    cluster.killNodes(region);
-  }
-
-  /** Starts a region's stopped processes and blocks until they serve. */
-  public void restore(RegionPlan region) {
-    cluster.startDatabase(region);
-    cluster.startNodes(region);
   }
 
   @Override

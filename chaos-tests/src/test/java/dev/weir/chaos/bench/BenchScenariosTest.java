@@ -10,9 +10,9 @@ class BenchScenariosTest {
 
   @Test
   void names_areUniqueAndFound() {
-    assertThat(BenchScenarios.ALL).extracting(BenchScenario::name).doesNotHaveDuplicates();
+    assertThat(BenchScenarios.ALL).extracting(BenchScenarios.Entry::name).doesNotHaveDuplicates();
     assertThat(BenchScenarios.ALL)
-        .allSatisfy(each -> assertThat(BenchScenarios.of(each.name())).isSameAs(each));
+        .allSatisfy(each -> assertThat(BenchScenarios.of(each.name())).isSameAs(each.scenario()));
   }
 
   @Test

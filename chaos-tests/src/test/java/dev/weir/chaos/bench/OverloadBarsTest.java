@@ -2,9 +2,9 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.bench.OpenLoad.Outcome;
-import dev.weir.chaos.bench.OverloadBench.Result;
-import dev.weir.chaos.bench.OverloadBench.Trial;
+import dev.weir.chaos.bench.OverloadScenario.Result;
+import dev.weir.chaos.bench.OverloadScenario.Trial;
+import dev.weir.chaos.bench.ThrottledDatabaseRegion.Goodput;
 import org.junit.jupiter.api.Test;
 
 /** The pass criteria of the overload benchmark. */
@@ -29,7 +29,7 @@ class OverloadBarsTest {
     return new Trial(outcome(3_000, during), outcome(100, 0), outcome(100, settled), repeated, 100);
   }
 
-  private static Outcome outcome(long offered, long good) {
-    return new Outcome(offered, good, 0, offered - good, 0, 1, 10);
+  private static Goodput outcome(long offered, long good) {
+    return new Goodput(offered, good, 0, offered - good, 0, 1, 10);
   }
 }

@@ -71,7 +71,8 @@ class RegionUnderFaultsIT {
   void ownerKilled_noCallFails_andItsRangesMove() {
     NodePlan victim = trial.region().nodes().get(0);
     assertUnnoticed(
-        trial.disturb("kill", () -> trial.cluster().kill(victim.id()), trial.without(victim.id())));
+        trial.disturb(
+            "kill", () -> trial.cluster().faults().kill(victim.id()), trial.without(victim.id())));
     assertUnnoticed(
         trial.disturb(
             "back", () -> trial.cluster().start(trial.region(), victim), trial.region().nodes()));
@@ -82,10 +83,12 @@ class RegionUnderFaultsIT {
     NodePlan victim = trial.region().nodes().get(1);
     assertUnnoticed(
         trial.disturb(
-            "freeze", () -> trial.cluster().pause(victim.id()), trial.without(victim.id())));
+            "freeze",
+            () -> trial.cluster().faults().freeze(trial.cluster().pid(victim.id())),
+            trial.without(victim.id())));
     long told = tables(victim.id()).count();
     assertUnnoticed(
-        trial.disturb("thaw", () -> trial.cluster().resume(victim.id()), trial.region().nodes()));
+        trial.disturb("thaw", trial.cluster().faults()::thawAll, trial.region().nodes()));
     // The node used no range table of its own making before it rejoined.
     assertThat(tables(victim.id()).skip(told).limit(1))
         .isNotEmpty()
@@ -94,7 +97,7 @@ class RegionUnderFaultsIT {
 
   @Test
   void allRestarted_oneAfterTheOther_noCallFails() {
-    assertUnnoticed(trial.disturb("restart", () -> OwnershipBench.restartAll(trial), List.of()));
+    assertUnnoticed(trial.disturb("restart", trial::restartAll, List.of()));
   }
 
   @Test

@@ -127,16 +127,13 @@ class SessionThroughRestartsIT {
     long queriesBefore = value(QUERIES);
     long all = value(CAME_IN) + READS;
     List<CompletableFuture<Page>> pages = new ArrayList<>();
-    cluster.pauseDatabase(region);
-    try {
+    try (var _ = cluster.faults().freezeDatabase(region)) {
       for (int i = 0; i < READS; i++) {
         pages.add(sessions.get().channel(CHANNEL).latestAsync(10).toCompletableFuture());
       }
       boolean areIn =
           Eventually.holdsWithin(MOST_HELD, () -> value(CAME_IN) >= all, System::nanoTime);
       assertThat(areIn).as("all reads came in while the database was held").isTrue();
-    } finally {
-      cluster.resumeDatabase(region);
     }
     pages.forEach(CompletableFuture::join);
     return value(QUERIES) - queriesBefore;

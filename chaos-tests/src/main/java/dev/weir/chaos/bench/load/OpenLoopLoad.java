@@ -42,7 +42,7 @@ public record OpenLoopLoad(double perSecond) implements LoadGenerator {
   }
 
   /** Returns when a request is due, relative to the first. */
-  long dueNanos(long number) {
+  public long dueNanos(long number) {
     return (long) (number * SECOND / perSecond);
   }
 

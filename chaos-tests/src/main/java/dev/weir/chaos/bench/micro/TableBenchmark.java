@@ -32,22 +32,27 @@ public class TableBenchmark {
   private @Nullable RangeTable table;
   private long channel;
 
-  private RangeTable plan(int present, Optional<RangeTable> before) {
-    List<Candidate> candidates =
-        IntStream.range(0, present)
-            .mapToObj(i ->
-                new Candidate(
-                    new Member(new NodeId("eu-" + i), new NodeAddress("h" + i, 7_400)),
-                    1,
-                    Standing.TAKES))
-            .toList();
-    Epoch epoch = new Epoch(1, candidates.getFirst().member().node());
+  /** Creates nodes of equal weight. */
+  public static List<Candidate> candidates(int present) {
+    return IntStream.range(0, present)
+        .mapToObj(i ->
+            new Candidate(
+                new Member(new NodeId("eu-" + i), new NodeAddress("h" + i, 7_400)),
+                1,
+                Standing.TAKES))
+        .toList();
+  }
+
+  /** Plans the next table without a limit on moved ranges. */
+  public static RangeTable plan(
+      Placement placement, Optional<RangeTable> before, int number, List<Candidate> candidates) {
+    Epoch epoch = new Epoch(number, candidates.getFirst().member().node());
     return placement.next(before, epoch, candidates, Integer.MAX_VALUE);
   }
 
   private RangeTable table() {
     if (table == null) {
-      table = plan(nodes, Optional.empty());
+      table = plan(placement, Optional.empty(), 1, candidates(nodes));
     }
     return table;
   }
@@ -61,6 +66,6 @@ public class TableBenchmark {
 
   @Benchmark
   public RangeTable planWithoutOne() {
-    return plan(nodes - 1, Optional.of(table()));
+    return plan(placement, Optional.of(table()), 1, candidates(nodes - 1));
   }
 }

@@ -62,8 +62,13 @@ public record BenchReport(
           ResultTable.text(ratio.min()),
           ResultTable.text(ratio.max()),
           ratio.target(),
-          ratio.isMet() ? "met" : "missed");
+          met(ratio.isMet()));
     }
     return table;
+  }
+
+  /** Returns the word for a table's MET column. */
+  public static String met(boolean met) {
+    return met ? "met" : "missed";
   }
 }

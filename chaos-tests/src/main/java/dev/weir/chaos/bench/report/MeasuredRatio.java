@@ -36,6 +36,11 @@ public record MeasuredRatio(String id, String meaning, List<Double> perRound, Th
     return new MeasuredRatio(id, meaning, ratios, target);
   }
 
+  /** Wraps a value that is measured once and has an upper bound. */
+  public static MeasuredRatio single(String id, String meaning, double value, double max) {
+    return new MeasuredRatio(id, meaning, List.of(value), Threshold.atMost(max));
+  }
+
   public double median() {
     return median(perRound);
   }

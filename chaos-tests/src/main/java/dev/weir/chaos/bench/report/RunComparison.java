@@ -119,7 +119,7 @@ public record RunComparison(String scenario, List<Change> changes) {
             ResultTable.text(change.after()),
             "%.2f".formatted(change.times()),
             change.apart() ? "yes" : "no",
-            met(change.metBefore()) + " → " + met(change.metAfter()));
+            BenchReport.met(change.metBefore()) + " → " + BenchReport.met(change.metAfter()));
       }
       table.print(output);
     }
@@ -139,9 +139,5 @@ public record RunComparison(String scenario, List<Change> changes) {
       byId.put(change.id(), json);
     }
     return Map.of("scenario", scenario, "ratios", byId);
-  }
-
-  private static String met(boolean met) {
-    return met ? "met" : "missed";
   }
 }

@@ -28,7 +28,7 @@ public record Threshold(Sense sense, double value) {
   }
 
   /** NaN meets no bound. */
-  boolean isMetBy(double figure) {
+  public boolean isMetBy(double figure) {
     return switch (sense) {
       case AT_LEAST -> figure >= value;
       case AT_MOST -> figure <= value;

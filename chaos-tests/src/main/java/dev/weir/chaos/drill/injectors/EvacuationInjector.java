@@ -78,11 +78,6 @@ public final class EvacuationInjector implements FaultInjector {
   }
 
   @Override
-  public FaultEvidence restartSurvivors() {
-    return new FaultEvidence("cold", false, "an evacuation starts no nodes anew");
-  }
-
-  @Override
   public void close() {
     if (ordered) {
       heal();

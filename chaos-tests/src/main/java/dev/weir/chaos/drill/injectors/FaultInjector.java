@@ -15,7 +15,9 @@ public interface FaultInjector extends AutoCloseable {
   FaultEvidence heal();
 
   /** Restarts the nodes of the other regions. */
-  FaultEvidence restartSurvivors();
+  default FaultEvidence restartSurvivors() {
+    return new FaultEvidence("cold", false, "this kind of drill cannot restart nodes");
+  }
 
   /** Heals any remaining fault. */
   @Override

@@ -21,11 +21,6 @@ public final class NoFaultInjector implements FaultInjector {
   }
 
   @Override
-  public FaultEvidence restartSurvivors() {
-    return new FaultEvidence("cold", false, "a surge starts no nodes anew");
-  }
-
-  @Override
   public void close() {
     // There is nothing to heal.
   }

@@ -8,9 +8,9 @@ import dev.weir.chaos.history.Operation;
 import dev.weir.chaos.history.Outcome;
 import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.history.VersionedContent;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The durability and consistency results of a drill.
@@ -80,12 +80,14 @@ public record DataFindings(
         Math.max(
             violated(verdict, List.of(Invariant.LOST_WRITE)),
             recording.missingAfter().values().stream().mapToLong(Long::longValue).max().orElse(0));
+    Optional<LostWrites> away =
+        recording.survivor().map(each -> each.lossesBefore(history, recording.times().fault()));
     return new DataFindings(
         acknowledged,
         missing,
-        recording.lossesAway().map(LostWrites::missing).orElse(0L),
-        recording.lossesAway().map(DataFindings::ofEveryRegion).orElse(0L),
-        recording.lossesAway().map(losses -> rpo(losses, recording.moments())).orElse(0.0),
+        away.map(LostWrites::missing).orElse(0L),
+        away.map(lost -> lost.count(LostWrites.Kind::isEveryRegion).missing()).orElse(0L),
+        away.map(losses -> rpo(losses, recording.times())).orElse(0.0),
         violated(verdict, List.of(Invariant.RESURRECTED)),
         violated(verdict, List.of(Invariant.EFFECT_OF_ONE)),
         violated(verdict, List.of(Invariant.WHOLE_PAGE)),
@@ -94,7 +96,7 @@ public record DataFindings(
         unknown,
         applied,
         verdict.tallies().values().stream().mapToLong(counts -> counts.judged()).sum(),
-        verdict.violated() - verdict.tally(Invariant.ONE_OUTCOME).violated(),
+        recording.violated(),
         channels - recording.contents().size());
   }
 
@@ -109,16 +111,9 @@ public record DataFindings(
     return invariants.stream().mapToLong(each -> verdict.tally(each).violated()).sum();
   }
 
-  private static long ofEveryRegion(LostWrites losses) {
-    return losses.counts().entrySet().stream()
-        .filter(entry -> entry.getKey().durability().equals("every_region"))
-        .mapToLong(entry -> entry.getValue().missing())
-        .sum();
-  }
-
   /** The listed losses are the earliest to complete, so they include the oldest. */
   private static double rpo(LostWrites losses, PhaseTimes times) {
-    return Arrays.stream(losses.first().toArray(Operation[]::new))
+    return losses.first().stream()
         .mapToDouble(each -> (times.fault() - each.span().endedNanos()) / 1e6)
         .max()
         .orElse(0);

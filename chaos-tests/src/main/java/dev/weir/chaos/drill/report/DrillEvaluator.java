@@ -1,52 +1,153 @@
 package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.checker.Invariant;
-import dev.weir.chaos.checker.Violation;
+import dev.weir.chaos.drill.report.ObjectiveResult.Kind;
 import dev.weir.chaos.drill.spec.DrillSpec;
-import dev.weir.chaos.failover.ObjectiveResult;
-import dev.weir.chaos.failover.ReturnDetector;
+import dev.weir.chaos.drill.spec.FaultMode;
+import dev.weir.chaos.drill.spec.FaultScope;
+import dev.weir.chaos.drill.spec.Objectives;
 import dev.weir.chaos.history.OperationStats;
 import dev.weir.chaos.history.OperationTimeline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Evaluates a drill's recording and produces its report. */
+/**
+ * Checks a drill's recording against its objectives and produces the report. The objectives' names
+ * are stable, because they name the JUnit test cases.
+ */
 public final class DrillEvaluator {
 
-  private static final int MOST_TOLD = 20;
+  private static final int MAX_LISTED_VIOLATIONS = 20;
+
+  /** The request deadline plus 250 ms for a busy process to complete the call. */
+  private static final double MAX_CALL_MILLIS = 3_250;
 
   private final DrillSpec spec;
-  private final DrillRecording recording;
+  private final DrillRecording run;
   private final PhaseTimes times;
+  private final RecoveryTimes recovery;
+  private final DataFindings data;
+  private final List<ObjectiveResult> results = new ArrayList<>();
 
-  public DrillEvaluator(DrillSpec spec, DrillRecording recording) {
+  /** Evaluates a recording. Objectives apply only if a fault was injected. */
+  public DrillEvaluator(DrillSpec spec, DrillRecording run) {
     this.spec = spec;
-    this.recording = recording;
-    this.times = recording.moments();
+    this.run = run;
+    times = run.times();
+    OptionalLong opened =
+        run.openings().mapToLong(event -> times.fault() + (long) (event.seconds() * 1e9)).min();
+    recovery =
+        RecoveryTimes.of(
+            run.history(), run.home(), times, opened, spec.objectives().p99().toMillis());
+    data = DataFindings.of(run, spec.load().channels());
+    if (!run.evidence().isEmpty()) {
+      checkObjectives(spec.objectives());
+      checkInvariants();
+    }
   }
 
+  public List<ObjectiveResult> objectives() {
+    return List.copyOf(results);
+  }
+
+  /** Checks the limits that the drill file sets. */
+  private void checkObjectives(Objectives limits) {
+    time(
+        "recovery (rto)",
+        recovery.total().map("%.0f ms"::formatted).orElse("never, before the heal"),
+        recovery.total().orElse(Double.POSITIVE_INFINITY),
+        limits.rto());
+    if (run.survivor().isPresent()) {
+      time(
+          "age of what is missing elsewhere while it is away (rpo)",
+          "%.0f ms, %d writes".formatted(data.rpoMillis(), data.missingAway()),
+          data.rpoMillis(),
+          limits.rpo());
+      none("writes for every region missing elsewhere", data.missingAwayEveryRegion());
+    }
+    OperationStats during = run.during(run.home());
+    errorRate("failed requests", during);
+    percent(
+        "answers that say they may lack something",
+        during.degraded(),
+        during.answered(),
+        limits.stalePercent());
+    long recovered = times.fault() + (long) (recovery.total().orElse(0.0) * 1e6);
+    double p99 = run.stats(run.home(), recovered, times.heal()).p99Millis();
+    time("p99 after the recovery", "%.0f ms".formatted(p99), p99, limits.p99());
+    run.regions()
+        .forEach((number, name) -> {
+          if (number != run.home()) {
+            errorRate("failed requests in " + name, run.during(number));
+          }
+        });
+  }
+
+  /** Checks what must hold in every drill. */
+  private void checkInvariants() {
+    none("acknowledged writes missing in the end", data.missing());
+    none("deleted messages that are there again", data.resurrected());
+    none("repeated requests with a second effect", data.duplicated());
+    none("pages out of order", data.reordered());
+    none("stale answers that do not say so", data.stale());
+    none("invariants violated, all told", data.violated());
+    none("channels that could not be read in the end", data.unswept());
+    errorRate("failed requests after the heal", run.after(run.home()));
+    results.add(
+        ObjectiveResult.withinMillis(
+            "the slowest request ends by its deadline", run.slowestMillis(), MAX_CALL_MILLIS));
+    var usage = run.usage().getOrDefault(DrillRecording.DURING, NodeRequestCounts.NONE);
+    behaviour(
+        "requests sent again or beside",
+        "%d of %d, %d beyond a node's budget"
+            .formatted(usage.repeated(), usage.requests(), usage.beyond()),
+        "0 beyond %.0f %% plus credit".formatted(100 * NodeRequestCounts.EARNED),
+        usage.beyond() == 0);
+    // Nodes that lose their database must open their circuit breakers and close them again.
+    if (spec.mode() == FaultMode.DATABASE_ONLY
+        || (spec.mode() == FaultMode.PAUSE && spec.scope().part() == FaultScope.Part.DATABASE)) {
+      transition("a breaker opened", "open");
+      transition("a breaker closed again", "closed");
+    }
+  }
+
+  private void time(String what, String measured, double millis, Duration max) {
+    String bound = "<= " + max.toMillis() + " ms";
+    results.add(new ObjectiveResult(what, measured, bound, millis <= max.toMillis(), Kind.SPEED));
+  }
+
+  private void behaviour(String what, String measured, String bound, boolean met) {
+    results.add(new ObjectiveResult(what, measured, bound, met, Kind.BEHAVIOUR));
+  }
+
+  private void transition(String what, String state) {
+    long count = run.transitionsTo(state).count();
+    behaviour(what, count + " times", ">= 1", count > 0);
+  }
+
+  private void none(String what, long count) {
+    behaviour(what, Long.toString(count), "0", count == 0);
+  }
+
+  private void errorRate(String what, OperationStats stats) {
+    percent(what, stats.failed(), stats.operations(), spec.objectives().errorPercent());
+  }
+
+  private void percent(String what, long some, long all, double max) {
+    double share = all == 0 ? 0 : 100.0 * some / all;
+    String measured = "%.2f %% (%d of %d)".formatted(share, some, all);
+    behaviour(what, measured, "<= " + max + " %", share <= max);
+  }
+
+  /** Assembles the report. */
   public DrillReport report(Provenance provenance) {
-    RecoveryTimes recovery =
-        RecoveryTimes.of(
-            recording.history(),
-            recording.home(),
-            times,
-            firstOpening(),
-            spec.objectives().p99().toMillis());
-    DataFindings data = DataFindings.of(recording, spec.load().channels());
-    List<CallerStats> callers = callers();
-    // Objectives apply only if a fault was injected.
-    List<ObjectiveResult> objectives =
-        recording.evidence().isEmpty()
-            ? List.of()
-            : new ObjectiveChecks(spec, recording, recovery, data)
-                .judged(stretch(recording.home(), recoveredAt(recovery)));
     List<String> reasons = new ArrayList<>();
-    DrillOutcome outcome = outcome(objectives, reasons);
+    DrillOutcome outcome = outcome(reasons);
     OptionalLong back =
-        new ReturnDetector(recording.history(), recording.home()).at(times.healed(), times.end());
+        new ReturnDetector(run.history(), run.home()).at(times.healed(), times.end());
     return new DrillReport(
         spec.name(),
         spec.about(),
@@ -55,117 +156,66 @@ public final class DrillEvaluator {
         outcome,
         reasons,
         List.of(times.seconds(times.heal()), times.seconds(times.healed())),
-        objectives,
+        objectives(),
         recovery,
         back.isEmpty() ? Optional.empty() : Optional.of((back.getAsLong() - times.healed()) / 1e6),
         data,
-        callers,
-        recording.usage(),
-        recording.evidence(),
-        moves("open"),
-        moves("closed"),
-        recording.events(),
-        seconds(),
-        recording.verdict().violations().stream()
-            .filter(each -> each.invariant() != Invariant.ONE_OUTCOME)
-            .limit(MOST_TOLD)
-            .map(Violation::toString)
+        callers(),
+        run.usage(),
+        run.evidence(),
+        run.transitionsTo("open").count(),
+        run.transitionsTo("closed").count(),
+        run.events(),
+        OperationTimeline.of(run.history(), times.fault()).seconds().stream()
+            .map(this::plotted)
             .toList(),
-        recording.callerFailures(),
+        run.verdict().violations().stream()
+            .filter(each -> each.invariant() != Invariant.ONE_OUTCOME)
+            .limit(MAX_LISTED_VIOLATIONS)
+            .map(Object::toString)
+            .toList(),
+        run.callerFailures(),
         provenance,
         Optional.empty());
   }
 
-  private DrillOutcome outcome(List<ObjectiveResult> objectives, List<String> reasons) {
-    if (recording.aborted().isPresent()) {
-      reasons.add(recording.aborted().get());
+  private DrillOutcome outcome(List<String> reasons) {
+    if (run.aborted().isPresent()) {
+      reasons.add(run.aborted().get());
       return DrillOutcome.ABORTED;
     }
-    List<String> missed =
-        objectives.stream()
-            .filter(objective -> !objective.met())
-            .map(objective ->
-                "%s: %s, asked is %s"
-                    .formatted(objective.what(), objective.measured(), objective.bound()))
-            .toList();
-    boolean isWrong =
-        recording.verdict().violated() > recording.verdict().tally(Invariant.ONE_OUTCOME).violated()
-            || recording.missingAfter().values().stream().anyMatch(count -> count > 0);
-    reasons.addAll(recording.inconclusive());
-    if (!isWrong && (objectives.isEmpty() || !recording.inconclusive().isEmpty())) {
+    reasons.addAll(run.inconclusive());
+    // Wrong data counts even if the drill is otherwise inconclusive.
+    if (run.violated() > 0 || run.missingAfter().values().stream().anyMatch(count -> count > 0)) {
+      reasons.add("writes are missing, or answers violated a guarantee");
+    } else if (results.isEmpty() || !reasons.isEmpty()) {
       return DrillOutcome.INCONCLUSIVE;
     }
-    if (isWrong) {
-      reasons.add("writes are missing, or answers broke a promise");
-    }
-    reasons.addAll(missed);
-    return isWrong || !missed.isEmpty() ? DrillOutcome.DEVIATED : DrillOutcome.PASS;
-  }
-
-  private long recoveredAt(RecoveryTimes recovery) {
-    return times.fault() + (long) (recovery.total().orElse(0.0) * 1e6);
-  }
-
-  /** Summarises a home region's requests from {@code from} until the heal. */
-  private OperationStats stretch(int home, long from) {
-    return stretch(home, from, times.heal());
-  }
-
-  private OperationStats stretch(int home, long from, long to) {
-    return OperationStats.of(
-        recording.history(),
-        from,
-        to,
-        each -> each.terms().home() == home && OperationStats.needsOneRegion(each));
+    results.stream().filter(each -> !each.met()).forEach(each -> reasons.add(each.describeMiss()));
+    return reasons.isEmpty() ? DrillOutcome.PASS : DrillOutcome.DEVIATED;
   }
 
   private List<CallerStats> callers() {
     List<CallerStats> callers = new ArrayList<>();
-    recording
-        .regions()
+    run.regions()
         .forEach((number, name) -> {
-          callers.add(
-              CallerStats.of(
-                  name, DrillRecording.BEFORE, stretch(number, times.baseline(), times.fault())));
-          callers.add(
-              CallerStats.of(
-                  name, DrillRecording.DURING, stretch(number, times.fault(), times.heal())));
-          callers.add(
-              CallerStats.of(
-                  name, DrillRecording.AFTER, stretch(number, times.heal(), times.end())));
+          callers.add(CallerStats.of(name, DrillRecording.BEFORE, run.before(number)));
+          callers.add(CallerStats.of(name, DrillRecording.DURING, run.during(number)));
+          callers.add(CallerStats.of(name, DrillRecording.AFTER, run.after(number)));
         });
     return callers;
   }
 
-  private List<PerSecondStats> seconds() {
-    return OperationTimeline.of(recording.history(), times.fault()).seconds().stream()
-        .map(each ->
-            new PerSecondStats(
-                each.second(),
-                recording.regions().getOrDefault(each.home(), "?"),
-                each.stats().answered(),
-                each.stats().failed(),
-                each.stats().away(),
-                each.stats().degraded(),
-                each.stats().p50Millis(),
-                each.stats().p99Millis()))
-        .toList();
-  }
-
-  /** Returns when a circuit breaker first opened for the affected region after the fault. */
-  private OptionalLong firstOpening() {
-    String region = recording.regions().getOrDefault(recording.home(), "");
-    return recording.events().stream()
-        .filter(event -> event.seconds() >= 0)
-        .filter(event -> event.what().startsWith(region + ":") && event.isMoveTo("open"))
-        .mapToLong(event -> times.fault() + (long) (event.seconds() * 1e9))
-        .min();
-  }
-
-  private long moves(String to) {
-    return recording.events().stream()
-        .filter(event -> event.seconds() >= 0)
-        .filter(event -> event.isMoveTo(to))
-        .count();
+  private PerSecondStats plotted(OperationTimeline.Second second) {
+    OperationStats stats = second.stretch();
+    return new PerSecondStats(
+        second.second(),
+        run.regions().getOrDefault(second.home(), "?"),
+        stats.answered(),
+        stats.failed(),
+        stats.away(),
+        stats.degraded(),
+        stats.p50Millis(),
+        stats.p99Millis());
   }
 }

@@ -1,22 +1,28 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.checker.LostWrites;
+import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.checker.Verdict;
+import dev.weir.chaos.cluster.BreakerMonitor;
 import dev.weir.chaos.evidence.FaultEvidence;
+import dev.weir.chaos.history.Operation;
+import dev.weir.chaos.history.OperationStats;
 import dev.weir.chaos.history.RecordedHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Everything recorded during a drill.
  *
  * @param home the affected region's number
  * @param regions region names by number
+ * @param transitions circuit breaker transitions since the fault
  * @param usage node counters before, during and after the fault
  * @param evidence the observed effect of each injector step
  * @param contents final version of each message, by channel and id; omits unreadable channels
- * @param lossesAway writes that a survivor lacked during the outage; empty if not checked
+ * @param survivor a surviving region's contents during the outage; empty if not read
  * @param missingAfter acknowledged writes missing at the end, by region name
  * @param verdict the result of the consistency checkers
  * @param inconclusive reasons why the drill proves nothing
@@ -26,13 +32,14 @@ import java.util.Optional;
 public record DrillRecording(
     int home,
     Map<Integer, String> regions,
-    PhaseTimes moments,
+    PhaseTimes times,
     RecordedHistory history,
     List<TimelineEvent> events,
+    List<BreakerMonitor.Transition> transitions,
     Map<String, NodeRequestCounts> usage,
     List<FaultEvidence> evidence,
     Map<Integer, Map<Long, Integer>> contents,
-    Optional<LostWrites> lossesAway,
+    Optional<RegionSnapshot> survivor,
     Map<String, Long> missingAfter,
     Verdict verdict,
     List<String> inconclusive,
@@ -44,4 +51,46 @@ public record DrillRecording(
 
   public static final String DURING = "during";
   public static final String AFTER = "after";
+
+  /** Selects a home region's operations that a single region can serve. */
+  public static Predicate<Operation> callersOf(int region) {
+    return each -> each.terms().home() == region && OperationStats.needsOneRegion(each);
+  }
+
+  /** Summarises the {@linkplain #callersOf operations of a region} that started in an interval. */
+  public OperationStats stats(int region, long fromNanos, long toNanos) {
+    return OperationStats.of(history, fromNanos, toNanos, callersOf(region));
+  }
+
+  public OperationStats before(int region) {
+    return stats(region, times.baseline(), times.fault());
+  }
+
+  public OperationStats during(int region) {
+    return stats(region, times.fault(), times.heal());
+  }
+
+  public OperationStats after(int region) {
+    return stats(region, times.heal(), times.end());
+  }
+
+  /** Returns the highest latency of any request since the baseline started. */
+  public double slowestMillis() {
+    return OperationStats.of(history, times.baseline(), times.end(), _ -> true).slowestMillis();
+  }
+
+  /** Counts violated invariants, except missed deadlines, which count as latency. */
+  public long violated() {
+    return verdict.violated() - verdict.tally(Invariant.ONE_OUTCOME).violated();
+  }
+
+  /** Returns the circuit breaker transitions into a state since the fault, oldest first. */
+  Stream<TimelineEvent> transitionsTo(String state) {
+    return events.stream().filter(event -> event.seconds() >= 0 && event.isMoveTo(state));
+  }
+
+  /** Returns the openings of the affected region's circuit breakers since the fault. */
+  public Stream<TimelineEvent> openings() {
+    return transitionsTo("open").filter(event -> event.what().startsWith(regions.get(home) + ":"));
+  }
 }

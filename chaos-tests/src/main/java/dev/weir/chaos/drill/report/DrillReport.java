@@ -1,7 +1,6 @@
 package dev.weir.chaos.drill.report;
 
 import dev.weir.chaos.evidence.FaultEvidence;
-import dev.weir.chaos.failover.ObjectiveResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.failover.ObjectiveResult;
 import dev.weir.node.text.ControlCharacters;
 import java.io.StringWriter;
 import java.util.List;
@@ -58,12 +57,7 @@ final class JUnitXml {
     for (ObjectiveResult objective : objectives) {
       begin(xml, report, objective.what());
       if (!objective.met()) {
-        failure(
-            xml,
-            "failure",
-            "missed",
-            "%s: %s, asked is %s"
-                .formatted(objective.what(), objective.measured(), objective.bound()));
+        failure(xml, "failure", "missed", objective.describeMiss());
       }
       xml.writeEndElement();
     }

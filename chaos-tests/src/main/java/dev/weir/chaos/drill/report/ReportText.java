@@ -1,6 +1,5 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.failover.ObjectiveResult;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
 import java.util.List;

@@ -55,6 +55,11 @@ public final class DrillKeys {
       KEYS.number("load.channels", 40, 1, 10_000, "").help("Channels that the sessions share.");
   static final ConfigKey<Double> STRONG =
       percent("load.strong", "0", "Of the reads, at level STRONG.");
+  static final ConfigKey<Double> EVENTUAL =
+      percent("load.eventual", "0", "Share of reads at level EVENTUAL.");
+  static final ConfigKey<Boolean> CROSS_REGION =
+      KEYS.flag("load.cross-region-sessions", true)
+          .help("Whether sessions adopt session tokens from other regions.");
   static final ConfigKey<Double> EVERY_REGION =
       percent("load.every-region", "0", "Of the writes, kept in every region.");
   static final ConfigKey<Integer> HOT_READS =

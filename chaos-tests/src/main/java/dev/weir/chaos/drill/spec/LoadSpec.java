@@ -8,7 +8,9 @@ import java.time.Duration;
  * @param sessions sessions in all regions together, each with one request in flight
  * @param think a session's pause after each answer
  * @param channels channels that the sessions share
+ * @param crossRegionSessions whether sessions adopt session tokens from other regions
  * @param strongPercent share of reads at level STRONG
+ * @param eventualPercent share of reads at level EVENTUAL
  * @param everyRegionPercent share of writes with durability EVERY_REGION
  * @param hotReads reads per second of one channel, in each region
  * @param surge maximum extra requests per second in the affected region
@@ -18,7 +20,9 @@ public record LoadSpec(
     int sessions,
     Duration think,
     int channels,
+    boolean crossRegionSessions,
     double strongPercent,
+    double eventualPercent,
     double everyRegionPercent,
     int hotReads,
     int surge,

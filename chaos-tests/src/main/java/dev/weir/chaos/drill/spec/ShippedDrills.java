@@ -43,7 +43,7 @@ public final class ShippedDrills {
    */
   public static ConfigFile file(String nameOrFile) {
     if (NAMES.contains(nameOrFile)) {
-      return shipped(nameOrFile);
+      return resource(ShippedDrills.class, nameOrFile);
     }
     Path path = Path.of(nameOrFile);
     if (!Files.isRegularFile(path)) {
@@ -58,8 +58,9 @@ public final class ShippedDrills {
     return ConfigFile.read(path);
   }
 
-  private static ConfigFile shipped(String name) {
-    try (InputStream yaml = ShippedDrills.class.getResourceAsStream(name + ".yaml")) {
+  /** Loads a drill file that is packaged beside a class. */
+  public static ConfigFile resource(Class<?> owner, String name) {
+    try (InputStream yaml = owner.getResourceAsStream(name + ".yaml")) {
       if (yaml == null) {
         throw new IllegalStateException("drill %s was not packaged".formatted(name));
       }

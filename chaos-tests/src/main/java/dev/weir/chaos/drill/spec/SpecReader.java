@@ -3,7 +3,6 @@ package dev.weir.chaos.drill.spec;
 import dev.weir.node.config.ConfigFile;
 import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
-import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +61,9 @@ final class SpecReader {
         get(DrillKeys.SESSIONS),
         get(DrillKeys.THINK),
         get(DrillKeys.CHANNELS),
+        get(DrillKeys.CROSS_REGION),
         get(DrillKeys.STRONG),
+        get(DrillKeys.EVENTUAL),
         get(DrillKeys.EVERY_REGION),
         get(DrillKeys.HOT_READS),
         get(DrillKeys.SURGE),
@@ -95,7 +96,7 @@ final class SpecReader {
 
   private List<RegionEndpoints> targets() {
     try {
-      return Targets.parse(get(DrillKeys.TARGETS), Targets.admin(get(DrillKeys.ADMIN)));
+      return RegionEndpoints.parse(get(DrillKeys.TARGETS), get(DrillKeys.ADMIN));
     } catch (IllegalArgumentException e) {
       settings.reject(DrillKeys.TARGETS, String.valueOf(e.getMessage()));
       return List.of();
@@ -106,6 +107,9 @@ final class SpecReader {
     requirePart(spec);
     requireTimes(spec);
     requireHooks(spec);
+    if (spec.load().strongPercent() + spec.load().eventualPercent() > 100) {
+      settings.reject(DrillKeys.EVENTUAL, "at most 100 together with load.strong");
+    }
     boolean surges = spec.load().surge() > 0 || spec.load().hotReads() > 0;
     if (spec.mode() == FaultMode.SURGE && !surges) {
       settings.reject(DrillKeys.SURGE, "mode surge needs load.surge or load.hot-reads");
@@ -180,13 +184,5 @@ final class SpecReader {
     if (spec.targets().stream().anyMatch(target -> target.admin().isEmpty())) {
       settings.reject(DrillKeys.ADMIN, "where operators reach each of cluster.regions");
     }
-  }
-
-  static List<NodeAddress> addresses(String text) {
-    return java.util.Arrays.stream(text.split(","))
-        .map(String::strip)
-        .filter(part -> !part.isEmpty())
-        .map(NodeAddress::parse)
-        .toList();
   }
 }

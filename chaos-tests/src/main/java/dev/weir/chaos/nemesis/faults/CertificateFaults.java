@@ -107,7 +107,7 @@ final class CertificateFaults extends RealFault {
   @Override
   void heal() {
     if (stranger != null) {
-      context.cluster().kill(stranger.id());
+      context.faults().kill(stranger.id());
       stranger = null;
     }
     context.cluster().startNodes(context.eu());

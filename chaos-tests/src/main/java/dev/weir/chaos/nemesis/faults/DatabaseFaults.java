@@ -2,11 +2,10 @@ package dev.weir.chaos.nemesis.faults;
 
 import dev.weir.chaos.cluster.CqlPing;
 import dev.weir.chaos.cluster.Eventually;
+import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.hostfaults.FailingDisk;
 import dev.weir.chaos.nemesis.CqlError;
-import dev.weir.chaos.nemesis.HealingWatchdog;
-import dev.weir.chaos.nemesis.ProcessThrottle;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +25,7 @@ final class DatabaseFaults {
 
     private static final double LEAST_MILLIS = 10;
 
-    private @Nullable HealingWatchdog watchdog;
-    private @Nullable ProcessThrottle motion;
+    private @Nullable Freeze throttle;
 
     Slow(FaultContext context, PlannedFault plan) {
       super(context, plan);
@@ -35,11 +33,7 @@ final class DatabaseFaults {
 
     @Override
     void inject() {
-      watchdog = context.guard(context.cluster().databasePid(context.eu()));
-      motion =
-          new ProcessThrottle(
-              () -> context.cluster().pauseDatabase(context.eu()),
-              () -> context.cluster().resumeDatabase(context.eu()));
+      throttle = context.faults().throttle(context.cluster().databasePid(context.eu()));
     }
 
     @Override
@@ -57,10 +51,8 @@ final class DatabaseFaults {
 
     @Override
     void heal() {
-      if (motion != null && watchdog != null) {
-        motion.close();
-        watchdog.close();
-        motion = null;
+      if (throttle != null) {
+        throttle.close();
       }
     }
   }
@@ -96,7 +88,7 @@ final class DatabaseFaults {
       if (disk != null) {
         disk.close();
         disk = null;
-        context.cluster().killDatabase(context.eu());
+        context.faults().killDatabase(context.eu());
       }
       context.cluster().startDatabase(context.eu());
     }
@@ -138,7 +130,6 @@ final class DatabaseFaults {
 
     private final boolean flaps;
     private final AtomicInteger silences = new AtomicInteger();
-    private @Nullable HealingWatchdog watchdog;
 
     Outage(FaultContext context, PlannedFault plan) {
       super(context, plan);
@@ -148,10 +139,9 @@ final class DatabaseFaults {
     @Override
     void inject() {
       if (flaps) {
-        watchdog = context.guard(context.cluster().databasePid(context.eu()));
         repeat(BETWEEN, this::flap);
       } else {
-        context.cluster().killDatabase(context.eu());
+        context.faults().killDatabase(context.eu());
       }
     }
 
@@ -161,10 +151,10 @@ final class DatabaseFaults {
     }
 
     private void flap() {
-      context.cluster().pauseDatabase(context.eu());
-      Eventually.sleep(AWAY, context.ticker());
-      silences.addAndGet(CqlPing.answers(context.eu()) ? 0 : 1);
-      context.cluster().resumeDatabase(context.eu());
+      try (var _ = context.faults().freezeDatabase(context.eu())) {
+        Eventually.sleep(AWAY, context.ticker());
+        silences.addAndGet(CqlPing.answers(context.eu()) ? 0 : 1);
+      }
     }
 
     @Override
@@ -183,11 +173,6 @@ final class DatabaseFaults {
     @Override
     void heal() {
       stopRepeating();
-      if (watchdog != null) {
-        context.cluster().resumeDatabase(context.eu());
-        watchdog.close();
-        watchdog = null;
-      }
       context.cluster().startDatabase(context.eu());
     }
   }

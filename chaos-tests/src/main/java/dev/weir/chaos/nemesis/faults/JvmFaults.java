@@ -86,7 +86,7 @@ final class JvmFaults {
 
     @Override
     void inject() {
-      context.cluster().collectGarbage(victim.id());
+      context.faults().collectGarbage(victim.id());
       NodeMetrics metrics = NodeMetrics.of(victim);
       double most = metrics.sum("jvm_memory_max_bytes{area=\"heap\"");
       double lives = metrics.sum("jvm_memory_used_bytes{area=\"heap\"");

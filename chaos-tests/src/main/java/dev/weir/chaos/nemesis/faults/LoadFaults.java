@@ -159,7 +159,7 @@ final class LoadFaults {
     void inject() {
       refused = new CounterDelta(context, "weir_work_refused_total");
       refusedHere = context.crowd().refused();
-      quota = context.cluster().limitDatabase(context.eu(), PROCESSOR);
+      quota = context.faults().limitDatabase(context.eu(), PROCESSOR);
       repeat(
           PAUSE,
           () -> {

@@ -248,7 +248,7 @@ final class MisbehavingClients {
     @Override
     void inject() {
       limit = context.cluster().openFiles(victim.id()) + SPARE;
-      context.cluster().limitFiles(victim.id(), limit);
+      context.faults().limitFiles(victim.id(), limit);
       repeat(Duration.ofSeconds(1), this::connectAll);
     }
 
@@ -282,7 +282,7 @@ final class MisbehavingClients {
       sockets.forEach(MisbehavingClients::close);
       sockets.clear();
       if (limit > 0) {
-        context.cluster().limitFiles(victim.id(), USUAL);
+        context.faults().limitFiles(victim.id(), USUAL);
         limit = 0;
       }
     }

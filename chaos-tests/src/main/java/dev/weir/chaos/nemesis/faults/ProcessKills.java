@@ -6,7 +6,6 @@ import dev.weir.chaos.cluster.NodeMetrics;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.nemesis.HealingWatchdog;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
 import dev.weir.topology.ChannelId;
@@ -20,7 +19,7 @@ final class ProcessKills {
   private ProcessKills() {}
 
   private static void kill(RealFault realFault, NodePlan node) {
-    realFault.context.cluster().kill(node.id());
+    realFault.context.faults().kill(node.id());
     realFault.recordEvidence(
         "kill " + node.id(), !realFault.context.cluster().isRunning(node.id()), "it is gone");
   }
@@ -59,8 +58,7 @@ final class ProcessKills {
     @Override
     void inject() {
       ChannelId channel = context.crowd().channel(random);
-      try (HealingWatchdog _ = context.guard(context.cluster().databasePid(context.eu()))) {
-        context.cluster().pauseDatabase(context.eu());
+      try (var _ = context.faults().freezeDatabase(context.eu())) {
         for (int i = 0; i < READERS; i++) {
           context.crowd().readNewestPage(context.client(), channel);
         }
@@ -69,7 +67,6 @@ final class ProcessKills {
         NodePlan owner = busiest();
         long waiting = waiters(owner);
         kill(this, owner);
-        context.cluster().resumeDatabase(context.eu());
         recordEvidence(
             "readers wait for one flight",
             waiting >= LEAST_WAITERS,
@@ -138,8 +135,7 @@ final class ProcessKills {
       for (RegionPlan region : List.of(context.eu(), context.regions().us())) {
         for (NodePlan node : region.nodes()) {
           long before = context.cluster().pid(node.id());
-          context.cluster().stop(node.id());
-          context.cluster().start(region, node);
+          context.faults().restart(region, node);
           long after = context.cluster().pid(node.id());
           recordEvidence(
               "restart " + node.id(), before != after, "%d, then %d".formatted(before, after));
@@ -163,7 +159,7 @@ final class ProcessKills {
 
     @Override
     void inject() {
-      context.cluster().killNodes(context.eu());
+      context.faults().killNodes(context.eu());
       recordEvidence(
           "kill all nodes of eu",
           context.nodes().stream().noneMatch(node -> context.cluster().isRunning(node.id())),
@@ -186,7 +182,7 @@ final class ProcessKills {
     @Override
     void inject() {
       List<RegionPlan> both = List.of(context.eu(), context.regions().us());
-      both.forEach(context.regions()::lose);
+      both.forEach(context.faults()::killRegion);
       recordEvidence(
           "kill everything",
           both.stream().noneMatch(context.cluster()::isDatabaseRunning)

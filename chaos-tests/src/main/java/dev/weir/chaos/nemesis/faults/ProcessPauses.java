@@ -1,9 +1,9 @@
 package dev.weir.chaos.nemesis.faults;
 
 import dev.weir.chaos.cluster.Eventually;
-import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.nemesis.HealingWatchdog;
+import dev.weir.topology.NodeId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -13,51 +13,11 @@ final class ProcessPauses {
 
   private ProcessPauses() {}
 
-  /** The node to freeze. It resumes on close, or when this process dies. */
-  private static final class Victim implements AutoCloseable {
-
-    private final FaultContext context;
-    private final NodePlan node;
-    private final long pid;
-    private final HealingWatchdog watchdog;
-
-    Victim(FaultContext context, NodePlan node) {
-      this.context = context;
-      this.node = node;
-      this.pid = context.cluster().pid(node.id());
-      this.watchdog = context.guard(pid);
-    }
-
-    void pause() {
-      context.cluster().pause(node.id());
-    }
-
-    boolean isStopped() {
-      return FaultContext.isStopped(pid);
-    }
-
-    void resume() {
-      context.cluster().resume(node.id());
-    }
-
-    @Override
-    public void close() {
-      if (context.cluster().isRunning(node.id())) {
-        resume();
-      }
-      watchdog.close();
-    }
-
-    @Override
-    public String toString() {
-      return node.id().toString();
-    }
-  }
-
   /** F4: freezes a node for the whole duration. */
   static final class LongPause extends RealFault {
 
-    private @Nullable Victim victim;
+    private String victim = "";
+    private @Nullable Freeze freeze;
 
     LongPause(FaultContext context, PlannedFault plan) {
       super(context, plan);
@@ -65,21 +25,21 @@ final class ProcessPauses {
 
     @Override
     void inject() {
-      victim = new Victim(context, anyRunning());
-      victim.pause();
+      NodeId node = anyRunning().id();
+      victim = node.toString();
+      freeze = context.faults().freeze(context.cluster().pid(node));
     }
 
     @Override
     void verify() {
       recordEvidence(
-          "freeze " + victim, victim != null && victim.isStopped(), "the kernel calls it stopped");
+          "freeze " + victim, freeze != null && freeze.isStopped(), "the kernel calls it stopped");
     }
 
     @Override
     void heal() {
-      if (victim != null) {
-        victim.close();
-        victim = null;
+      if (freeze != null) {
+        freeze.close();
       }
     }
   }
@@ -92,7 +52,7 @@ final class ProcessPauses {
     private static final int MOST_MILLIS = 1_200;
 
     private final AtomicInteger pauses = new AtomicInteger();
-    private @Nullable Victim victim;
+    private String victim = "";
 
     ShortPauses(FaultContext context, PlannedFault plan) {
       super(context, plan);
@@ -100,17 +60,17 @@ final class ProcessPauses {
 
     @Override
     void inject() {
-      Victim found = new Victim(context, anyRunning());
-      victim = found;
-      repeat(BREAK, () -> pause(found));
+      NodeId node = anyRunning().id();
+      victim = node.toString();
+      repeat(BREAK, () -> pause(node));
     }
 
-    private void pause(Victim found) {
-      found.pause();
-      Eventually.sleep(
-          Duration.ofMillis(random.nextInt(LEAST_MILLIS, MOST_MILLIS)), context.ticker());
-      pauses.addAndGet(found.isStopped() ? 1 : 0);
-      found.resume();
+    private void pause(NodeId node) {
+      try (Freeze freeze = context.faults().freeze(context.cluster().pid(node))) {
+        Eventually.sleep(
+            Duration.ofMillis(random.nextInt(LEAST_MILLIS, MOST_MILLIS)), context.ticker());
+        pauses.addAndGet(freeze.isStopped() ? 1 : 0);
+      }
     }
 
     @Override
@@ -121,10 +81,6 @@ final class ProcessPauses {
     @Override
     void heal() {
       stopRepeating();
-      if (victim != null) {
-        victim.close();
-        victim = null;
-      }
     }
   }
 }

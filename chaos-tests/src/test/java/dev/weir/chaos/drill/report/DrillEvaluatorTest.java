@@ -2,7 +2,6 @@ package dev.weir.chaos.drill.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.failover.ObjectiveResult;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 

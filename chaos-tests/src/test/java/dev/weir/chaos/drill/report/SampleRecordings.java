@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * Builds synthetic recordings: two regions read ten channels every 50 ms. The load runs from -5 s
  * to 20 s, the fault from 0 to 10 s.
  */
-final class SampleRecordings {
+public final class SampleRecordings {
 
   static final long FAULT = TimeUnit.SECONDS.toNanos(1_000);
   static final int EU = 0;
@@ -70,7 +70,7 @@ final class SampleRecordings {
    *
    * @param awayMillis requests of eu stall until this long after the fault
    */
-  static SampleRecordings recoveringAfter(long awayMillis) {
+  public static SampleRecordings recoveringAfter(long awayMillis) {
     return recoveringAfter(awayMillis, 50);
   }
 
@@ -98,7 +98,7 @@ final class SampleRecordings {
             new ResponseMetadata(by, Optional.empty(), Optional.empty())));
   }
 
-  SampleRecordings failing(int home, int count, long atMillis) {
+  public SampleRecordings failing(int home, int count, long atMillis) {
     for (int i = 0; i < count; i++) {
       operations.add(
           operation(
@@ -126,7 +126,7 @@ final class SampleRecordings {
     return this;
   }
 
-  SampleRecordings moving(double seconds, String what) {
+  public SampleRecordings moving(double seconds, String what) {
     events.add(new TimelineEvent(seconds, TimelineEvent.BREAKER, "eu-1", what));
     return this;
   }
@@ -174,7 +174,7 @@ final class SampleRecordings {
         metadata);
   }
 
-  DrillRecording recording() {
+  public DrillRecording recording() {
     RecordedHistory history = new RecordedHistory();
     operations.forEach(history::add);
     long second = TimeUnit.SECONDS.toNanos(1);
@@ -189,6 +189,7 @@ final class SampleRecordings {
             FAULT + 20 * second),
         history,
         events,
+        List.of(),
         Map.of(
             DrillRecording.DURING,
             NodeRequestCounts.asked(1_000)
