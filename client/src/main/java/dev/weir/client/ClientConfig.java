@@ -115,6 +115,11 @@ public record ClientConfig(
       checkWithin("connecting.suspectAfter", suspectAfter, Duration.ofMillis(10), MINUTE, problems);
       throwIfAny(problems);
     }
+
+    Connecting withDetection(Duration pingInterval, Duration suspectAfter) {
+      return new Connecting(
+          timeout, attemptTimeout, minBackoff, maxBackoff, pingInterval, suspectAfter);
+    }
   }
 
   /**

@@ -41,7 +41,7 @@ final class EventLoop implements Ground.Turns {
     default void expire(Collection<Runnable> waiting, Throwable cause) {}
   }
 
-  private final Ground ground;
+  private final Ground platform;
   private final Timers timers;
   private final Ground.Driver driver;
   private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
@@ -54,14 +54,18 @@ final class EventLoop implements Ground.Turns {
   private long restartAtNanos;
   private volatile boolean ended;
 
-  EventLoop(Ground ground, Timers timers) {
-    this.ground = ground;
-    this.timers = timers;
-    this.driver = ground.driver(this);
+  EventLoop(Ground platform) {
+    this.platform = platform;
+    this.timers = new Timers(platform.ticker());
+    this.driver = platform.driver(this);
     this.restartAtNanos = timers.nowNanos();
   }
 
   private static void nothing() {}
+
+  Timers timers() {
+    return timers;
+  }
 
   /**
    * Starts the loop.
@@ -111,13 +115,13 @@ final class EventLoop implements Ground.Turns {
   }
 
   /** Returns a host resolver, which the caller must close. */
-  Ground.Names names() {
-    return ground.names();
+  Ground.Names newResolver() {
+    return platform.names();
   }
 
   /** Runs callbacks that the configured executor rejects. */
-  Executor spare() {
-    return ground.spare();
+  Executor fallbackExecutor() {
+    return platform.spare();
   }
 
   /** Runs {@code task} once at the end of this turn, to batch writes. */

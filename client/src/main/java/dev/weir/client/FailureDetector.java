@@ -30,7 +30,7 @@ final class FailureDetector {
     void ping();
 
     /** The node has pending requests and did not answer a ping. */
-    void suspect();
+    void onSuspected();
 
     void onRecovered();
 
@@ -145,7 +145,7 @@ final class FailureDetector {
       scheduleSuspicionCheck(halfNanos);
     } else {
       suspect = true;
-      listener.suspect();
+      listener.onSuspected();
     }
   }
 

@@ -30,7 +30,6 @@ final class FramedSocket implements Ground.Watcher {
   }
 
   private final EventLoop loop;
-  private final Timers timers;
   private final Listener listener;
   private final Ground.Socket socket;
   private final FrameInput input;
@@ -39,9 +38,8 @@ final class FramedSocket implements Ground.Watcher {
   private boolean closed;
   private boolean flushing;
 
-  FramedSocket(EventLoop loop, Timers timers, Listener listener) throws IOException {
+  FramedSocket(EventLoop loop, Listener listener) throws IOException {
     this.loop = loop;
-    this.timers = timers;
     this.listener = listener;
     this.socket = loop.socket(this);
     this.input = new FrameInput(socket::buffer);
@@ -120,7 +118,7 @@ final class FramedSocket implements Ground.Watcher {
 
   /** Writes as much as possible, and requests a writable event for the rest. */
   private void flush() throws IOException {
-    socket.awaitRoom(!output.writeTo(socket, timers.nowNanos()));
+    socket.awaitRoom(!output.writeTo(socket, loop.timers().nowNanos()));
   }
 
   private void guarded(IoAction action) {

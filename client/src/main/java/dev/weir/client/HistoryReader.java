@@ -2,6 +2,7 @@ package dev.weir.client;
 
 import dev.weir.client.CursorState.NextPage;
 import dev.weir.client.CursorState.RescanResult;
+import dev.weir.client.RequestDispatcher.Sender;
 import dev.weir.client.Rescan.SendTime;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
@@ -44,12 +45,6 @@ final class HistoryReader {
 
   /** How long a page waits for its rescans. A failed rescan is repeated later. */
   private static final Duration RESCAN_TIMEOUT = Duration.ofSeconds(1);
-
-  /** Sends a query to the best node. */
-  @FunctionalInterface
-  interface Sender {
-    CompletableFuture<Reply> submit(Query query, Deadline deadline, Executor callbacks);
-  }
 
   private final Sender pages;
   private final Sender rescans;

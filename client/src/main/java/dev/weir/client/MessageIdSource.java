@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.RequestDispatcher.Sender;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Deadline;
@@ -18,12 +19,6 @@ import java.util.function.Consumer;
  * while it holds a worker lease, and otherwise requests them from a node. Thread-safe.
  */
 final class MessageIdSource {
-
-  /** Sends a query to any node. */
-  @FunctionalInterface
-  interface Sender {
-    CompletableFuture<Reply> submit(Query query, Deadline deadline, Executor callbacks);
-  }
 
   /**
    * The client requests its own lease after this many ids. A region has {@value

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.ClientConfig.Connecting;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.CodecException;
 import dev.weir.client.protocol.Feature;
@@ -15,6 +16,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.RangeTable;
+import dev.weir.topology.Region;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,7 +30,7 @@ import java.util.Set;
  *
  * <pre>
  *              socket            WELCOME          DRAINING            last answer
- * CONNECTING ─────────► GREETING ───────► READY ───────────► LEAVING ─────────────► CLOSED
+ * CONNECTING ─────────► GREETING ───────► READY ───────────► DRAINING ────────────► CLOSED
  *      └─────────────────────┴──────────────┴── broken ──────────┴────────────────────▲
  * </pre>
  *
@@ -47,20 +49,19 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
 
     void onResponse(NodeConnection connection, PendingRequest request, ResponseFrame frame);
 
-    /** The node sent a range table. */
-    default void told(RangeTable table) {}
+    void onTable(RangeTable table);
 
     /** Host resolution or socket creation failed. */
     void onDialFailed();
 
     /** The node is stalled. */
-    void onSuspected(NodeConnection connection, List<PendingRequest> unsent);
+    void onSuspected(NodeConnection connection);
 
     /** A suspect node responded. */
-    void onRecovered(NodeConnection connection);
+    void onRecovered();
 
     /** The connection accepts no more requests; sent ones may still be answered. */
-    void onDraining(NodeConnection connection, WeirException cause, List<PendingRequest> unsent);
+    void onDraining(NodeConnection connection, WeirException cause);
 
     void onClosed(
         NodeConnection connection,
@@ -73,7 +74,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
     CONNECTING,
     GREETING,
     READY,
-    LEAVING,
+    DRAINING,
     CLOSED
   }
 
@@ -92,39 +93,27 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   private long lastControlId;
   private Payload credentials = Payload.EMPTY;
 
-  NodeConnection(
-      NodeAddress address,
-      RegionSettings settings,
-      EventLoop loop,
-      Timers timers,
-      Listener listener)
+  NodeConnection(NodeAddress address, RegionSettings settings, EventLoop loop, Listener listener)
       throws IOException {
     this.address = address;
     this.settings = settings;
-    this.timers = timers;
+    this.timers = loop.timers();
     this.listener = listener;
-    this.socket = new FramedSocket(loop, timers, this);
+    this.socket = new FramedSocket(loop, this);
+    Connecting connecting = settings.connecting();
     this.detector =
-        new FailureDetector(
-            timers,
-            settings.connecting().pingInterval(),
-            settings.connecting().suspectAfter(),
-            this);
+        new FailureDetector(timers, connecting.pingInterval(), connecting.suspectAfter(), this);
   }
 
-  /** Starts to connect. */
   void connect(InetSocketAddress target) {
     Duration timeout = settings.connecting().attemptTimeout();
-    connectTimer =
-        Optional.of(
-            timers.after(
-                timeout.toNanos(),
-                () ->
-                    broken(
-                        state == State.CONNECTING
-                            ? "did not accept within " + timeout
-                            : "did not answer HELLO within " + timeout)));
+    connectTimer = Optional.of(timers.after(timeout.toNanos(), () -> onConnectTimeout(timeout)));
     socket.connect(target);
+  }
+
+  private void onConnectTimeout(Duration timeout) {
+    String step = state == State.CONNECTING ? "accept" : "answer HELLO";
+    abort("did not %s within %s".formatted(step, timeout));
   }
 
   /** Whether the handshake is complete and the node accepts requests. */
@@ -145,12 +134,10 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
     return address;
   }
 
-  /**
-   * Sends a request, or queues it while the node's window is full. The connection must be ready.
-   */
+  /** Sends a request on a ready connection, or queues it while the node's window is full. */
   void send(PendingRequest request, boolean forwarded) {
     request.attach(this);
-    window.add(new OutgoingRequest(request, forwarded));
+    window.add(request, forwarded);
     sendBacklog();
   }
 
@@ -195,8 +182,8 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
     if (state == State.READY) {
       startDraining(failure(ErrorCode.CONNECTION_LOST, "is not needed any more"));
       closeIfDrained();
-    } else if (state != State.LEAVING) {
-      broken("is not needed any more");
+    } else if (state != State.DRAINING) {
+      abort("is not needed any more");
     }
   }
 
@@ -213,9 +200,9 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   @Override
   public void onOpen() {
     state = State.GREETING;
-    Query.Hello hello = settings.hello();
-    credentials = hello.credentials();
-    sendControl(HELLO_ID, hello);
+    credentials = settings.currentCredentials();
+    sendControl(
+        HELLO_ID, new Query.Hello(Codec.VERSION, Codec.VERSION, credentials, settings.name()));
   }
 
   @Override
@@ -231,24 +218,24 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   }
 
   @Override
-  public void suspect() {
-    listener.onSuspected(this, window.takeUnsent());
+  public void onSuspected() {
+    listener.onSuspected(this);
   }
 
   @Override
   public void onRecovered() {
-    listener.onRecovered(this);
+    listener.onRecovered();
   }
 
   @Override
   public void onDead() {
-    broken("did not answer two pings");
+    abort("did not answer two pings");
   }
 
   private void sendBacklog() {
-    Optional<OutgoingRequest> next = state == State.READY ? window.next() : Optional.empty();
+    Optional<RequestWindow.Attempt> next = state == State.READY ? window.next() : Optional.empty();
     while (next.isPresent()) {
-      next.get().request().sent(timers.nowNanos());
+      next.get().request().markSent(timers.nowNanos());
       socket.write(next.get());
       detector.onSent();
       next = window.next();
@@ -266,15 +253,15 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   @Override
   public void onReadComplete(FrameInput.ReadResult result) {
     if (result.bytes() > 0 && isEstablished()) {
-      detector.onReceived(!window.isQuiet());
+      detector.onReceived(!window.isIdle());
     }
     if (result.ended() && state != State.CLOSED) {
-      broken("closed the connection");
+      abort("closed the connection");
     }
   }
 
   private boolean isEstablished() {
-    return state == State.READY || state == State.LEAVING;
+    return state == State.READY || state == State.DRAINING;
   }
 
   @Override
@@ -289,57 +276,53 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
       if (e.closesConnection() || state == State.GREETING) {
         throw e;
       }
-      e.requestId().ifPresent(id -> handleResponse(new ResponseFrame(id, 0, refused(e))));
+      Reply error = new Reply.Refused(e.code(), e.getMessage(), Duration.ZERO);
+      e.requestId().ifPresent(id -> handleResponse(new ResponseFrame(id, 0, error)));
       return;
     }
     listener.onFrame(this, frame);
     if (state == State.GREETING) {
-      welcome(frame.reply());
+      completeHandshake(frame.reply());
     } else if (frame.reply() instanceof Reply.Ditto ditto) {
       replies.repeated(frame.id(), ditto).forEach(this::handleResponse);
     } else if (frame.id() != 0) {
       handleResponse(frame);
     } else if (frame.reply() instanceof Reply.Refused refused) {
       handleRefusal(refused);
-    } else if (frame.reply() instanceof Reply.Table told) {
-      listener.told(told.table());
+    } else if (frame.reply() instanceof Reply.Table update) {
+      listener.onTable(update.table());
     }
   }
 
-  private static Reply refused(CodecException e) {
-    return new Reply.Refused(e.code(), e.getMessage(), Duration.ZERO);
-  }
-
-  private void welcome(Reply reply) {
-    if (reply instanceof Reply.Welcome welcome && welcome.version() == Codec.VERSION) {
-      settings.objectionTo(welcome.region()).ifPresentOrElse(this::broken, () -> open(welcome));
-    } else if (reply instanceof Reply.Welcome welcome) {
-      broken(ErrorCode.UNSUPPORTED_VERSION, "chose version " + welcome.version());
-    } else if (reply instanceof Reply.Refused refused) {
-      broken(refused.code(), "refused HELLO: " + refused.message());
+  private void completeHandshake(Reply reply) {
+    Optional<Region> expected = settings.region();
+    if (reply instanceof Reply.Refused refused) {
+      abort(refused.code(), "refused HELLO: " + refused.message());
+    } else if (!(reply instanceof Reply.Welcome welcome)) {
+      abort(ErrorCode.MALFORMED_FRAME, "answered HELLO with " + reply);
+    } else if (welcome.version() != Codec.VERSION) {
+      abort(ErrorCode.UNSUPPORTED_VERSION, "chose version " + welcome.version());
+    } else if (expected.isPresent() && !expected.get().equals(welcome.region())) {
+      abort("is of region %s, not of %s".formatted(welcome.region(), expected.get()));
     } else {
-      broken(ErrorCode.MALFORMED_FRAME, "answered HELLO with " + reply);
+      connectTimer.ifPresent(timers::cancel);
+      window.open(welcome.maxInFlight());
+      state = State.READY;
+      detector.start();
+      listener.onWelcome(this, welcome);
     }
-  }
-
-  private void open(Reply.Welcome welcome) {
-    connectTimer.ifPresent(timers::cancel);
-    window.open(welcome.maxInFlight());
-    state = State.READY;
-    detector.start();
-    listener.onWelcome(this, welcome);
   }
 
   private void handleResponse(ResponseFrame frame) {
-    Optional<PendingRequest> asked = window.sent(frame.id());
-    if (asked.isEmpty()) {
+    Optional<PendingRequest> sent = window.sent(frame.id());
+    if (sent.isEmpty()) {
       // A pong, or a response after its deadline.
       return;
     }
-    PendingRequest request = asked.get();
+    PendingRequest request = sent.get();
     Reply reply = frame.reply();
     if (!request.isAnsweredBy(reply)) {
-      broken(ErrorCode.MALFORMED_FRAME, "answered a request with what it did not ask: " + reply);
+      abort(ErrorCode.MALFORMED_FRAME, "answered a request with what it did not ask: " + reply);
       return;
     }
     window.remove(request.id());
@@ -357,7 +340,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
       startDraining(drainingError(refused));
       closeIfDrained();
     } else {
-      broken(refused.code(), "refused the connection: " + refused.message());
+      abort(refused.code(), "refused the connection: " + refused.message());
     }
   }
 
@@ -367,32 +350,32 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
 
   private void startDraining(WeirException cause) {
     if (state == State.READY) {
-      state = State.LEAVING;
-      listener.onDraining(this, cause, window.takeUnsent());
+      state = State.DRAINING;
+      listener.onDraining(this, cause);
     }
   }
 
   private void closeIfDrained() {
-    if (state == State.LEAVING && window.isQuiet()) {
-      broken("drained");
+    if (state == State.DRAINING && window.isIdle()) {
+      abort("drained");
     }
   }
 
   @Override
   public void onError(Exception e) {
-    if (e instanceof CodecException wrong) {
-      broken(wrong.code(), "sent what is no frame: " + wrong.getMessage());
+    if (e instanceof CodecException invalid) {
+      abort(invalid.code(), "sent what is no frame: " + invalid.getMessage());
     } else {
       String message = e.getMessage();
-      broken("failed: " + (message == null ? e.getClass().getSimpleName() : message));
+      abort("failed: " + (message == null ? e.getClass().getSimpleName() : message));
     }
   }
 
-  private void broken(String what) {
-    broken(ErrorCode.CONNECTION_LOST, what);
+  private void abort(String what) {
+    abort(ErrorCode.CONNECTION_LOST, what);
   }
 
-  private void broken(ErrorCode code, String what) {
+  private void abort(ErrorCode code, String what) {
     if (state != State.CLOSED) {
       close();
       listener.onClosed(this, failure(code, what), window.takeUnanswered(), window.takeUnsent());

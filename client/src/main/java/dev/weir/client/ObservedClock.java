@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,9 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * after everything read before it. The event loop observes responses; the other methods are
  * thread-safe.
  *
- * <p>A node's clock is ignored if {@link ClockSkewDetector} finds it wrong, because the other nodes
- * would reject the client's writes. A message's timestamp is ignored if it is further ahead than
- * nodes accept. One wrongly dated import would otherwise shift all later writes of its readers.
+ * <p>A node's clock is ignored if it alone is far ahead, because the other nodes would reject the
+ * client's writes. A message's timestamp is ignored if it is further ahead than nodes accept. One
+ * wrongly dated import would otherwise shift all later writes of its readers.
  */
 final class ObservedClock {
 
@@ -34,15 +35,31 @@ final class ObservedClock {
   /** The latest writable time, well below any overflow. */
   private static final Instant END_OF_TIME = MessageId.MAX.time();
 
+  /** Nodes accept timestamps up to this far in the future. */
+  private static final long MAX_DRIFT_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+  /** A node that agrees with the local clock outweighs far-ahead nodes for this long. */
+  private static final long AGREEMENT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /**
+   * If only far-ahead nodes respond for this long, enough to reach all, the local clock is wrong.
+   */
+  private static final long CONSENSUS_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final HybridClock clock;
   private final CorrectedWallClock wall;
   private final Ticker ticker;
-  private final ClockSkewDetector skew = new ClockSkewDetector();
   private final AtomicLong seenMicros = new AtomicLong();
   private final AtomicLong readId = new AtomicLong(Long.MIN_VALUE);
 
   /** The maximum over trusted nodes, so that one slow clock cannot make messages look too new. */
   private long latestNodeMicros;
+
+  private boolean anyAgreed;
+  private long agreedNanos;
+
+  /** Since when every response has been far ahead of the local clock. */
+  private OptionalLong farSinceNanos = OptionalLong.empty();
 
   /** The last fully observed list. Coalesced reads return the same list many times. */
   private List<Message> observed = List.of();
@@ -99,7 +116,27 @@ final class ObservedClock {
 
   /** Whether a time is further ahead of the client's clock than nodes accept. */
   boolean isFarAhead(long micros) {
-    return micros - clock.latestMicros() > ClockSkewDetector.MAX_DRIFT_MICROS;
+    return micros - clock.latestMicros() > MAX_DRIFT_MICROS;
+  }
+
+  /** Follows a node's clock if it is plausible. Returns the time to check its messages against. */
+  private long observeNodeClock(long nodeMicros) {
+    long localMicros = clock.wallMicros();
+    long nowNanos = ticker.nanos();
+    if (nodeMicros - localMicros <= MAX_DRIFT_MICROS) {
+      anyAgreed = true;
+      agreedNanos = nowNanos;
+      farSinceNanos = OptionalLong.empty();
+    } else if (anyAgreed && nowNanos - agreedNanos < AGREEMENT_NANOS) {
+      return localMicros;
+    } else if (farSinceNanos.isEmpty()) {
+      farSinceNanos = OptionalLong.of(nowNanos);
+    }
+    if (farSinceNanos.isEmpty() || nowNanos - farSinceNanos.getAsLong() >= CONSENSUS_NANOS) {
+      advance(nodeMicros);
+      latestNodeMicros = Math.max(latestNodeMicros, nodeMicros);
+    }
+    return Math.max(nodeMicros, latestNodeMicros);
   }
 
   void observe(ResponseFrame frame) {
@@ -108,13 +145,7 @@ final class ObservedClock {
       return;
     }
     wall.update(nodes);
-    long own = clock.wallMicros();
-    ClockSkewDetector.Verdict verdict = skew.classify(nodes - own, ticker.nanos());
-    if (verdict == ClockSkewDetector.Verdict.RIGHT) {
-      advance(nodes);
-      latestNodeMicros = Math.max(latestNodeMicros, nodes);
-    }
-    long now = verdict == ClockSkewDetector.Verdict.AHEAD ? own : Math.max(nodes, latestNodeMicros);
+    long now = observeNodeClock(nodes);
     Reply reply = frame.reply();
     if (reply instanceof Reply.Named named) {
       observe(named.id(), now);
@@ -162,7 +193,7 @@ final class ObservedClock {
   }
 
   private boolean advanceUnlessFarAhead(long micros, long now) {
-    boolean near = micros - now <= ClockSkewDetector.MAX_DRIFT_MICROS;
+    boolean near = micros - now <= MAX_DRIFT_MICROS;
     if (near) {
       advance(micros);
     }

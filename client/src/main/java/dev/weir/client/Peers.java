@@ -24,12 +24,18 @@ public final class Peers implements AutoCloseable {
 
   private final PeersConfig config;
   private final NodeClockOffsets clocks;
-  private final ClientCore core;
+  private final RequestDispatcher dispatcher;
 
-  private Peers(PeersConfig config, Ground ground) {
+  private Peers(PeersConfig config, Ground platform) {
     this.config = config;
-    this.clocks = new NodeClockOffsets(ground.ticker(), ground.wall());
-    this.core = new ClientCore(CoreConfig.of(config), ground, clocks::update);
+    this.clocks = new NodeClockOffsets(platform.ticker(), platform.wall());
+    this.dispatcher =
+        new RequestDispatcher(
+            List.of(RegionSettings.peers(config)),
+            config.limits(),
+            /* failFast= */ true,
+            platform,
+            clocks::update);
   }
 
   /** Starts a client, which connects once it is given a range table. Does not block. */
@@ -38,8 +44,8 @@ public final class Peers implements AutoCloseable {
   }
 
   /** As {@link #start}, on the given platform. */
-  public static Peers on(PeersConfig config, Ground ground) {
-    return new Peers(config, ground);
+  public static Peers on(PeersConfig config, Ground platform) {
+    return new Peers(config, platform);
   }
 
   /**
@@ -47,7 +53,7 @@ public final class Peers implements AutoCloseable {
    * from removed ones after their last response. Does not block.
    */
   public void learn(RangeTable table) {
-    core.learn(table);
+    dispatcher.updateTable(table);
   }
 
   /**
@@ -67,7 +73,7 @@ public final class Peers implements AutoCloseable {
       NodeId node, Request<A> request, Call call) {
     Query query = Query.Ask.of(request, call.forward());
     return WeirClient.mapped(
-        core.submit(query, call.deadline(), Optional.of(node), config.callbacks()),
+        dispatcher.submitTo(Optional.of(node), query, call.deadline(), config.callbacks()),
         reply -> WeirClient.servedOf(request, reply));
   }
 
@@ -85,10 +91,10 @@ public final class Peers implements AutoCloseable {
    */
   @Override
   public void close() {
-    core.close();
+    dispatcher.close();
   }
 
   int inFlight() {
-    return core.inFlight();
+    return dispatcher.inFlight();
   }
 }

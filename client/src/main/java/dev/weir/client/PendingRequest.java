@@ -40,8 +40,7 @@ final class PendingRequest {
   private int tries;
   private long sentNanos;
   private boolean done;
-  private boolean released;
-  private boolean limited;
+  private boolean hasPermit;
   private boolean failedBefore;
   private boolean mayBeApplied;
   private Runnable completion = () -> {};
@@ -76,10 +75,6 @@ final class PendingRequest {
 
   long id() {
     return id;
-  }
-
-  Query query() {
-    return query;
   }
 
   Deadline deadline() {
@@ -159,7 +154,7 @@ final class PendingRequest {
     connections = Stream.concat(connections.stream(), Stream.of(connection)).toList();
   }
 
-  void sent(long nowNanos) {
+  void markSent(long nowNanos) {
     sentNanos = nowNanos;
     tries++;
   }
@@ -182,19 +177,15 @@ final class PendingRequest {
   }
 
   /** Counts the request against the in-flight limit. Call before submitting it. */
-  void markLimited() {
-    limited = true;
+  void grantPermit() {
+    hasPermit = true;
   }
 
-  boolean isLimited() {
-    return limited;
-  }
-
-  /** Marks the request as released; returns true only the first time. */
-  boolean release() {
-    boolean first = !released;
-    released = true;
-    return first;
+  /** Returns whether the request held a permit, so that each permit is released only once. */
+  boolean revokePermit() {
+    boolean held = hasPermit;
+    hasPermit = false;
+    return held;
   }
 
   /** Records a failed node, so that routing prefers others. */

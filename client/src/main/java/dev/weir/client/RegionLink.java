@@ -1,5 +1,7 @@
 package dev.weir.client;
 
+import dev.weir.client.ClientConfig.Connecting;
+import dev.weir.client.ClientConfig.Limits;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Answer;
@@ -30,16 +32,29 @@ import java.util.concurrent.Executor;
 @SuppressWarnings("deprecation") // Existing programs use this class as a Room.
 public final class RegionLink implements Room, AutoCloseable {
 
+  /** Detects a broken idle link within seconds. */
+  private static final Connecting CONNECTING =
+      Connecting.DEFAULT.withDetection(Duration.ofSeconds(2), Connecting.DEFAULT.suspectAfter());
+
+  /** After two tries, the caller should turn to another region. */
+  private static final Limits LIMITS =
+      new Limits(Limits.DEFAULT.inFlight(), Limits.DEFAULT.bytesInFlight(), 2);
+
   private final Region region;
   private final Executor callbacks;
   private final NodeClockOffsets clocks;
-  private final ClientCore core;
+  private final RequestDispatcher dispatcher;
 
-  RegionLink(Region region, CoreConfig config, Executor callbacks, Ground ground) {
-    this.region = region;
+  RegionLink(Elsewhere remote, Connecting connecting, Executor callbacks, Ground platform) {
+    this.region = remote.region();
     this.callbacks = callbacks;
-    this.clocks = new NodeClockOffsets(ground.ticker(), ground.wall());
-    this.core = new ClientCore(config, ground, clocks::update);
+    this.clocks = new NodeClockOffsets(platform.ticker(), platform.wall());
+    RegionSettings settings =
+        RegionSettings.remote(
+            remote, "region-link", ClientConfig.Security.NO_CREDENTIALS, connecting);
+    this.dispatcher =
+        new RequestDispatcher(
+            List.of(settings), LIMITS, /* failFast= */ true, platform, clocks::update);
   }
 
   /**
@@ -61,9 +76,8 @@ public final class RegionLink implements Room, AutoCloseable {
    * @throws WeirException CONFIG_INVALID
    */
   public static RegionLink on(
-      Region region, List<NodeAddress> contacts, Executor callbacks, Ground ground) {
-    return new RegionLink(
-        region, CoreConfig.of(new Elsewhere(region, contacts)), callbacks, ground);
+      Region region, List<NodeAddress> contacts, Executor callbacks, Ground platform) {
+    return new RegionLink(new Elsewhere(region, contacts), CONNECTING, callbacks, platform);
   }
 
   /** The remote region. */
@@ -88,7 +102,7 @@ public final class RegionLink implements Room, AutoCloseable {
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     Query query = Query.Ask.of(request, call.stay());
     return WeirClient.mapped(
-        core.submit(query, call.deadline(), callbacks),
+        dispatcher.submit(query, call.deadline(), callbacks),
         reply -> WeirClient.servedOf(request, reply));
   }
 
@@ -113,7 +127,7 @@ public final class RegionLink implements Room, AutoCloseable {
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
     return WeirClient.mapped(
-        core.submitAside(new Query.LeaseForNode(holder, kept), deadline, callbacks),
+        dispatcher.submitInternal(new Query.LeaseForNode(holder, kept), deadline, callbacks),
         RegionLink::grantOf);
   }
 
@@ -124,12 +138,12 @@ public final class RegionLink implements Room, AutoCloseable {
 
   /** Whether a connection to the region is healthy. Never blocks. */
   public boolean isReachable() {
-    return core.regions().get(0).reachable();
+    return dispatcher.router().states().get(0).reachable();
   }
 
   /** The last connection failure, if any. Never blocks. */
   public Optional<String> lastFailure() {
-    return core.lastFailure().map(WeirException::getMessage);
+    return dispatcher.router().lastFailure().map(WeirException::getMessage);
   }
 
   /**
@@ -140,12 +154,12 @@ public final class RegionLink implements Room, AutoCloseable {
    * @throws WeirException CONFIG_INVALID
    */
   public void contacts(List<NodeAddress> contacts) {
-    core.contacts(new Elsewhere(region, contacts).contacts());
+    dispatcher.updateContacts(new Elsewhere(region, contacts).contacts());
   }
 
   /** The number of pending requests. */
   public int inFlight() {
-    return core.inFlight();
+    return dispatcher.inFlight();
   }
 
   /**
@@ -162,6 +176,6 @@ public final class RegionLink implements Room, AutoCloseable {
    */
   @Override
   public void close() {
-    core.close();
+    dispatcher.close();
   }
 }

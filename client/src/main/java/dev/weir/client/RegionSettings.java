@@ -1,71 +1,92 @@
 package dev.weir.client;
 
-import dev.weir.client.protocol.Codec;
-import dev.weir.client.protocol.Query;
+import dev.weir.client.ClientConfig.Connecting;
 import dev.weir.messages.Payload;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A region as an engine is told of it, and how to speak to its nodes.
+ * How to connect to the nodes of one region.
  *
- * @param region whose nodes alone are wanted; empty for whichever region the contacts are of
- * @param contacts to connect to, whatever any table says
- * @param name what nodes call the client in logs
- * @param credentials what proves who it is, at the moment
- * @param connecting how connections are made and watched
- * @param self for a node among its peers, which keeps connections to all of them and is told the
- *     tables; empty for a client, which connects as it needs and asks for the tables
+ * @param region nodes of any other region are rejected; empty to accept every region
+ * @param contacts addresses that stay in the pool regardless of the range table
+ * @param name the client's name in the nodes' logs
+ * @param self the local node, if the region's nodes are its peers
  */
 record RegionSettings(
     Optional<Region> region,
     List<NodeAddress> contacts,
     String name,
     Supplier<Payload> credentials,
-    ClientConfig.Connecting connecting,
+    Connecting connecting,
     Optional<NodeId> self) {
 
-  /** More than twice the time there and back between any two regions of the world. */
-  private static final Duration FAR = Duration.ofSeconds(1);
+  /** More than twice the round-trip time between any two regions of the world. */
+  private static final Duration MIN_REMOTE_SUSPECT_AFTER = Duration.ofSeconds(1);
 
-  /** The same watching, of nodes so far away that their answers take longer. */
-  static ClientConfig.Connecting farAway(ClientConfig.Connecting connecting) {
-    Duration suspectAfter = connecting.suspectAfter();
-    return new ClientConfig.Connecting(
-        connecting.timeout(),
-        connecting.attemptTimeout(),
-        connecting.minBackoff(),
-        connecting.maxBackoff(),
-        connecting.pingInterval(),
-        suspectAfter.compareTo(FAR) < 0 ? FAR : suspectAfter);
+  /** An application's home region, then its remote regions. */
+  static List<RegionSettings> of(ClientConfig config) {
+    Supplier<Payload> credentials = config.security().credentials();
+    List<RegionSettings> all = new ArrayList<>();
+    all.add(
+        new RegionSettings(
+            Optional.empty(),
+            config.contacts(),
+            config.name(),
+            credentials,
+            config.connecting(),
+            Optional.empty()));
+    for (Elsewhere remote : config.elsewhere()) {
+      all.add(remote(remote, config.name(), credentials, config.connecting()));
+    }
+    return List.copyOf(all);
   }
 
-  /** What a connection begins with that is made now. */
-  Query.Hello hello() {
-    return new Query.Hello(Codec.VERSION, Codec.VERSION, proof(), name);
+  static RegionSettings peers(PeersConfig config) {
+    return new RegionSettings(
+        Optional.empty(),
+        List.of(),
+        config.self().name(),
+        ClientConfig.Security.NO_CREDENTIALS,
+        config.connecting(),
+        Optional.of(config.self()));
   }
 
-  /** The credentials of this moment. */
-  Payload proof() {
-    Payload newest = credentials.get();
-    ClientConfig.Security.requireBounds(newest);
-    return newest;
+  static RegionSettings remote(
+      Elsewhere remote, String name, Supplier<Payload> credentials, Connecting local) {
+    Duration suspectAfter =
+        Collections.max(List.of(local.suspectAfter(), MIN_REMOTE_SUSPECT_AFTER));
+    return new RegionSettings(
+        Optional.of(remote.region()),
+        remote.contacts(),
+        name,
+        credentials,
+        local.withDetection(local.pingInterval(), suspectAfter),
+        Optional.empty());
   }
 
-  /** Whether there are credentials, which may change. */
+  /**
+   * A peer stays connected to all members, and gets range tables from its own node. Other clients
+   * connect on demand and subscribe to the tables.
+   */
+  boolean isPeer() {
+    return self.isPresent();
+  }
+
   boolean hasCredentials() {
     return !credentials.equals(ClientConfig.Security.NO_CREDENTIALS);
   }
 
-  /** Why a node of this region is not wanted; empty if it is. */
-  Optional<String> objectionTo(Region other) {
-    return region
-        .filter(meant -> !meant.equals(other))
-        .map(meant -> "is of region %s, not of %s".formatted(other, meant));
+  Payload currentCredentials() {
+    Payload current = credentials.get();
+    ClientConfig.Security.requireBounds(current);
+    return current;
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,8 +13,16 @@ import java.util.Optional;
  */
 final class RequestWindow {
 
-  private final Map<Long, OutgoingRequest> inFlight = new LinkedHashMap<>();
-  private final Map<Long, OutgoingRequest> backlog = new LinkedHashMap<>();
+  /** A request on this connection, with the forwarded flag to send. */
+  record Attempt(PendingRequest request, boolean forwarded) implements FrameOutput.Outgoing {
+    @Override
+    public ByteBuffer frame(long nowNanos) {
+      return request.frame(nowNanos, forwarded);
+    }
+  }
+
+  private final Map<Long, Attempt> inFlight = new LinkedHashMap<>();
+  private final Map<Long, Attempt> backlog = new LinkedHashMap<>();
   private int max;
 
   /** Sets the node's limit. Nothing is sent before this call. */
@@ -21,16 +30,16 @@ final class RequestWindow {
     max = maxInFlight;
   }
 
-  void add(OutgoingRequest outgoing) {
-    backlog.put(outgoing.request().id(), outgoing);
+  void add(PendingRequest request, boolean forwarded) {
+    backlog.put(request.id(), new Attempt(request, forwarded));
   }
 
   /** Moves the next request into flight; empty if there is none or the window is full. */
-  Optional<OutgoingRequest> next() {
+  Optional<Attempt> next() {
     if (inFlight.size() >= max || backlog.isEmpty()) {
       return Optional.empty();
     }
-    OutgoingRequest first = backlog.values().iterator().next();
+    Attempt first = backlog.values().iterator().next();
     backlog.remove(first.request().id());
     inFlight.put(first.request().id(), first);
     return Optional.of(first);
@@ -41,13 +50,13 @@ final class RequestWindow {
   }
 
   /** Whether no request is in flight. */
-  boolean isQuiet() {
+  boolean isIdle() {
     return inFlight.isEmpty();
   }
 
   /** The request in flight with this id. */
   Optional<PendingRequest> sent(long id) {
-    return Optional.ofNullable(inFlight.get(id)).map(OutgoingRequest::request);
+    return Optional.ofNullable(inFlight.get(id)).map(Attempt::request);
   }
 
   void remove(long id) {
@@ -57,11 +66,11 @@ final class RequestWindow {
 
   /** The requests in flight, oldest first. */
   List<PendingRequest> unanswered() {
-    return inFlight.values().stream().map(OutgoingRequest::request).toList();
+    return inFlight.values().stream().map(Attempt::request).toList();
   }
 
   List<PendingRequest> takeUnsent() {
-    List<PendingRequest> unsent = backlog.values().stream().map(OutgoingRequest::request).toList();
+    List<PendingRequest> unsent = backlog.values().stream().map(Attempt::request).toList();
     backlog.clear();
     return unsent;
   }

@@ -99,7 +99,7 @@ final class SessionTokenStore {
           channels
               .getOrDefault(channel, TimedTokens.NONE)
               .without(token.region(), known)
-              .and(new TimedToken(token, nowNanos))
+              .and(token, nowNanos)
               .recent(nowNanos);
       channels.put(channel, seen);
       if (channels.size() > maxChannels) {

@@ -28,6 +28,13 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
 
   static final TimedTokens NONE = new TimedTokens(List.of(), false, 0);
 
+  /**
+   * A session token with its arrival time, which decides when it expires.
+   *
+   * @param atNanos ticker time; no earlier than the token's creation, as far as clocks agree
+   */
+  record TimedToken(Token token, long atNanos) {}
+
   TimedTokens {
     listed = List.copyOf(listed);
   }
@@ -69,6 +76,10 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
     return isEmpty()
         ? Tokens.NONE
         : new Tokens(listed.stream().map(TimedToken::token).toList(), more);
+  }
+
+  TimedTokens and(Token token, long atNanos) {
+    return and(new TimedToken(token, atNanos));
   }
 
   /** Adds a token. Within an incarnation the higher sequence wins. */

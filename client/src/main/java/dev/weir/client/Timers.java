@@ -1,6 +1,7 @@
 package dev.weir.client;
 
 import dev.weir.messages.Ticker;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,8 +47,8 @@ final class Timers {
   }
 
   /** As {@link #after}, but the timer survives {@link #reset}. */
-  void persistent(long delayNanos, Runnable task) {
-    persistent.add(after(delayNanos, task));
+  void afterPersistently(Duration delay, Runnable task) {
+    persistent.add(after(delay.toNanos(), task));
   }
 
   /** Drops all timers except the persistent ones. */

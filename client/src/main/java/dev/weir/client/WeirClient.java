@@ -82,27 +82,37 @@ public final class WeirClient implements Room, AutoCloseable {
   private final ObservedClock seen;
   private final MessageNamer namer;
   private final MessageIdSource ids;
-  private final ClientCore core;
+  private final RequestDispatcher dispatcher;
   private final HistoryReader historyReader;
   private final Session defaultSession;
 
-  private WeirClient(ClientConfig config, Ground ground) {
-    RandomGenerator random = ground.random();
+  private WeirClient(ClientConfig config, Ground platform) {
+    RandomGenerator random = platform.random();
     this.holder = new UUID(random.nextLong(), random.nextLong());
     this.config = config;
-    this.ticker = ground.ticker();
-    CorrectedWallClock wall = new CorrectedWallClock(ground.wall(), ticker);
+    this.ticker = platform.ticker();
+    CorrectedWallClock wall = new CorrectedWallClock(platform.wall(), ticker);
     this.clock = new HybridClock(wall);
     this.seen = new ObservedClock(clock, wall, ticker);
     this.namer = new MessageNamer(clock, ticker);
-    Ground secured = config.security().tls().map(ground::withTls).orElse(ground);
-    this.core =
-        new ClientCore(CoreConfig.of(config), secured, (node, frame) -> seen.observe(frame));
+    Ground secured = config.security().tls().map(platform::withTls).orElse(platform);
+    this.dispatcher =
+        new RequestDispatcher(
+            RegionSettings.of(config),
+            config.limits(),
+            /* failFast= */ false,
+            secured,
+            (node, frame) -> seen.observe(frame));
     this.historyReader =
-        new HistoryReader(core::submit, core::submitAside, ticker, wall::nodesMillis);
-    LeaseKeeper keeper = new LeaseKeeper(holder, namer, this::lease, core::after, ticker, random);
+        new HistoryReader(
+            dispatcher::submit, dispatcher::submitInternal, ticker, wall::nodesMillis);
+    EventLoop loop = dispatcher.loop();
+    LeaseKeeper keeper =
+        new LeaseKeeper(
+            holder, namer, this::lease, loop.timers()::afterPersistently, ticker, random);
     this.ids =
-        new MessageIdSource(namer, seen, core::submit, () -> core.execute(() -> begin(keeper)));
+        new MessageIdSource(
+            namer, seen, dispatcher::submit, () -> loop.execute(() -> begin(keeper)));
     this.defaultSession = session(TimedTokens.NONE);
   }
 
@@ -127,8 +137,8 @@ public final class WeirClient implements Room, AutoCloseable {
    * <p>On a single-threaded platform, use only the asynchronous methods. Set {@link
    * ClientConfig#callbacks} to {@code Runnable::run} or to an executor of that platform.
    */
-  public static WeirClient on(ClientConfig config, Ground ground) {
-    return new WeirClient(config, ground);
+  public static WeirClient on(ClientConfig config, Ground platform) {
+    return new WeirClient(config, platform);
   }
 
   /**
@@ -217,7 +227,7 @@ public final class WeirClient implements Room, AutoCloseable {
    * second old. Does not block.
    */
   public List<RegionState> regions() {
-    return core.regions();
+    return dispatcher.router().states();
   }
 
   /**
@@ -227,7 +237,7 @@ public final class WeirClient implements Room, AutoCloseable {
   @Override
   public void close() {
     namer.retire().ifPresent(this::releaseLease);
-    core.close();
+    dispatcher.close();
   }
 
   /** As {@link #handle(Request, Call)}; {@code receipts} runs before the stage completes. */
@@ -267,16 +277,16 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   int inFlight() {
-    return core.inFlight();
+    return dispatcher.inFlight();
   }
 
   void awaitFirstWelcome() {
     Duration timeout = config.connecting().timeout();
     try {
-      core.firstWelcome().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      dispatcher.connected().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       close();
-      throw core.notConnected();
+      throw dispatcher.router().notConnected();
     } catch (ExecutionException e) {
       close();
       throw failureOf(e);
@@ -291,21 +301,21 @@ public final class WeirClient implements Room, AutoCloseable {
       Request<?> request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
     return request instanceof History history
         ? historyReader.readPage(history, call, callbacks, receipts)
-        : core.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
+        : dispatcher.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
   }
 
   /** Requests a worker lease, exempt from the application's in-flight limit. */
   private CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept) {
     Query.AboutWorker query = new Query.LeaseWorker(holder, kept);
     Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
-    return mapped(core.submitAside(query, deadline, Runnable::run), RegionLink::grantOf)
+    return mapped(dispatcher.submitInternal(query, deadline, Runnable::run), RegionLink::grantOf)
         .thenApply(seen::near);
   }
 
   private void releaseLease(WorkerLease rest) {
     Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
     CompletableFuture<Reply> unused =
-        core.submitAside(new Query.ReturnWorker(holder, rest), deadline, Runnable::run);
+        dispatcher.submitInternal(new Query.ReturnWorker(holder, rest), deadline, Runnable::run);
   }
 
   private Session session(TimedTokens seen) {
@@ -317,7 +327,7 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   private <T> T await(CompletableFuture<T> outcome) {
-    if (core.mustNotWait()) {
+    if (dispatcher.loop().mustNotWait()) {
       throw new IllegalStateException(
           "a blocking call from within the client would wait for itself: give the client a"
               + " callbacks executor with threads of its own");

@@ -1,31 +1,26 @@
 /**
- * The thin client: talks to nodes, needs nothing but {@code java.base}.
+ * The Weir client. It needs only {@code java.base}.
  *
- * <p>Start at {@link dev.weir.client.WeirClient}, or for nodes among themselves at {@link
- * dev.weir.client.Peers}, for nodes towards another region at {@link dev.weir.client.RegionLink};
- * the {@link dev.weir.client.ClientCore} is the same. A request becomes an {@link
- * dev.weir.client.PendingRequest}, which the {@link dev.weir.client.RequestDispatcher} hands to the
- * {@link dev.weir.client.NodeConnection} that the {@link dev.weir.client.ConnectionSelector} names;
- * the {@link dev.weir.client.Dialer} sees to it that there is one, to any of the {@link
- * dev.weir.client.EndpointSet}. The {@link dev.weir.client.FailureDetector} tells which connection
- * is silent.
+ * <p>Applications start at {@link dev.weir.client.WeirClient}. Nodes use {@link
+ * dev.weir.client.Peers} within their region and {@link dev.weir.client.RegionLink} for remote
+ * regions; both enter at step 3. A request passes through:
  *
- * <p>All this is there for each region that a client knows, as a {@link
- * dev.weir.client.RegionPool}; {@link dev.weir.client.RegionPools} picks one for each request by
- * the rules of {@link dev.weir.client.RegionSelector}.
+ * <ol>
+ *   <li>{@code Channel} builds the request, and {@code Session} adds its tokens.
+ *   <li>{@code WeirClient} hands page reads to the {@code HistoryReader}, which adds late messages.
+ *   <li>{@code RequestDispatcher.submit} encodes it, and enforces the limit and the deadline.
+ *   <li>{@code RequestRouter.route} picks the region, and retries.
+ *   <li>{@code NodeRouter.select} picks a node from that region's {@code ConnectionPool}.
+ *   <li>{@code NodeConnection.send} writes it to a {@code FramedSocket}. The response returns
+ *       through the {@code onResponse} methods.
+ * </ol>
  *
- * <p>Users ask through a {@link dev.weir.client.Session}, which sees to it that what they read only
- * moves forward; the rules are in {@link dev.weir.client.SessionTokenStore}.
+ * <p>Clocks, randomness, sockets and the I/O thread come from a platform, {@link
+ * dev.weir.client.Ground}. Only the {@code System…} classes use the real ones, so a simulator can
+ * replace them. {@code TlsPlatform} adds TLS underneath all other classes.
  *
- * <p>Time, chance, sockets and the thread are those of a {@link dev.weir.client.Ground}: the {@link
- * dev.weir.client.SystemPlatform} in production, another one in a simulation.
- *
- * <p>What is encrypted goes through a {@link dev.weir.client.TlsPlatform}, which stands on another
- * one: nothing above it knows, and nothing that is sent in the clear pays for it.
- *
- * <p>Thread rule: whoever asks encodes the request; all else happens in turns of the one {@link
- * dev.weir.client.EventLoop}, one at a time; outcomes are completed on the configured executor.
- * Only what is named Machine… knows the system's clock, threads and sockets.
+ * <p>Threads: the caller encodes the request. Everything after that runs serially on the {@code
+ * EventLoop}. Results complete on the configured executor.
  */
 @NullMarked
 package dev.weir.client;

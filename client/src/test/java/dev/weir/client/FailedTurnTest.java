@@ -107,7 +107,7 @@ class FailedTurnTest extends ClientFixture {
     CompletableFuture<Acknowledged> later = send(client, append(2), Duration.ofMillis(100));
 
     assertThat(failure(later))
-        .hasMessageContaining("could not work")
+        .hasMessageContaining("kept failing")
         .hasMessageContaining("no memory left")
         .returns(ErrorCode.DEADLINE_EXCEEDED, WeirException::code);
     assertThat(failure(underWay).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);

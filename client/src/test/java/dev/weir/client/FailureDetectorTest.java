@@ -33,7 +33,7 @@ class FailureDetectorTest {
             }
 
             @Override
-            public void suspect() {
+            public void onSuspected() {
               events.add(seconds() + " suspect");
             }
 

@@ -226,14 +226,11 @@ class RegionLinkTest extends RegionFixture {
 
   private RegionLink link(String region, NodeAddress... contacts) {
     Elsewhere elsewhere = new Elsewhere(new Region(region), List.of(contacts));
-    CoreConfig config =
-        CoreConfig.linkTo(
-            elsewhere,
-            impatient(suspectAfter, connecting(Duration.ofSeconds(10), Duration.ofSeconds(10))));
+
     return closing(
         new RegionLink(
-            elsewhere.region(),
-            config,
+            elsewhere,
+            impatient(suspectAfter, connecting(Duration.ofSeconds(10), Duration.ofSeconds(10))),
             Runnable::run,
             new SystemPlatform(System::nanoTime, InstantSource.system(), new SplittableRandom(1))));
   }

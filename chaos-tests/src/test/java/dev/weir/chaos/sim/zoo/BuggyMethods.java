@@ -149,7 +149,7 @@ public final class BuggyMethods {
   public static Optional<?> oldest(Object window, long id) {
     Map<?, ?> inFlight = (Map<?, ?>) ReflectiveAccess.field(window, "inFlight");
     return inFlight.containsKey(id)
-        ? Optional.of(ReflectiveAccess.call(inFlight.values().iterator().next(), "errand"))
+        ? Optional.of(ReflectiveAccess.call(inFlight.values().iterator().next(), "request"))
         : Optional.empty();
   }
 

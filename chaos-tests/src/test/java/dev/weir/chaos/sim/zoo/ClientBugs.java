@@ -68,7 +68,7 @@ final class ClientBugs {
                 "handleResponse",
                 callGoesTo("RequestWindow.sent", BuggyMethods.class, "oldest")),
         PlantedBug.of("deadline-ignored", "A client goes on waiting after the deadline.", "I13")
-            .in(CLIENT + "RequestDispatcher", "expire", returns(ReplacementValue.none())),
+            .in(CLIENT + "RequestDispatcher", "onDeadline", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "failure-never-told",
                 "A request that failed is dropped, and nobody hears of it.",
