@@ -58,8 +58,11 @@ final class AvailabilityCheck {
   AvailabilityCheck(Observations observations, CheckerSettings settings, VerdictBuilder findings) {
     this.leastSamples = settings.leastSamples();
     this.findings = findings;
-    this.unnoticed = observations.unnoticed();
-    for (RecoveryObservation recovery : observations.recoveries()) {
+    this.unnoticed =
+        observations.of(SingleFaultPeriod.Strict.class).stream()
+            .map(SingleFaultPeriod.Strict::fault)
+            .toList();
+    for (RecoveryObservation recovery : observations.of(RecoveryObservation.class)) {
       long well = recovery.healedNanos() + recovery.within().toNanos();
       Period after = new Period(well, Math.max(well, recovery.untilNanos()));
       recoveries.add(
@@ -68,7 +71,7 @@ final class AvailabilityCheck {
               watch(new OperationWindow(recovery.before(), _ -> true)),
               watch(new OperationWindow(after, _ -> true))));
     }
-    for (HotChannelStorm storm : observations.storms()) {
+    for (HotChannelStorm storm : observations.of(HotChannelStorm.class)) {
       Predicate<Operation> others =
           one -> one.channel() != storm.channel() && OperationStats.needsOneRegion(one);
       storms.add(
@@ -77,7 +80,7 @@ final class AvailabilityCheck {
               watch(new OperationWindow(storm.baseline(), others)),
               watch(new OperationWindow(storm.storm(), others))));
     }
-    for (SingleFaultPeriod fault : observations.singleFaults()) {
+    for (SingleFaultPeriod fault : observations.of(SingleFaultPeriod.class)) {
       unaffected.add(
           new UnaffectedWindow(
               fault, watch(new OperationWindow(fault.period(), one -> isSpared(fault, one)))));

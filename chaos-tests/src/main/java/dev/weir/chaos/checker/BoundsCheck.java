@@ -1,18 +1,20 @@
 package dev.weir.chaos.checker;
 
+import dev.weir.chaos.evidence.CoalescedReads;
 import dev.weir.chaos.evidence.CrossRegionCounts;
+import dev.weir.chaos.evidence.IdTimestampDrift;
 import dev.weir.chaos.evidence.LimitUsage;
+import dev.weir.chaos.evidence.Observations;
+import dev.weir.chaos.evidence.PageExpectation;
 import dev.weir.chaos.evidence.QueryUsage;
 import dev.weir.chaos.evidence.ReadCounts;
 import dev.weir.chaos.evidence.RemoteAnswerCounts;
+import dev.weir.chaos.evidence.RequestOutcomes;
 import dev.weir.chaos.evidence.RetryCounts;
 import dev.weir.chaos.evidence.TableAgreement;
 import java.time.Duration;
 
-/**
- * Checks counters against their bounds: limits (I11), amplification (I17) and table agreement
- * (I18).
- */
+/** Checks the observations that need no history, each against its fixed bound. */
 final class BoundsCheck {
 
   private static final Duration AGREED_WITHIN = Duration.ofSeconds(5);
@@ -25,6 +27,10 @@ final class BoundsCheck {
    */
   private static final int MOST_READS_PERCENT = 125;
 
+  private static final long MOST_AHEAD_MILLIS = 10;
+  private static final int LEAST_READS = 20;
+  private static final int LEAST_ASKED = 10;
+
   private final int leastSamples;
   private final VerdictBuilder findings;
 
@@ -33,7 +39,20 @@ final class BoundsCheck {
     this.findings = findings;
   }
 
-  void check(LimitUsage usage) {
+  void check(Observations observations) {
+    observations.of(LimitUsage.class).forEach(this::check);
+    observations.of(RetryCounts.class).forEach(this::check);
+    observations.of(QueryUsage.class).forEach(this::check);
+    observations.of(TableAgreement.class).forEach(this::check);
+    observations.of(CrossRegionCounts.class).forEach(this::check);
+    observations.of(RemoteAnswerCounts.class).forEach(this::check);
+    observations.of(IdTimestampDrift.class).forEach(this::check);
+    observations.of(CoalescedReads.class).forEach(this::check);
+    observations.of(RequestOutcomes.class).forEach(this::check);
+    observations.of(PageExpectation.class).forEach(this::check);
+  }
+
+  private void check(LimitUsage usage) {
     findings.judged(Invariant.MAXIMUM);
     if (usage.highest() > usage.configured()) {
       findings.violated(
@@ -43,7 +62,7 @@ final class BoundsCheck {
     }
   }
 
-  void check(QueryUsage some) {
+  private void check(QueryUsage some) {
     ReadCounts reads = some.reads();
     if (reads.flights() >= leastSamples) {
       findings.judged(Invariant.EXTRA_READS, reads.flights());
@@ -66,7 +85,7 @@ final class BoundsCheck {
   }
 
   /** Retries beyond the initial credit may be 10 % of the first tries. */
-  void check(RetryCounts some) {
+  private void check(RetryCounts some) {
     findings.judged(Invariant.AMPLIFICATION);
     if ((some.retries() - some.credit()) * 10 > some.firstTries()) {
       findings.violated(
@@ -76,7 +95,7 @@ final class BoundsCheck {
     }
   }
 
-  void check(CrossRegionCounts crossRegionCounts) {
+  private void check(CrossRegionCounts crossRegionCounts) {
     findings.judged(Invariant.AMPLIFICATION, crossRegionCounts.requests());
     if (crossRegionCounts.unbound() > 0) {
       findings.violated(
@@ -90,7 +109,7 @@ final class BoundsCheck {
   }
 
   /** Allows 10 % of remote answers, because nodes probe whether the remote region has recovered. */
-  void check(RemoteAnswerCounts some) {
+  private void check(RemoteAnswerCounts some) {
     if (some.answers() >= leastSamples) {
       findings.judged(Invariant.AMPLIFICATION, some.answers());
       if (some.away() * 10 > some.answers()) {
@@ -102,7 +121,7 @@ final class BoundsCheck {
     }
   }
 
-  void check(TableAgreement agreement) {
+  private void check(TableAgreement agreement) {
     long within = agreement.viewNanos() + AGREED_WITHIN.toNanos();
     if (agreement.agreedNanos().isEmpty() && agreement.untilNanos() < within) {
       return;
@@ -123,5 +142,60 @@ final class BoundsCheck {
 
   private static long millis(long nanos, TableAgreement agreement) {
     return (nanos - agreement.viewNanos()) / 1_000_000;
+  }
+
+  /** While clocks are exact, no message is dated ahead of the time (I21). */
+  private void check(IdTimestampDrift some) {
+    findings.judged(Invariant.DATED_AHEAD, some.names());
+    if (some.mostAheadMillis() > MOST_AHEAD_MILLIS) {
+      findings.violated(
+          Invariant.DATED_AHEAD,
+          "%s dated one of %d messages %d ms ahead, %d at most"
+              .formatted(some.where(), some.names(), some.mostAheadMillis(), MOST_AHEAD_MILLIS));
+    }
+  }
+
+  /** Limits decide how many reads fit one query, so only no sharing at all violates I22. */
+  private void check(CoalescedReads some) {
+    if (some.reads() >= LEAST_READS) {
+      findings.judged(Invariant.NOT_SHARED, some.reads());
+      if (some.shared() == 0) {
+        findings.violated(
+            Invariant.NOT_SHARED,
+            "%s: none of %d reads that asked the same at the same time"
+                .formatted(some.where(), some.reads()));
+      }
+    }
+  }
+
+  /** At most one request in ten fails while no fault is active (I23). */
+  private void check(RequestOutcomes some) {
+    if (some.asked() >= LEAST_ASKED) {
+      findings.judged(Invariant.NOT_SERVED, some.asked());
+      if (some.failed() * 10 > some.asked()) {
+        findings.violated(
+            Invariant.NOT_SERVED,
+            "%s: %d of %d requests failed, such as %s"
+                .formatted(some.where(), some.failed(), some.asked(), some.example()));
+      }
+    }
+  }
+
+  /** A channel's only writer finds all that was kept (I1), and nothing that was deleted (I2). */
+  private void check(PageExpectation page) {
+    findings.judged(Invariant.LOST_WRITE, page.kept().size());
+    findings.judged(Invariant.RESURRECTED, page.deleted().size());
+    for (long message : page.kept()) {
+      if (!page.found().contains(message)) {
+        findings.violated(
+            Invariant.LOST_WRITE, "message %d on %s".formatted(message, page.where()));
+      }
+    }
+    for (long message : page.deleted()) {
+      if (page.found().contains(message)) {
+        findings.violated(
+            Invariant.RESURRECTED, "message %d on %s".formatted(message, page.where()));
+      }
+    }
   }
 }

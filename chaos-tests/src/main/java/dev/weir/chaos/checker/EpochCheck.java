@@ -26,8 +26,8 @@ final class EpochCheck {
   }
 
   void check(Observations observations) {
-    observations.adoptions().forEach(this::adopted);
-    observations.flightStarts().forEach(this::led);
+    observations.of(TableAdoption.class).forEach(this::adopted);
+    observations.of(FlightStart.class).forEach(this::led);
   }
 
   private void adopted(TableAdoption adoption) {

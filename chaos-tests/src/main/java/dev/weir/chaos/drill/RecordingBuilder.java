@@ -168,7 +168,7 @@ final class RecordingBuilder {
     });
     Observations observations = new Observations();
     contents.forEach((channel, there) ->
-        observations.swept(new FinalContents(channel, FinalContents.EVERY_REGION, there)));
+        observations.add(new FinalContents(channel, FinalContents.EVERY_REGION, there)));
     Map<Integer, String> regions = new TreeMap<>();
     context.sites().forEach(site -> regions.put(site.target().number(), site.name()));
     return new DrillRecording(

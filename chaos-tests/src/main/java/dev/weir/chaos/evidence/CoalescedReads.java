@@ -7,4 +7,4 @@ package dev.weir.chaos.evidence;
  * @param reads answered reads
  * @param shared reads answered by another read's query
  */
-public record CoalescedReads(String where, long reads, long shared) {}
+public record CoalescedReads(String where, long reads, long shared) implements Observation {}

@@ -6,4 +6,4 @@ package dev.weir.chaos.evidence;
  * @param where the node
  * @param unbound requests without the flag that keeps them in this region
  */
-public record CrossRegionCounts(String where, long requests, long unbound) {}
+public record CrossRegionCounts(String where, long requests, long unbound) implements Observation {}

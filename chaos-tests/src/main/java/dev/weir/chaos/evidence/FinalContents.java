@@ -10,7 +10,8 @@ import java.util.Map;
  * @param region the region that was read, or {@value #EVERY_REGION}
  * @param contents the version of each stored message, by id
  */
-public record FinalContents(int channel, int region, Map<Long, Integer> contents) {
+public record FinalContents(int channel, int region, Map<Long, Integer> contents)
+    implements Observation {
 
   /** Stands for a read of all regions together. */
   public static final int EVERY_REGION = -1;

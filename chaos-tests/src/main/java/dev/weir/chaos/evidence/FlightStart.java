@@ -8,4 +8,4 @@ import dev.weir.topology.Epoch;
  * @param incarnation identifies one start of one node
  * @param epoch the epoch of the table that made it the owner
  */
-public record FlightStart(long incarnation, Epoch epoch, long nanos) {}
+public record FlightStart(long incarnation, Epoch epoch, long nanos) implements Observation {}

@@ -6,4 +6,4 @@ package dev.weir.chaos.evidence;
  * @param channel the hot channel's number in the history
  * @param baseline a calm period for comparison
  */
-public record HotChannelStorm(int channel, Period baseline, Period storm) {}
+public record HotChannelStorm(int channel, Period baseline, Period storm) implements Observation {}

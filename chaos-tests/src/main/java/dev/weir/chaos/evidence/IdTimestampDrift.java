@@ -8,4 +8,5 @@ package dev.weir.chaos.evidence;
  * @param names the number of ids generated
  * @param mostAheadMillis the largest lead of an id's timestamp
  */
-public record IdTimestampDrift(String where, long names, long mostAheadMillis) {}
+public record IdTimestampDrift(String where, long names, long mostAheadMillis)
+    implements Observation {}

@@ -6,4 +6,5 @@ package dev.weir.chaos.evidence;
  * @param name such as {@code limits.in-flight}
  * @param where such as a node's name
  */
-public record LimitUsage(String name, String where, long configured, long highest) {}
+public record LimitUsage(String name, String where, long configured, long highest)
+    implements Observation {}

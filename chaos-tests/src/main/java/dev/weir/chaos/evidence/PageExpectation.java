@@ -10,7 +10,8 @@ import java.util.Set;
  * @param deleted covered messages whose deletion was acknowledged
  * @param found the messages on the page
  */
-public record PageExpectation(String where, Set<Long> kept, Set<Long> deleted, Set<Long> found) {
+public record PageExpectation(String where, Set<Long> kept, Set<Long> deleted, Set<Long> found)
+    implements Observation {
 
   public PageExpectation {
     kept = Set.copyOf(kept);

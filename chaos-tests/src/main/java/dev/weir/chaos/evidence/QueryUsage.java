@@ -6,4 +6,4 @@ package dev.weir.chaos.evidence;
  * @param where such as {@code all nodes}
  * @param alike whether most reads were concurrent reads of one page, and so should coalesce
  */
-public record QueryUsage(String where, boolean alike, ReadCounts reads) {}
+public record QueryUsage(String where, boolean alike, ReadCounts reads) implements Observation {}

@@ -20,7 +20,8 @@ public record RecoveryObservation(
     Duration within,
     long untilNanos,
     double together,
-    Map<String, Long> queues) {
+    Map<String, Long> queues)
+    implements Observation {
 
   public RecoveryObservation {
     queues = Map.copyOf(queues);

@@ -6,4 +6,4 @@ package dev.weir.chaos.evidence;
  * @param where the callers
  * @param away answers from outside the caller's home region
  */
-public record RemoteAnswerCounts(String where, long answers, long away) {}
+public record RemoteAnswerCounts(String where, long answers, long away) implements Observation {}

@@ -11,4 +11,5 @@ package dev.weir.chaos.evidence;
  *     none
  */
 public record ReplyCounts(
-    String where, long requests, long repeated, long unanswered, long latestNanos) {}
+    String where, long requests, long repeated, long unanswered, long latestNanos)
+    implements Observation {}

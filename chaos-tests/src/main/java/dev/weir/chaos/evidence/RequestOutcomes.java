@@ -7,4 +7,5 @@ package dev.weir.chaos.evidence;
  * @param asked completed requests
  * @param example the reason of one failure; empty if none failed
  */
-public record RequestOutcomes(String where, long asked, long failed, String example) {}
+public record RequestOutcomes(String where, long asked, long failed, String example)
+    implements Observation {}

@@ -7,4 +7,5 @@ package dev.weir.chaos.evidence;
  * @param retries retries, hedges and hedged flights together
  * @param credit retries that the budgets allow before any first try
  */
-public record RetryCounts(String where, long retries, long firstTries, long credit) {}
+public record RetryCounts(String where, long retries, long firstTries, long credit)
+    implements Observation {}

@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
  * @param untouched by home region, the channels whose owner, database and network path are
  *     unaffected; a missing region is wholly affected
  */
-public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Integer>> untouched) {
+public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Integer>> untouched)
+    implements Observation {
 
   public SingleFaultPeriod {
     untouched =
@@ -25,4 +26,12 @@ public record SingleFaultPeriod(String name, Period period, Map<Integer, Set<Int
   public boolean spares(int home, int channel) {
     return untouched.getOrDefault(home, Set.of()).contains(channel);
   }
+
+  /** Returns this period with the stricter promise that no unaffected request fails. */
+  public Strict strict() {
+    return new Strict(this);
+  }
+
+  /** A single-fault period in which every unaffected request must succeed. */
+  public record Strict(SingleFaultPeriod fault) implements Observation {}
 }

@@ -7,4 +7,4 @@ import dev.weir.topology.Epoch;
  *
  * @param incarnation identifies one start of one node
  */
-public record TableAdoption(long incarnation, Epoch epoch, long nanos) {}
+public record TableAdoption(long incarnation, Epoch epoch, long nanos) implements Observation {}

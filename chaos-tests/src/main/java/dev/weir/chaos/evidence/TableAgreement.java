@@ -11,4 +11,5 @@ import java.util.OptionalLong;
  * @param untilNanos the end of the observation
  */
 public record TableAgreement(
-    String region, long viewNanos, OptionalLong agreedNanos, long untilNanos) {}
+    String region, long viewNanos, OptionalLong agreedNanos, long untilNanos)
+    implements Observation {}

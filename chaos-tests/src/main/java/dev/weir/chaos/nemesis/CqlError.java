@@ -1,9 +1,5 @@
 package dev.weir.chaos.nemesis;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.random.RandomGenerator;
 
 /** The CQL errors that the proxy can inject, with their protocol codes. */
@@ -31,8 +27,7 @@ public enum CqlError {
 
   /** Encodes the body of the ERROR frame. */
   byte[] body() {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream body = new DataOutputStream(bytes)) {
+    return CqlFrame.encode(body -> {
       body.writeInt(code);
       body.writeUTF("told by a proxy");
       if (this != OVERLOADED) {
@@ -45,9 +40,6 @@ public enum CqlError {
       } else if (this == READ_TIMEOUT) {
         body.writeByte(0);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
+    });
   }
 }

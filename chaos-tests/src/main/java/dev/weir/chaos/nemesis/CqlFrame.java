@@ -1,8 +1,11 @@
 package dev.weir.chaos.nemesis;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /** A raw frame of CQL protocol version 4. */
@@ -96,5 +99,21 @@ record CqlFrame(byte[] header, byte[] body) {
 
   byte opcode() {
     return header[OPCODE_AT];
+  }
+
+  /** Writes the fields of a frame's body. */
+  @FunctionalInterface
+  interface BodyWriter {
+    void write(DataOutputStream body) throws IOException;
+  }
+
+  static byte[] encode(BodyWriter fields) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream body = new DataOutputStream(bytes)) {
+      fields.write(body);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
   }
 }

@@ -1,10 +1,5 @@
 package dev.weir.chaos.nemesis;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-
 /** Encodes CQL errors with ScyllaDB's codes and messages. */
 final class ScyllaError {
 
@@ -17,21 +12,12 @@ final class ScyllaError {
 
   private ScyllaError() {}
 
-  @FunctionalInterface
-  private interface ExtraFieldsWriter {
-    void write(DataOutputStream to) throws IOException;
-  }
-
-  private static byte[] of(int code, String message, ExtraFieldsWriter extraFields) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream body = new DataOutputStream(bytes)) {
+  private static byte[] of(int code, String message, CqlFrame.BodyWriter extraFields) {
+    return CqlFrame.encode(body -> {
       body.writeInt(code);
       body.writeUTF(message);
       extraFields.write(body);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
+    });
   }
 
   static byte[] version(int asked) {

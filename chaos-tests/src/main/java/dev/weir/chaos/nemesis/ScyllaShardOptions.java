@@ -1,9 +1,5 @@
 package dev.weir.chaos.nemesis;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,8 +22,7 @@ final class ScyllaShardOptions {
     more.put("SCYLLA_PARTITIONER", "org.apache.cassandra.dht.Murmur3Partitioner");
     more.put("SCYLLA_SHARDING_ALGORITHM", "biased-token-round-robin");
     more.put("SCYLLA_SHARDING_IGNORE_MSB", "12");
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream body = new DataOutputStream(bytes)) {
+    return CqlFrame.encode(body -> {
       body.writeShort(ByteBuffer.wrap(options).getShort() + more.size());
       body.write(options, Short.BYTES, options.length - Short.BYTES);
       for (Map.Entry<String, String> option : more.entrySet()) {
@@ -35,9 +30,6 @@ final class ScyllaShardOptions {
         body.writeShort(1);
         body.writeUTF(option.getValue());
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
+    });
   }
 }

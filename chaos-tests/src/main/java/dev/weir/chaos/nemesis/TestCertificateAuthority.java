@@ -1,9 +1,9 @@
 package dev.weir.chaos.nemesis;
 
+import dev.weir.chaos.hostfaults.ExternalCommand;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,17 +116,7 @@ public final class TestCertificateAuthority {
     words.addAll(FAST_START_FLAGS);
     words.addAll(List.of(command));
     words.addAll(List.of("-storetype", "PKCS12", "-storepass", PASSWORD, "-keystore", file(store)));
-    try {
-      Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new IOException(output.strip());
-      }
-    } catch (IOException e) {
-      throw failed("no certificate: keytool %s".formatted(command[0]), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    ExternalCommand.run("the JDK's keytool", words, List.of());
   }
 
   private static WeirException failed(String what, IOException cause) {

@@ -132,7 +132,7 @@ final class ChaosRun implements AutoCloseable {
     stopped = true;
     RecordedHistory history = load.stop();
     FinalState finalState = new FinalState(regions, ticker, firstChannel);
-    observations.recovered(
+    observations.add(
         new RecoveryObservation(
             before,
             healed,
@@ -174,7 +174,7 @@ final class ChaosRun implements AutoCloseable {
   private void reportStorms(Nemesis nemesis, Period before) {
     for (Period storm : storms(nemesis)) {
       long hot = nemesis.faults().getFirst().hotChannel().orElseThrow().value() - firstChannel;
-      observations.stormed(new HotChannelStorm((int) hot, before, storm));
+      observations.add(new HotChannelStorm((int) hot, before, storm));
     }
   }
 

@@ -38,7 +38,7 @@ final class EpochLog {
           life++;
         } else if (table.find()) {
           Epoch epoch = new Epoch(Long.parseLong(table.group(1)), new NodeId(table.group(2)));
-          observations.adopted(new TableAdoption(life, epoch, order++));
+          observations.add(new TableAdoption(life, epoch, order++));
         }
       }
     }

@@ -83,13 +83,13 @@ final class FinalState {
                 ticker);
         unread.addAll(unreadHere);
         there.forEach((channel, contents) ->
-            observations.swept(new FinalContents(channel, region.number(), contents)));
+            observations.add(new FinalContents(channel, region.number(), contents)));
       }
     }
     try (WeirClient eu = regions.client(regions.eu())) {
       read(eu, ReadLevel.STRONG, FinalContents.EVERY_REGION, channels, unread)
           .forEach((channel, contents) ->
-              observations.swept(new FinalContents(channel, FinalContents.EVERY_REGION, contents)));
+              observations.add(new FinalContents(channel, FinalContents.EVERY_REGION, contents)));
     }
     return unread;
   }

@@ -111,19 +111,19 @@ final class MetricsSampler implements AutoCloseable {
    * @param storms periods in which most reads requested the same page
    */
   synchronized void report(Observations observations, List<Period> storms) {
-    observations.queried(new QueryUsage("all nodes", false, reads.all()));
-    storms.forEach(storm ->
-        observations.queried(new QueryUsage("all nodes in a storm", true, reads.in(storm))));
+    observations.add(new QueryUsage("all nodes", false, reads.all()));
+    storms.forEach(
+        storm -> observations.add(new QueryUsage("all nodes in a storm", true, reads.in(storm))));
     nodeTotals.forEach((node, totals) -> {
       String name = node.id().toString();
-      observations.amplified(
+      observations.add(
           new RetryCounts(
               name,
               Math.round(totals.retries),
               Math.round(totals.requests),
               totals.lives * Testbed.RETRY_CREDIT));
       totals.highest.forEach((series, highest) ->
-          observations.limited(
+          observations.add(
               new LimitUsage(series, name, MAXIMA.getOrDefault(series, 0L), Math.round(highest))));
     });
   }

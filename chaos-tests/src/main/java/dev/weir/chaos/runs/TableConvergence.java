@@ -41,7 +41,7 @@ final class TableConvergence {
       long viewNanos = ticker.nanos();
       boolean agree = Eventually.holdsWithin(ONE_TABLE, () -> haveOneTable(region), ticker);
       long now = ticker.nanos();
-      observations.agreed(
+      observations.add(
           new TableAgreement(
               region.region().name(),
               viewNanos,

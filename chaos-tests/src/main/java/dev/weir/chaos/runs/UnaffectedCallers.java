@@ -34,14 +34,14 @@ final class UnaffectedCallers {
           Set<Integer> all = IntStream.range(0, channels).boxed().collect(Collectors.toSet());
           String name = realFault.fault().number();
           if (isOfOneRegion(realFault.fault())) {
-            observations.disturbed(new SingleFaultPeriod(name, period, Map.of(US, all)));
+            observations.add(new SingleFaultPeriod(name, period, Map.of(US, all)));
           }
           noticedFor(realFault.fault())
               .filter(_ -> realFault.isSteady())
               .map(time -> period.fromNanos() + time.toNanos())
               .filter(from -> from < period.toNanos())
               .ifPresent(from ->
-                  observations.disturbed(
+                  observations.add(
                       new SingleFaultPeriod(
                           name
                               + " from %d ms on".formatted((from - period.fromNanos()) / 1_000_000),

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -96,23 +97,25 @@ final class FaultPeriods {
             .hotChannel()
             .map(channel -> (int) (channel.value() - first.value()))
             .ifPresent(hot ->
-                observations.stormed(
+                observations.add(
                     new HotChannelStorm(hot, baseline.orElse(nothing(period)), period)));
         if (KILLS.contains(planned.fault()) && othersTakeOver) {
-          observations.unnoticed(
-              new SingleFaultPeriod(planned.fault().number() + " alone", period, everywhere));
+          observations.add(
+              new SingleFaultPeriod(planned.fault().number() + " alone", period, everywhere)
+                  .strict());
         }
         long from = period.fromNanos() + TAKEN_OVER.toNanos();
         if (TOLERATED.contains(planned.fault()) && from < period.toNanos()) {
-          observations.unnoticed(
+          observations.add(
               new SingleFaultPeriod(
-                  planned.fault().number() + " alone, from ten seconds on",
-                  new Period(from, period.toNanos()),
-                  everywhere));
+                      planned.fault().number() + " alone, from ten seconds on",
+                      new Period(from, period.toNanos()),
+                      everywhere)
+                  .strict());
         }
         if (!untouched.isEmpty()) {
           String name = planned.fault().number() + " alone";
-          observations.disturbed(new SingleFaultPeriod(name, period, untouched));
+          observations.add(new SingleFaultPeriod(name, period, untouched));
         }
       }
     });
@@ -127,14 +130,8 @@ final class FaultPeriods {
     List<Period> storms = new ArrayList<>();
     simFaults.forEach((planned, simFault) -> {
       if (simFault.hotChannel().isPresent()) {
-        List<Period> left = List.of(whole(planned, Duration.ZERO));
-        for (PlannedFault other : simFaults.keySet()) {
-          if (other.fault() == Fault.OVERLOAD) {
-            Period felt = whole(other, AFTER);
-            left = left.stream().flatMap(each -> without(each, felt).stream()).toList();
-          }
-        }
-        storms.addAll(left);
+        storms.addAll(
+            withoutFaults(whole(planned, Duration.ZERO), other -> other.fault() == Fault.OVERLOAD));
       }
     });
     return storms;
@@ -142,28 +139,31 @@ final class FaultPeriods {
 
   /** Periods after the warm-up without a current or recent fault. */
   List<Period> calm() {
-    List<Period> left = List.of(new Period(begunNanos + WARM.toNanos(), untilNanos));
-    for (PlannedFault each : simFaults.keySet()) {
-      Period felt = whole(each, AFTER);
-      left = left.stream().flatMap(period -> without(period, felt).stream()).toList();
-    }
+    List<Period> left =
+        withoutFaults(new Period(begunNanos + WARM.toNanos(), untilNanos), _ -> true);
     for (Period each : unsettled) {
-      Period felt = new Period(each.fromNanos(), each.toNanos() + AFTER.toNanos());
-      left = left.stream().flatMap(period -> without(period, felt).stream()).toList();
+      Period affected = new Period(each.fromNanos(), each.toNanos() + AFTER.toNanos());
+      left = left.stream().flatMap(period -> without(period, affected).stream()).toList();
     }
     return left;
   }
 
   /** Periods of at least 5 s in which only this fault had effects. */
   List<Period> periods(PlannedFault planned) {
-    List<Period> left = List.of(whole(planned, Duration.ZERO));
-    for (PlannedFault other : simFaults.keySet()) {
-      if (!other.equals(planned)) {
-        Period felt = whole(other, AFTER);
-        left = left.stream().flatMap(each -> without(each, felt).stream()).toList();
+    return withoutFaults(whole(planned, Duration.ZERO), other -> !other.equals(planned)).stream()
+        .filter(each -> each.length().compareTo(SHORTEST) >= 0)
+        .toList();
+  }
+
+  /** Removes the times in which the matching faults had effects. */
+  private List<Period> withoutFaults(Period period, Predicate<PlannedFault> which) {
+    List<Period> left = List.of(period);
+    for (PlannedFault fault : simFaults.keySet()) {
+      if (which.test(fault)) {
+        left = left.stream().flatMap(each -> without(each, whole(fault, AFTER)).stream()).toList();
       }
     }
-    return left.stream().filter(each -> each.length().compareTo(SHORTEST) >= 0).toList();
+    return left;
   }
 
   private Period whole(PlannedFault planned, Duration after) {

@@ -123,7 +123,7 @@ final class NodeSampler {
     }
     if (epoch.isPresent() && !epoch.equals(known.epoch)) {
       known.epoch = epoch;
-      observations.adopted(
+      observations.add(
           new TableAdoption(cluster.incarnation(node), epoch.get(), cluster.events().nanos()));
     }
     known.amplification.sample(core.budget().firstTries(), node.repetitions());
@@ -159,28 +159,27 @@ final class NodeSampler {
       NodePeaks known = peaks.get(place++);
       String name = node.host().name();
       NodeConfig config = node.config();
-      observations.limited(
+      observations.add(
           new LimitUsage("flights.waiters", name, config.flights().waiters(), known.waiters));
-      observations.limited(
+      observations.add(
           new LimitUsage("limits.in-flight", name, config.limits().inFlight(), known.requests));
-      observations.limited(
+      observations.add(
           new LimitUsage(
               "limits.connections", name, config.server().connections(), known.connections));
-      observations.limited(
+      observations.add(
           new LimitUsage(
               "the database's limit, beyond it", name, STEPS, known.beyondDatabaseLimit));
-      observations.limited(
+      observations.add(
           new LimitUsage(
               "flights.waiters-per-flight",
               name,
               config.flights().waitersPerFlight(),
               known.fullest));
-      observations.amplified(
-          known.amplification.worstCounts(name, config.failover().retryCredit()));
-      observations.replied(node.replies());
-      observations.crossed(node.crossRegionCounts());
+      observations.add(known.amplification.worstCounts(name, config.failover().retryCredit()));
+      observations.add(node.replies());
+      observations.add(node.crossRegionCounts());
     }
-    observations.queried(new QueryUsage("all nodes", false, reads.all()));
+    observations.add(new QueryUsage("all nodes", false, reads.all()));
     agreements.finish();
   }
 

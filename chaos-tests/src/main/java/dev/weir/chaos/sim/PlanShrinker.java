@@ -26,7 +26,7 @@ final class PlanShrinker {
   private final SimPlan whole;
   private final String invariant;
   private SimPlan plan;
-  private RunSummary smallest;
+  private SimResult smallest;
   private OptionalLong operations = OptionalLong.empty();
   private int runs;
 
@@ -38,7 +38,7 @@ final class PlanShrinker {
   PlanShrinker(
       Function<SimPlan, SimResult> simulation,
       SimPlan failing,
-      RunSummary failure,
+      SimResult failure,
       Consumer<String> steps) {
     this.simulation = simulation;
     this.steps = steps;
@@ -50,7 +50,7 @@ final class PlanShrinker {
   }
 
   /** The reduced plan, its replay command and its result. */
-  record Shrunk(ReplayCommand replay, SimPlan plan, RunSummary failure, int runs) {}
+  record Shrunk(ReplayCommand replay, SimPlan plan, SimResult failure, int runs) {}
 
   /** Blocks for many runs. */
   Shrunk shrink(ReplayCommand replay) {
@@ -108,7 +108,7 @@ final class PlanShrinker {
       return false;
     }
     runs++;
-    RunSummary run = RunSummary.of(smaller, simulation);
+    SimResult run = SimResult.of(smaller, simulation);
     if (!run.broken().contains(invariant)) {
       return false;
     }

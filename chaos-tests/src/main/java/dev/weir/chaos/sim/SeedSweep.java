@@ -30,7 +30,7 @@ final class SeedSweep {
 
   private final Function<SimPlan, SimResult> simulation;
   private final int threads;
-  private final Consumer<RunSummary> ended;
+  private final Consumer<SimResult> ended;
 
   /**
    * Creates a sweep.
@@ -38,7 +38,7 @@ final class SeedSweep {
    * @param simulation such as {@link Simulation#run}
    * @param ended receives each result on the run's thread, one call at a time
    */
-  SeedSweep(Function<SimPlan, SimResult> simulation, int threads, Consumer<RunSummary> ended) {
+  SeedSweep(Function<SimPlan, SimResult> simulation, int threads, Consumer<SimResult> ended) {
     this.simulation = simulation;
     this.threads = threads;
     this.ended = ended;
@@ -71,16 +71,16 @@ final class SeedSweep {
 
   private void work(Scope scope, Function<SimPlan, SimPlan> cut, AtomicLong next) {
     for (long i = next.getAndIncrement(); i < scope.seeds(); i = next.getAndIncrement()) {
-      RunSummary run = run(scope, cut, scope.first() + i);
+      SimResult run = run(scope, cut, scope.first() + i);
       synchronized (ended) {
         ended.accept(run);
       }
     }
   }
 
-  private RunSummary run(Scope scope, Function<SimPlan, SimPlan> cut, long seed) {
+  private SimResult run(Scope scope, Function<SimPlan, SimPlan> cut, long seed) {
     SimPlan plan = cut.apply(scope.plan(seed));
-    RunSummary once = RunSummary.of(plan, simulation);
-    return scope.twice() ? once.comparedWith(RunSummary.of(plan, simulation)) : once;
+    SimResult once = SimResult.of(plan, simulation);
+    return scope.twice() ? once.comparedWith(SimResult.of(plan, simulation)) : once;
   }
 }

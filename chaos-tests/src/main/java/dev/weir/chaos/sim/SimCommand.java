@@ -194,7 +194,7 @@ public final class SimCommand implements CliCommand {
     line.end();
   }
 
-  private void report(Output output, RunSummary run, ReplayCommand replay) {
+  private void report(Output output, SimResult run, ReplayCommand replay) {
     if (trace) {
       output.note("seed %d: trace %016x".formatted(run.seed(), run.traceHash()));
     }
@@ -207,7 +207,7 @@ public final class SimCommand implements CliCommand {
   }
 
   private static Map<String, Object> shrunk(
-      Output output, SeedSweep.Scope scope, ReplayCommand replay, RunSummary failure) {
+      Output output, SeedSweep.Scope scope, ReplayCommand replay, SimResult failure) {
     output.note("shrinking seed %d:".formatted(failure.seed()));
     PlanShrinker.Shrunk shrunk =
         new PlanShrinker(

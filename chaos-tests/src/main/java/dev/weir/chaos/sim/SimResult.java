@@ -4,13 +4,16 @@ import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
-import dev.weir.chaos.history.RecordedHistory;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The result of a run.
@@ -33,8 +36,13 @@ public record SimResult(
     Optional<String> invalid,
     Map<Invariant, FailureRate> failureRates,
     Map<Invariant, Long> judged,
-    List<InvariantBreach> breaches,
-    RecordedHistory history) {
+    List<InvariantBreach> breaches) {
+
+  /** Reported in place of an invariant if the simulation throws. */
+  static final String CRASH = "crash";
+
+  /** Reported in place of an invariant if two runs of a plan differ. */
+  static final String NOT_THE_SAME = "not-the-same";
 
   public SimResult {
     Map<Fault, Integer> sorted = new EnumMap<>(Fault.class);
@@ -47,5 +55,49 @@ public record SimResult(
 
   public boolean isFailure() {
     return !breaches.isEmpty();
+  }
+
+  /** Runs a plan. An exception fails only this seed. */
+  static SimResult of(SimPlan plan, Function<SimPlan, SimResult> simulation) {
+    try {
+      return simulation.apply(plan);
+    } catch (RuntimeException | AssertionError | StackOverflowError e) {
+
+      return new SimResult(
+          plan.seed(),
+          0,
+          0,
+          Duration.ZERO,
+          Map.of(),
+          Optional.empty(),
+          Map.of(),
+          Map.of(),
+          List.of(crash(e)));
+    }
+  }
+
+  /** Adds a breach if the second run of the plan has a different trace. */
+  SimResult comparedWith(SimResult again) {
+    if (traceHash == again.traceHash) {
+      return this;
+    }
+    List<InvariantBreach> all = new ArrayList<>(breaches);
+    all.add(
+        new InvariantBreach(
+            NOT_THE_SAME,
+            "trace %016x, and %016x the second time".formatted(traceHash, again.traceHash)));
+    return new SimResult(
+        seed, traceHash, operations, simulated, fired, invalid, failureRates, judged, all);
+  }
+
+  /** The distinct violated invariants, in reported order. */
+  List<String> broken() {
+    return breaches.stream().map(InvariantBreach::invariant).distinct().toList();
+  }
+
+  static InvariantBreach crash(Throwable thrown) {
+    StringWriter stackTrace = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(stackTrace));
+    return new InvariantBreach(CRASH, stackTrace.toString().stripTrailing());
   }
 }

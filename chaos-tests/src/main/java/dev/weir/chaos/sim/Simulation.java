@@ -27,8 +27,6 @@ import dev.weir.chaos.workload.UnrecordedReaders;
 import dev.weir.messages.Durability;
 import dev.weir.node.NodeConfig;
 import dev.weir.topology.ChannelId;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -107,7 +105,7 @@ public final class Simulation {
 
   private Simulation(SimPlan plan) {
     this.plan = plan;
-    this.cluster = new SimCluster(plan.cluster(), this::failed);
+    this.cluster = new SimCluster(plan.cluster(), thrown -> breaches.add(SimResult.crash(thrown)));
     this.events = cluster.events();
     this.breakers = new CircuitBreakerMonitor(cluster, breaches);
     this.sampler = new NodeSampler(cluster, observations, breakers);
@@ -138,7 +136,7 @@ public final class Simulation {
   public static SimResult run(SimPlan plan) {
     List<InvariantBreach> logged = new ArrayList<>();
     try (ErrorLogCapture log =
-        ErrorLogCapture.listen(error -> logged.add(new InvariantBreach("crash", error)))) {
+        ErrorLogCapture.listen(error -> logged.add(new InvariantBreach(SimResult.CRASH, error)))) {
       return new Simulation(plan).run(logged);
     }
   }
@@ -146,12 +144,6 @@ public final class Simulation {
   /** For the settings that all nodes share. */
   private NodeConfig config() {
     return cluster.nodes().getFirst().config();
-  }
-
-  private void failed(Throwable thrown) {
-    StringWriter text = new StringWriter();
-    thrown.printStackTrace(new PrintWriter(text));
-    breaches.add(new InvariantBreach("crash", text.toString()));
   }
 
   /**
@@ -210,7 +202,7 @@ public final class Simulation {
     long ended = events.nanos();
     end();
     new FinalContentsReader(cluster, plan.load().channels(), observations, breaches)
-        .begin(new ChannelId(FIRST_CHANNEL), ENDING);
+        .readAll(new ChannelId(FIRST_CHANNEL), ENDING);
     events.runUntil(events.nanos() + RECOVERY.toNanos());
     sampler.finish();
     FaultPeriods faultPeriods =
@@ -221,7 +213,7 @@ public final class Simulation {
       reportSingleFaults(faultPeriods);
       reportRecovery(begun, healed, ended);
     }
-    flightStarts.all().forEach(observations::led);
+    flightStarts.all().forEach(observations::add);
     breaches.addAll(logged);
     crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
     for (int region = 0; region < plan.cluster().regions(); region++) {
@@ -254,8 +246,7 @@ public final class Simulation {
         invalid(history),
         verdict.failureRates(),
         verdict.judged(),
-        breaches,
-        history);
+        breaches);
   }
 
   private void reportStorms(FaultPeriods faultPeriods) {
@@ -263,13 +254,12 @@ public final class Simulation {
       faultPeriods
           .storms()
           .forEach(storm ->
-              observations.queried(
-                  new QueryUsage("readers in a storm", true, coalescing.in(storm))));
+              observations.add(new QueryUsage("readers in a storm", true, coalescing.in(storm))));
     }
   }
 
   private void reportRecovery(long begun, long healed, long ended) {
-    observations.recovered(
+    observations.add(
         new RecoveryObservation(
             calmBefore(begun, healed),
             healed,

@@ -52,10 +52,10 @@ final class SlowRegionsObserver {
               period.fromNanos() + FOUND_OUT.toNanos(),
               period.toNanos(),
               OperationStats::needsOneRegion);
-      observations.served(
+      observations.add(
           new RequestOutcomes(where, met.operations(), met.failed(), met.failures().toString()));
       if (met.p50Millis() > slowCall.toMillis()) {
-        observations.soughtRefuge(new RemoteAnswerCounts(where, met.answered(), met.away()));
+        observations.add(new RemoteAnswerCounts(where, met.answered(), met.away()));
       }
     }
   }

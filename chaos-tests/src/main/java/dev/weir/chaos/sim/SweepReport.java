@@ -57,7 +57,7 @@ final class SweepReport {
   private final Map<Invariant, FailureRate> failureRates = new EnumMap<>(Invariant.class);
   private final Map<Invariant, Long> judged = new EnumMap<>(Invariant.class);
   private final Map<String, Long> broken = new TreeMap<>();
-  private final List<RunSummary> failures = new ArrayList<>();
+  private final List<SimResult> failures = new ArrayList<>();
   private long seeds;
   private long failed;
   private long invalid;
@@ -71,7 +71,7 @@ final class SweepReport {
     }
   }
 
-  void add(RunSummary run) {
+  void add(SimResult run) {
     seeds++;
     operations += run.operations();
     simulated = simulated.plus(run.simulated());
@@ -109,7 +109,7 @@ final class SweepReport {
   }
 
   /** The first failing seeds, {@value #MAX_REPORTED} at most. */
-  List<RunSummary> failures() {
+  List<SimResult> failures() {
     return List.copyOf(failures);
   }
 
@@ -178,7 +178,7 @@ final class SweepReport {
     return json;
   }
 
-  private static Map<String, Object> json(RunSummary run, ReplayCommand replays) {
+  private static Map<String, Object> json(SimResult run, ReplayCommand replays) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("seed", run.seed());
     json.put("replay", replays.of(run.seed()));

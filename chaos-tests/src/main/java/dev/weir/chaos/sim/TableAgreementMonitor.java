@@ -89,7 +89,7 @@ final class TableAgreementMonitor {
   /** Reports the views that have ended. */
   void finish() {
     long now = cluster.events().nanos();
-    disagreements.values().forEach(disagreement -> observations.agreed(disagreement.until(now)));
+    disagreements.values().forEach(disagreement -> observations.add(disagreement.until(now)));
     disagreements.clear();
   }
 }

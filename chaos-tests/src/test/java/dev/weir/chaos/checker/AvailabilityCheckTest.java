@@ -119,7 +119,7 @@ class AvailabilityCheckTest {
 
   @Test
   void untouchedChannels_hardlyFail() {
-    ops.seen.disturbed(new SingleFaultPeriod("F1 eu-2", seconds(1, 2), Map.of(0, Set.of(1, 2))));
+    ops.seen.add(new SingleFaultPeriod("F1 eu-2", seconds(1, 2), Map.of(0, Set.of(1, 2))));
     second(1, 1, 1_000, 1, 5);
     second(1, 3, 0, 1_000, 5);
     second(2, 1, 0, 1_000, 5);
@@ -130,7 +130,7 @@ class AvailabilityCheckTest {
 
   @Test
   void whatNeedsEveryRegion_isTouchedByAnyFault_andSoAreOtherHomes() {
-    ops.seen.disturbed(new SingleFaultPeriod("F23 us", seconds(1, 2), Map.of(0, Set.of(1))));
+    ops.seen.add(new SingleFaultPeriod("F23 us", seconds(1, 2), Map.of(0, Set.of(1))));
     second(1, 1, 1_000, 0, 5);
     for (int i = 0; i < 100; i++) {
       failed(new RequestOptions(0, ReadLevel.STRONG, Durability.REGION));
@@ -142,7 +142,7 @@ class AvailabilityCheckTest {
 
   @Test
   void nodeThatIsKilled_failsNoCall() {
-    ops.seen.unnoticed(new SingleFaultPeriod("F1 alone", seconds(1, 2), Map.of(0, Set.of(1))));
+    ops.seen.add(new SingleFaultPeriod("F1 alone", seconds(1, 2), Map.of(0, Set.of(1))).strict());
     second(1, 1, 10, 0, 5);
     failed(new RequestOptions(0, ReadLevel.STRONG, Durability.REGION));
     ops.assertClean(Invariant.NOTICED);
@@ -164,7 +164,7 @@ class AvailabilityCheckTest {
 
   /** Second 0 is the baseline. Faults heal at 2, recovery is due at 3, and the run ends at 4. */
   private void recovered(Map<String, Long> queues) {
-    ops.seen.recovered(
+    ops.seen.add(
         new RecoveryObservation(
             seconds(0, 1),
             seconds(2, 2).fromNanos(),
@@ -174,7 +174,7 @@ class AvailabilityCheckTest {
   }
 
   private void storm() {
-    ops.seen.stormed(new HotChannelStorm(HOT, seconds(0, 1), seconds(1, 2)));
+    ops.seen.add(new HotChannelStorm(HOT, seconds(0, 1), seconds(1, 2)));
   }
 
   private static Period seconds(long from, long to) {

@@ -18,9 +18,9 @@ class BoundsCheckTest {
 
   @Test
   void maximum_mayBeReached_notPassed() {
-    ops.seen.limited(new LimitUsage("flights.waiters", "eu-1", 100, 100));
+    ops.seen.add(new LimitUsage("flights.waiters", "eu-1", 100, 100));
     ops.assertClean(Invariant.MAXIMUM);
-    ops.seen.limited(new LimitUsage("flights.waiters", "eu-2", 100, 101));
+    ops.seen.add(new LimitUsage("flights.waiters", "eu-2", 100, 101));
     ops.assertViolates(Invariant.MAXIMUM);
   }
 
@@ -55,30 +55,30 @@ class BoundsCheckTest {
   }
 
   private void reads(boolean alike, long asked, long flights, long database) {
-    ops.seen.queried(new QueryUsage("eu", alike, new ReadCounts(asked, flights, database)));
+    ops.seen.add(new QueryUsage("eu", alike, new ReadCounts(asked, flights, database)));
   }
 
   @Test
   void retries_areATenth_andWhatIsOnCredit() {
-    ops.seen.amplified(new RetryCounts("eu", 110, 100, 100));
+    ops.seen.add(new RetryCounts("eu", 110, 100, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.amplified(new RetryCounts("us", 111, 100, 100));
+    ops.seen.add(new RetryCounts("us", 111, 100, 100));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
   @Test
   void regionThatIsAskedByAnother_isToAskNoThird() {
-    ops.seen.crossed(new CrossRegionCounts("eu-1", 10, 0));
+    ops.seen.add(new CrossRegionCounts("eu-1", 10, 0));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.crossed(new CrossRegionCounts("us-1", 10, 1));
+    ops.seen.add(new CrossRegionCounts("us-1", 10, 1));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
   @Test
   void regionsThatAreAsSlow_answerTheirOwnCallers() {
-    ops.seen.soughtRefuge(new RemoteAnswerCounts("eu", 1_000, 100));
+    ops.seen.add(new RemoteAnswerCounts("eu", 1_000, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
-    ops.seen.soughtRefuge(new RemoteAnswerCounts("us", 1_000, 101));
+    ops.seen.add(new RemoteAnswerCounts("us", 1_000, 101));
     ops.assertViolates(Invariant.AMPLIFICATION);
   }
 
@@ -105,6 +105,6 @@ class BoundsCheckTest {
         agreed.isPresent()
             ? OptionalLong.of(view + agreed.getAsLong() * 1_000_000)
             : OptionalLong.empty();
-    ops.seen.agreed(new TableAgreement("eu", view, at, view + until * 1_000_000));
+    ops.seen.add(new TableAgreement("eu", view, at, view + until * 1_000_000));
   }
 }

@@ -48,11 +48,11 @@ class EpochCheckTest {
   void leadingByAnOlderEpoch_isWrong_afterTheNewerWasSeen() {
     adopted(1, epoch(1, "a"), 10);
     adopted(1, epoch(2, "a"), 20);
-    ops.seen.led(new FlightStart(1, epoch(1, "a"), 15));
-    ops.seen.led(new FlightStart(1, epoch(1, "a"), 20));
-    ops.seen.led(new FlightStart(1, epoch(2, "a"), 25));
+    ops.seen.add(new FlightStart(1, epoch(1, "a"), 15));
+    ops.seen.add(new FlightStart(1, epoch(1, "a"), 20));
+    ops.seen.add(new FlightStart(1, epoch(2, "a"), 25));
     ops.assertClean(EPOCHS);
-    ops.seen.led(new FlightStart(1, epoch(1, "a"), 21));
+    ops.seen.add(new FlightStart(1, epoch(1, "a"), 21));
     ops.assertViolates(EPOCHS);
   }
 
@@ -60,7 +60,7 @@ class EpochCheckTest {
   void leadingByAnOlderEpoch_isFine_whereNobodySawTheNewer() {
     adopted(1, epoch(1, "a"), 10);
     adopted(2, epoch(2, "a"), 10);
-    ops.seen.led(new FlightStart(1, epoch(1, "a"), 30));
+    ops.seen.add(new FlightStart(1, epoch(1, "a"), 30));
     ops.assertClean(EPOCHS);
   }
 
@@ -71,7 +71,7 @@ class EpochCheckTest {
   }
 
   private void adopted(long incarnation, Epoch epoch, long nanos) {
-    ops.seen.adopted(new TableAdoption(incarnation, epoch, nanos));
+    ops.seen.add(new TableAdoption(incarnation, epoch, nanos));
   }
 
   private static Epoch epoch(long number, String coordinator) {

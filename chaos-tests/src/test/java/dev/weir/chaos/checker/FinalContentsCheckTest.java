@@ -127,8 +127,8 @@ class FinalContentsCheckTest {
 
   @Test
   void eachSweepOfAChannel_isJudged() {
-    ops.write(1, 10, 0, 0, 1).seen.swept(new FinalContents(0, 0, Map.of(10L, 0)));
-    ops.seen.swept(new FinalContents(0, 1, Map.of()));
+    ops.write(1, 10, 0, 0, 1).seen.add(new FinalContents(0, 0, Map.of(10L, 0)));
+    ops.seen.add(new FinalContents(0, 1, Map.of()));
     ops.assertViolates(Invariant.LOST_WRITE);
   }
 

@@ -55,7 +55,7 @@ class OutcomeCheckTest {
 
   private static RunBuilder replied(ReplyCounts replies) {
     RunBuilder ops = new RunBuilder();
-    ops.seen.replied(replies);
+    ops.seen.add(replies);
     return ops;
   }
 

@@ -14,51 +14,51 @@ class ProbesCheckTest {
 
   @Test
   void dates_areTenMillisecondsAheadAtMost() {
-    ops.seen.dated(new IdTimestampDrift("a writer", 500, 10));
+    ops.seen.add(new IdTimestampDrift("a writer", 500, 10));
     ops.assertClean(Invariant.DATED_AHEAD);
-    ops.seen.dated(new IdTimestampDrift("a writer", 500, 11));
+    ops.seen.add(new IdTimestampDrift("a writer", 500, 11));
     ops.assertViolates(Invariant.DATED_AHEAD);
   }
 
   @Test
   void readsThatAskTheSame_shareSomething() {
-    ops.seen.shared(new CoalescedReads("readers", 60, 1));
+    ops.seen.add(new CoalescedReads("readers", 60, 1));
     ops.assertClean(Invariant.NOT_SHARED);
-    ops.seen.shared(new CoalescedReads("readers", 60, 0));
+    ops.seen.add(new CoalescedReads("readers", 60, 0));
     ops.assertViolates(Invariant.NOT_SHARED);
   }
 
   @Test
   void fewReads_proveNothing() {
-    ops.seen.shared(new CoalescedReads("readers", 19, 0));
+    ops.seen.add(new CoalescedReads("readers", 19, 0));
     ops.assertUnjudged(Invariant.NOT_SHARED);
   }
 
   @Test
   void oneRequestInTen_mayFail() {
-    ops.seen.served(new RequestOutcomes("followers", 20, 2, "OVERLOADED"));
+    ops.seen.add(new RequestOutcomes("followers", 20, 2, "OVERLOADED"));
     ops.assertClean(Invariant.NOT_SERVED);
-    ops.seen.served(new RequestOutcomes("followers", 20, 3, "OVERLOADED"));
+    ops.seen.add(new RequestOutcomes("followers", 20, 3, "OVERLOADED"));
     ops.assertViolates(Invariant.NOT_SERVED);
   }
 
   @Test
   void fewRequests_proveNothing() {
-    ops.seen.served(new RequestOutcomes("followers", 9, 9, "OVERLOADED"));
+    ops.seen.add(new RequestOutcomes("followers", 9, 9, "OVERLOADED"));
     ops.assertUnjudged(Invariant.NOT_SERVED);
   }
 
   @Test
   void onlyWriter_findsWhatWasKept() {
-    ops.seen.listed(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L, 2L, 4L)));
+    ops.seen.add(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L, 2L, 4L)));
     ops.assertClean(Invariant.LOST_WRITE);
-    ops.seen.listed(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L)));
+    ops.seen.add(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L)));
     ops.assertViolates(Invariant.LOST_WRITE);
   }
 
   @Test
   void onlyWriter_findsNothingThatWasDeleted() {
-    ops.seen.listed(new PageExpectation("a page", Set.of(), Set.of(3L), Set.of(3L)));
+    ops.seen.add(new PageExpectation("a page", Set.of(), Set.of(3L), Set.of(3L)));
     ops.assertViolates(Invariant.RESURRECTED);
   }
 }

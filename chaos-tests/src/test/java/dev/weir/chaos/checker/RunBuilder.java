@@ -98,7 +98,7 @@ final class RunBuilder {
   /** Replaces all observations with these final contents. */
   RunBuilder sweptAnew(FinalContents finalContents) {
     seen = new Observations();
-    seen.swept(finalContents);
+    seen.add(finalContents);
     return this;
   }
 

@@ -82,7 +82,7 @@ class WholeRunsTest {
 
   private static Verdict check(List<Operation> operations, List<FinalContents> finalContents) {
     Observations observations = new Observations();
-    finalContents.forEach(observations::swept);
+    finalContents.forEach(observations::add);
     return Checkers.all(
         ModelHistory.of(operations),
         observations,

@@ -5,7 +5,6 @@ import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
-import dev.weir.chaos.history.RecordedHistory;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -57,7 +56,6 @@ record FakeSimulation(
             : Optional.empty(),
         Map.of(Invariant.UNTOUCHED, new FailureRate(operations, plan.seed() % 100 == 0 ? 60 : 0)),
         judged,
-        breaches.apply(plan, operations),
-        new RecordedHistory());
+        breaches.apply(plan, operations));
   }
 }

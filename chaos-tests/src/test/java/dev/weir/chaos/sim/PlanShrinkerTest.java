@@ -89,7 +89,7 @@ class PlanShrinkerTest {
 
   private PlanShrinker.Shrunk shrink(
       SimPlan plan, FakeSimulation simulation, ReplayCommand replay) {
-    RunSummary failure = RunSummary.of(plan, simulation);
+    SimResult failure = SimResult.of(plan, simulation);
     return new PlanShrinker(simulation, plan, failure, steps::add).shrink(replay);
   }
 

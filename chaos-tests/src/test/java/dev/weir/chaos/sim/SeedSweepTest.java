@@ -78,7 +78,7 @@ class SeedSweepTest {
         .containsEntry("violations", 6L)
         .containsEntry("failing_seeds", 2L)
         .containsEntry("broken", Map.of("I4", 2L, "I6", 2L));
-    assertThat(report.failures().stream().map(RunSummary::seed)).containsExactlyInAnyOrder(7L, 14L);
+    assertThat(report.failures().stream().map(SimResult::seed)).containsExactlyInAnyOrder(7L, 14L);
     assertThat(json.get("failures").toString())
         .contains("replay=./weir sim --seeds 1 --seed 7 --minutes 5,");
   }
@@ -146,7 +146,7 @@ class SeedSweepTest {
               throw new IllegalStateException("a defect of the simulator");
             },
             new SeedSweep.Scope(1, 1, LENGTH, ALL, false));
-    assertThat(report.failures().getFirst().broken()).containsExactly(RunSummary.CRASH);
+    assertThat(report.failures().getFirst().broken()).containsExactly(SimResult.CRASH);
     assertThat(report.failures().getFirst().breaches().getFirst().told())
         .contains("a defect of the simulator");
   }
@@ -168,14 +168,13 @@ class SeedSweepTest {
                   result.invalid(),
                   result.failureRates(),
                   result.judged(),
-                  result.breaches(),
-                  result.history());
+                  result.breaches());
             },
             new SeedSweep.Scope(1, 1, LENGTH, ALL, true));
     assertThat(report.failures().getFirst().breaches())
         .containsExactly(
             new InvariantBreach(
-                RunSummary.NOT_THE_SAME,
+                SimResult.NOT_THE_SAME,
                 "trace 0000000000000001, and 0000000000000002 the second time"));
   }
 

@@ -190,6 +190,10 @@ public final class SimCluster {
     return Collections.unmodifiableList(clients);
   }
 
+  public List<SimClient> clients(int region) {
+    return clients.stream().filter(client -> client.region() == region).toList();
+  }
+
   Consumer<Throwable> failures() {
     return failures;
   }

@@ -1,6 +1,5 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.messages.MessageId;
 import dev.weir.node.store.RowCells;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +33,6 @@ final class ChannelRows {
 
   long id(int at) {
     return ids[at];
-  }
-
-  RowCells cells(int at) {
-    return cells[at];
   }
 
   /** Returns the row's index, or a negative number as {@link Arrays#binarySearch} does. */
@@ -137,9 +132,5 @@ final class ChannelRows {
 
   boolean isEmpty() {
     return size == 0;
-  }
-
-  static MessageId name(long id) {
-    return new MessageId(id);
   }
 }

@@ -61,7 +61,6 @@ final class CoordinatedRead<T> {
       reply.failed(Kind.UNAVAILABLE);
       return;
     }
-    database.countRead();
     boolean lost = faults.readTimeout.strikes();
     long timeoutNanos = database.shape().readTimeout().toNanos();
     timeoutEvent =

@@ -51,7 +51,6 @@ final class CoordinatedWrite {
       reply.failed(Kind.UNAVAILABLE);
       return;
     }
-    database.countWrite();
     if (faults.writeTimeout.strikes()) {
       timeOut();
       return;

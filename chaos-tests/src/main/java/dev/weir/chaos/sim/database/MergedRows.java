@@ -148,7 +148,7 @@ final class MergedRows implements InMemoryPaging.Rows {
         }
       }
       RowCells cells = mergeRow(best);
-      next = cells == null ? null : cells.message(ChannelRows.name(best)).orElse(null);
+      next = cells == null ? null : cells.message(new MessageId(best)).orElse(null);
       return true;
     }
 

@@ -22,8 +22,6 @@ public final class SimDatabase {
   private final List<CoordinatorFaults> faults = new ArrayList<>();
   private final List<RegionTables> tables = new ArrayList<>();
   private final Gossip gossip;
-  private long reads;
-  private long writes;
   private long repairs;
 
   /** Creates an empty database with all replicas running. */
@@ -132,25 +130,9 @@ public final class SimDatabase {
     return settled;
   }
 
-  public long reads() {
-    return reads;
-  }
-
-  public long writes() {
-    return writes;
-  }
-
   /** The number of reads that caused a read repair. */
   public long repairs() {
     return repairs;
-  }
-
-  void countRead() {
-    reads++;
-  }
-
-  void countWrite() {
-    writes++;
   }
 
   void countRepair() {

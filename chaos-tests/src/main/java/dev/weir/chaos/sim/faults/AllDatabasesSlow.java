@@ -19,7 +19,6 @@ final class AllDatabasesSlow extends SimFault {
   private static final long PER_SECOND_AND_NODE = 8;
 
   private final UnrecordedReaders crowd;
-  private long asked;
 
   AllDatabasesSlow(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
     super(cluster, plan);
@@ -52,7 +51,7 @@ final class AllDatabasesSlow extends SimFault {
   }
 
   private void sendRead() {
-    asked++;
+    effects++;
     SimClient reader = any(cluster.clients());
     crowd.getRandomMessage(reader.client(), crowd.channel(random), random);
     later(1_000_000_000 / (PER_SECOND_AND_NODE * cluster.nodes().size()), this::sendRead);
@@ -61,10 +60,5 @@ final class AllDatabasesSlow extends SimFault {
   @Override
   void stop() {
     lag(0);
-  }
-
-  @Override
-  public long fired() {
-    return asked;
   }
 }

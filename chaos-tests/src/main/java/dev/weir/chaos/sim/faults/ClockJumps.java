@@ -25,7 +25,6 @@ final class ClockJumps extends SimFault {
   private final UnrecordedReaders crowd;
   private final List<SimHost> wrong = new ArrayList<>();
   private final long mostMillis;
-  private long jumps;
 
   ClockJumps(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
     super(cluster, plan);
@@ -66,7 +65,7 @@ final class ClockJumps extends SimFault {
     hosts.addAll(cluster.clients().stream().map(SimClient::host).toList());
     SimHost host = any(hosts);
     wrong.add(host);
-    jumps++;
+    effects++;
     host.skew(random.nextBoolean() ? between(100, mostMillis) : -between(100, mostMillis));
     later(between(500, 15_000), this::jump);
   }
@@ -74,10 +73,5 @@ final class ClockJumps extends SimFault {
   @Override
   void stop() {
     wrong.forEach(host -> host.skew(0));
-  }
-
-  @Override
-  public long fired() {
-    return jumps;
   }
 }

@@ -17,7 +17,6 @@ final class MixedVersions extends SimFault {
 
   private SimTcpEndpoint stream;
   private NewerVersionClient client = new NewerVersionClient();
-  private long answered;
 
   MixedVersions(SimCluster cluster, PlannedFault plan) {
     super(cluster, plan);
@@ -69,7 +68,7 @@ final class MixedVersions extends SimFault {
   private void readAnswers() {
     try {
       for (byte[] some = stream.poll(); some != null; some = stream.poll()) {
-        answered += client.receive(some);
+        effects += client.receive(some);
       }
     } catch (IOException e) {
       // The next request detects the broken connection.
@@ -79,10 +78,5 @@ final class MixedVersions extends SimFault {
   @Override
   void stop() {
     stream.close();
-  }
-
-  @Override
-  public long fired() {
-    return answered;
   }
 }

@@ -11,7 +11,6 @@ final class NodeClockSkew extends SimFault {
   private static final long OFF_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final SimHost host;
-  private boolean wrong;
 
   NodeClockSkew(SimCluster cluster, PlannedFault plan) {
     super(cluster, plan);
@@ -20,17 +19,12 @@ final class NodeClockSkew extends SimFault {
 
   @Override
   void start() {
-    wrong = true;
+    effects++;
     host.skew(random.nextBoolean() ? OFF_NANOS : -OFF_NANOS);
   }
 
   @Override
   void stop() {
     host.skew(0);
-  }
-
-  @Override
-  public long fired() {
-    return wrong ? 1 : 0;
   }
 }

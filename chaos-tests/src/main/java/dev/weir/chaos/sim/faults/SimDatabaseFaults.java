@@ -16,7 +16,6 @@ final class SimDatabaseFaults {
 
     private List<Replica> slow = List.of();
     private long before;
-    private long worked;
 
     Slow(SimCluster cluster, PlannedFault plan) {
       super(cluster, plan);
@@ -48,14 +47,9 @@ final class SimDatabaseFaults {
 
     @Override
     void stop() {
-      worked += work() - before;
+      effects += work() - before;
       before = work();
       slow.forEach(replica -> replica.slow(1, cluster.events().nanos()));
-    }
-
-    @Override
-    public long fired() {
-      return worked;
     }
   }
 
@@ -109,7 +103,6 @@ final class SimDatabaseFaults {
     private final boolean hangs = random.nextInt(3) == 0;
     private final int region;
     private boolean lost;
-    private long losses;
 
     Outage(SimCluster cluster, PlannedFault plan) {
       super(cluster, plan);
@@ -124,7 +117,7 @@ final class SimDatabaseFaults {
     @Override
     void start() {
       lost = true;
-      losses++;
+      effects++;
       for (Replica replica : cluster.database().replicas(region)) {
         if (hangs) {
           replica.host().freeze();
@@ -156,11 +149,6 @@ final class SimDatabaseFaults {
     @Override
     void stop() {
       back();
-    }
-
-    @Override
-    public long fired() {
-      return losses;
     }
   }
 

@@ -28,6 +28,9 @@ public abstract class SimFault {
 
   final long lastsNanos;
 
+  /** Subclasses count their observable effects here, or override {@link #fired}. */
+  long effects;
+
   private final Set<Integer> touched = new TreeSet<>();
   private boolean active;
 
@@ -96,16 +99,14 @@ public abstract class SimFault {
     }
   }
 
-  final boolean isActive() {
-    return active;
-  }
-
   abstract void start();
 
-  abstract void stop();
+  void stop() {}
 
   /** The number of observable effects. */
-  public abstract long fired();
+  public long fired() {
+    return effects;
+  }
 
   /** The regions whose callers may be affected: all regions, unless the fault is confined. */
   public final Set<Integer> touched() {

@@ -21,7 +21,6 @@ final class SimKills {
   private abstract static class KillFault extends SimFault {
 
     private final List<SimNode> killed = new ArrayList<>();
-    private long kills;
 
     KillFault(SimCluster cluster, PlannedFault plan) {
       super(cluster, plan);
@@ -34,7 +33,7 @@ final class SimKills {
       if (!node.host().isUp() || node.core().isEmpty()) {
         return false;
       }
-      kills++;
+      effects++;
       touch(node.region());
       node.kill(random.nextInt(4) == 0);
       killed.add(node);
@@ -50,11 +49,6 @@ final class SimKills {
     @Override
     boolean isConfined() {
       return true;
-    }
-
-    @Override
-    public long fired() {
-      return kills;
     }
   }
 
@@ -91,8 +85,7 @@ final class SimKills {
       int region = anyRegion();
       slow(region, 40);
       int readers = LEAST_READERS + random.nextInt(MOST_READERS - LEAST_READERS);
-      List<SimClient> clients =
-          cluster.clients().stream().filter(each -> each.region() == region).toList();
+      List<SimClient> clients = cluster.clients(region);
       for (int i = 0; i < readers; i++) {
         crowd.readNewestPage(any(clients).client(), channel);
       }

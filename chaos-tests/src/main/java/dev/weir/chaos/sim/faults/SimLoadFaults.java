@@ -18,7 +18,6 @@ final class SimLoadFaults {
   static final class DeadContactPoint extends SimFault {
 
     private final UnrecordedReaders crowd;
-    private long asked;
 
     DeadContactPoint(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
       super(cluster, plan);
@@ -36,17 +35,9 @@ final class SimLoadFaults {
     }
 
     private void sendRead(SimClient client) {
-      asked++;
+      effects++;
       crowd.readNewestPage(client.client(), crowd.channel(random));
       later(between(200, 4_000), () -> sendRead(client));
-    }
-
-    @Override
-    void stop() {}
-
-    @Override
-    public long fired() {
-      return asked;
     }
   }
 
@@ -58,7 +49,6 @@ final class SimLoadFaults {
 
     private final UnrecordedReaders crowd;
     private final ChannelId channel;
-    private long asked;
 
     Storm(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
       super(cluster, plan);
@@ -80,7 +70,7 @@ final class SimLoadFaults {
     private void burst(int left) {
       int now = Math.min(left, 1 + random.nextInt(100));
       for (int i = 0; i < now; i++) {
-        asked++;
+        effects++;
         crowd.readNewestPage(any(cluster.clients()).client(), channel);
       }
       if (left > now) {
@@ -88,14 +78,6 @@ final class SimLoadFaults {
       } else {
         later(between(200, 2_000), () -> burst(1 + random.nextInt(MOST_LATER)));
       }
-    }
-
-    @Override
-    void stop() {}
-
-    @Override
-    public long fired() {
-      return asked;
     }
   }
 
@@ -109,7 +91,6 @@ final class SimLoadFaults {
     private final UnrecordedReaders crowd;
     private final int region;
     private double share = TOO_MUCH;
-    private long asked;
 
     Overload(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
       super(cluster, plan);
@@ -127,13 +108,12 @@ final class SimLoadFaults {
       List<Replica> replicas = cluster.database().replicas(region);
       replicas.forEach(replica -> replica.limit(CAPACITY_PER_SECOND));
       later(Math.min(lastsNanos * 2 / 3, 12_000_000_000L), () -> share = ENOUGH);
-      List<SimClient> clients =
-          cluster.clients().stream().filter(each -> each.region() == region).toList();
+      List<SimClient> clients = cluster.clients(region);
       sendRead(clients);
     }
 
     private void sendRead(List<SimClient> clients) {
-      asked++;
+      effects++;
       crowd.getRandomMessage(any(clients).client(), crowd.channel(random), random);
       long every = (long) (1e9 / (CAPACITY_PER_SECOND * share));
       later(every, () -> sendRead(clients));
@@ -142,11 +122,6 @@ final class SimLoadFaults {
     @Override
     void stop() {
       cluster.database().replicas(region).forEach(Replica::unlimit);
-    }
-
-    @Override
-    public long fired() {
-      return asked;
     }
   }
 }

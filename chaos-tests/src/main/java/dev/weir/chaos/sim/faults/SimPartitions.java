@@ -22,7 +22,6 @@ final class SimPartitions {
 
     private final List<SimLink> closed = new ArrayList<>();
     private final List<Long> heldBefore = new ArrayList<>();
-    private long held;
 
     Partition(SimCluster cluster, PlannedFault plan) {
       super(cluster, plan);
@@ -50,7 +49,7 @@ final class SimPartitions {
 
     final void open(int index) {
       SimLink link = closed.remove(index);
-      held += link.heldSoFar() - heldBefore.remove(index);
+      effects += link.heldSoFar() - heldBefore.remove(index);
       link.open();
     }
 
@@ -71,11 +70,6 @@ final class SimPartitions {
       openAll();
     }
 
-    @Override
-    public long fired() {
-      return held;
-    }
-
     final List<SimHost> nodes(int region) {
       return new ArrayList<>(cluster.nodes(region).stream().map(SimNode::host).toList());
     }
@@ -85,10 +79,7 @@ final class SimPartitions {
     }
 
     final List<SimHost> clients(int region) {
-      return cluster.clients().stream()
-          .filter(client -> client.region() == region)
-          .map(SimClient::host)
-          .toList();
+      return cluster.clients(region).stream().map(SimClient::host).toList();
     }
 
     /** Splits a region's nodes in two, and optionally its clients and replicas. */

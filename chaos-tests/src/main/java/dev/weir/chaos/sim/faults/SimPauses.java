@@ -16,16 +16,19 @@ final class SimPauses {
   /** Tracks the paused hosts and resumes them on healing. */
   private abstract static class PauseFault extends SimFault {
 
-    private final List<SimHost> standing = new ArrayList<>();
-    private long delayed;
+    private final List<SimHost> paused = new ArrayList<>();
 
     PauseFault(SimCluster cluster, PlannedFault plan) {
       super(cluster, plan);
     }
 
-    abstract void halt(SimHost host);
+    void halt(SimHost host) {
+      host.freeze();
+    }
 
-    abstract void resume(SimHost host);
+    void resume(SimHost host) {
+      host.thaw();
+    }
 
     /**
      * Applies {@code work} to a random running node, once there is one, and schedules the next
@@ -47,13 +50,13 @@ final class SimPauses {
     final void halt(SimHost host, long nanos) {
       if (host.isUp()) {
         long before = host.delayed();
-        standing.add(host);
+        paused.add(host);
         halt(host);
         events.after(
             nanos,
             () -> {
-              if (standing.remove(host)) {
-                delayed += host.delayed() - before;
+              if (paused.remove(host)) {
+                effects += host.delayed() - before;
                 resume(host);
               }
             });
@@ -62,9 +65,9 @@ final class SimPauses {
 
     @Override
     void stop() {
-      for (SimHost host : List.copyOf(standing)) {
-        delayed++;
-        standing.remove(host);
+      for (SimHost host : List.copyOf(paused)) {
+        effects++;
+        paused.remove(host);
         resume(host);
       }
     }
@@ -72,11 +75,6 @@ final class SimPauses {
     @Override
     boolean isConfined() {
       return true;
-    }
-
-    @Override
-    public long fired() {
-      return delayed;
     }
   }
 
@@ -90,16 +88,6 @@ final class SimPauses {
     @Override
     void start() {
       eachTime(between(5_000, 40_000), host -> halt(host, between(1_000, 60_000)));
-    }
-
-    @Override
-    void halt(SimHost host) {
-      host.freeze();
-    }
-
-    @Override
-    void resume(SimHost host) {
-      host.thaw();
     }
   }
 
@@ -121,16 +109,6 @@ final class SimPauses {
       if (left > 1) {
         later(pause + between(20, 1_000), () -> burst(host, left - 1));
       }
-    }
-
-    @Override
-    void halt(SimHost host) {
-      host.freeze();
-    }
-
-    @Override
-    void resume(SimHost host) {
-      host.thaw();
     }
   }
 

@@ -1,7 +1,8 @@
 package dev.weir.chaos.sim.kernel;
 
 import dev.weir.messages.Ticker;
-import java.util.Arrays;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventQueue {
 
-  private static final int INITIAL = 1_024;
-
   private final Consumer<Throwable> failures;
-  private ScheduledEvent[] heap = new ScheduledEvent[INITIAL];
-  private int size;
+  private final Queue<ScheduledEvent> queue = new PriorityQueue<>(ScheduledEvent::compare);
   private long now;
   private long count;
-  private long ran;
 
   /**
    * Creates an empty queue at time zero.
@@ -40,11 +37,6 @@ public final class EventQueue {
     return this::nanos;
   }
 
-  /** How many tasks have run. */
-  public long ran() {
-    return ran;
-  }
-
   /** Schedules a task that belongs to no host. */
   public ScheduledEvent after(long delayNanos, Runnable task) {
     return add(delayNanos, null, false, task);
@@ -53,16 +45,13 @@ public final class EventQueue {
   ScheduledEvent add(long delayNanos, @Nullable SimHost host, boolean timer, Runnable task) {
     ScheduledEvent event =
         new ScheduledEvent(now + Math.max(0, delayNanos), count++, host, timer, task);
-    if (size == heap.length) {
-      heap = Arrays.copyOf(heap, 2 * size);
-    }
-    siftUp(size++, event);
+    queue.add(event);
     return event;
   }
 
   /** Runs all events up to {@code nanos} and advances the clock to it. */
   public void runUntil(long nanos) {
-    while (size > 0 && heap[0].nanos <= nanos) {
+    while (hasEventBy(nanos)) {
       step();
     }
     now = Math.max(now, nanos);
@@ -75,7 +64,7 @@ public final class EventQueue {
    */
   public boolean runUntil(BooleanSupplier reached, long nanos) {
     while (!reached.getAsBoolean()) {
-      if (size == 0 || heap[0].nanos > nanos) {
+      if (!hasEventBy(nanos)) {
         now = Math.max(now, nanos);
         return reached.getAsBoolean();
       }
@@ -84,8 +73,12 @@ public final class EventQueue {
     return true;
   }
 
+  private boolean hasEventBy(long nanos) {
+    return !queue.isEmpty() && queue.element().nanos <= nanos;
+  }
+
   private void step() {
-    ScheduledEvent next = poll();
+    ScheduledEvent next = queue.remove();
     if (!next.isPending()) {
       return;
     }
@@ -98,49 +91,10 @@ public final class EventQueue {
   }
 
   void perform(ScheduledEvent due) {
-    ran++;
     try {
       due.run();
     } catch (RuntimeException | StackOverflowError | AssertionError e) {
       failures.accept(e);
     }
-  }
-
-  private ScheduledEvent poll() {
-    ScheduledEvent first = heap[0];
-    ScheduledEvent last = heap[--size];
-    if (size > 0) {
-      siftDown(last);
-    }
-    return first;
-  }
-
-  private void siftUp(int from, ScheduledEvent event) {
-    int at = from;
-    while (at > 0) {
-      int parent = (at - 1) >>> 1;
-      if (!event.isBefore(heap[parent])) {
-        break;
-      }
-      heap[at] = heap[parent];
-      at = parent;
-    }
-    heap[at] = event;
-  }
-
-  private void siftDown(ScheduledEvent event) {
-    int at = 0;
-    while (2 * at + 1 < size) {
-      int child = 2 * at + 1;
-      if (child + 1 < size && heap[child + 1].isBefore(heap[child])) {
-        child++;
-      }
-      if (!heap[child].isBefore(event)) {
-        break;
-      }
-      heap[at] = heap[child];
-      at = child;
-    }
-    heap[at] = event;
   }
 }

@@ -3,6 +3,7 @@ package dev.weir.chaos.sim.kernel;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -55,16 +56,7 @@ public final class HostExecutor extends AbstractExecutorService
 
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-    return plan(
-        new SimScheduledFuture<>(
-            () -> {
-              task.run();
-              return true;
-            },
-            events,
-            0,
-            false),
-        unit.toNanos(delay));
+    return schedule(Executors.callable(task, true), delay, unit);
   }
 
   @Override
@@ -86,14 +78,7 @@ public final class HostExecutor extends AbstractExecutorService
 
   private SimScheduledFuture<Boolean> repeating(
       Runnable task, long periodNanos, boolean fixedRate) {
-    return new SimScheduledFuture<>(
-        () -> {
-          task.run();
-          return true;
-        },
-        events,
-        periodNanos,
-        fixedRate);
+    return new SimScheduledFuture<>(Executors.callable(task, true), events, periodNanos, fixedRate);
   }
 
   private <V> SimScheduledFuture<V> plan(SimScheduledFuture<V> task, long delayNanos) {
@@ -101,7 +86,7 @@ public final class HostExecutor extends AbstractExecutorService
       throw new RejectedExecutionException(host + " has shut this thread down");
     }
     task.dueIn(delayNanos);
-    task.appointment(host.timer(delayNanos, () -> due(task)));
+    task.scheduledAs(host.timer(delayNanos, () -> due(task)));
     return task;
   }
 
@@ -111,7 +96,7 @@ public final class HostExecutor extends AbstractExecutorService
     }
     long again = task.run(failures);
     if (again >= 0) {
-      task.appointment(host.timer(again, () -> due(task)));
+      task.scheduledAs(host.timer(again, () -> due(task)));
     }
   }
 

@@ -38,7 +38,8 @@ public final class ScheduledEvent {
     }
   }
 
-  boolean isBefore(ScheduledEvent other) {
-    return nanos < other.nanos || (nanos == other.nanos && number < other.number);
+  static int compare(ScheduledEvent one, ScheduledEvent other) {
+    int byTime = Long.compare(one.nanos, other.nanos);
+    return byTime != 0 ? byTime : Long.compare(one.number, other.number);
   }
 }

@@ -90,10 +90,6 @@ public final class SimHost {
     return up;
   }
 
-  public boolean isFrozen() {
-    return frozen > 0;
-  }
-
   public boolean isRunning() {
     return up && frozen == 0;
   }

@@ -40,8 +40,6 @@ public final class SimNetwork {
   private final List<List<SimLink>> links = new ArrayList<>();
   private final Map<NodeAddress, SimHost> machines = new HashMap<>();
   private final Map<NodeAddress, Listener> listeners = new HashMap<>();
-  private long connections;
-  private long resets;
 
   public SimNetwork(
       EventQueue events, RandomGenerator random, TraceHash trace, Latencies latencies) {
@@ -105,14 +103,6 @@ public final class SimNetwork {
     return true;
   }
 
-  public long connections() {
-    return connections;
-  }
-
-  public long resets() {
-    return resets;
-  }
-
   /** Assigns an address to a host, regardless of listeners. */
   public void place(NodeAddress address, SimHost host) {
     machines.put(address, host);
@@ -134,7 +124,6 @@ public final class SimNetwork {
    * responds.
    */
   public void connect(SimTcpEndpoint near, NodeAddress address) {
-    connections++;
     SimHost to = machines.get(address);
     if (to != null) {
       sendSyn(near, address, to, 0);
@@ -188,7 +177,6 @@ public final class SimNetwork {
   /** Sends a TCP reset. */
   void reset(SimTcpEndpoint from, SimTcpEndpoint to) {
     SimLink link = link(from.host(), to.host());
-    resets++;
     if (link.isBlocked()) {
       link.held();
       link.whenOpen(() -> reset(from, to));

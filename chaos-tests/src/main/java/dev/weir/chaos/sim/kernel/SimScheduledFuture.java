@@ -41,7 +41,7 @@ final class SimScheduledFuture<V> implements ScheduledFuture<V> {
     dueNanos = events.nanos() + delayNanos;
   }
 
-  void appointment(ScheduledEvent next) {
+  void scheduledAs(ScheduledEvent next) {
     event = next;
   }
 

@@ -50,12 +50,8 @@ public final class SimMembership {
   private final List<SimMember> members = new ArrayList<>();
   private final List<List<Suspicion>> suspicions = new ArrayList<>();
   private final MinorityPlanCheck minorityPlans = new MinorityPlanCheck();
-  private double lossOfPuts;
   private long mergeFromNanos = -1;
-  private long lastViewNanos;
-  private long views;
   private long merges;
-  private long lostPuts;
   private long holdUntilNanos;
 
   public SimMembership(
@@ -81,7 +77,6 @@ public final class SimMembership {
     Optional<SimMember> eldest =
         members.stream().filter(each -> areInReach(host, each.host())).findFirst();
     members.add(member);
-    lastViewNanos = events.nanos();
     resize();
     if (eldest.isPresent() && random.nextInt(10) > 0) {
       List<UUID> view = new ArrayList<>(eldest.get().view());
@@ -100,25 +95,8 @@ public final class SimMembership {
         && !network.link(other, one).isBlocked();
   }
 
-  /** Sets the fraction of map updates dropped per recipient. */
-  public void losePuts(double share) {
-    lossOfPuts = share;
-  }
-
-  public long lastViewNanos() {
-    return lastViewNanos;
-  }
-
-  public long views() {
-    return views;
-  }
-
   public long merges() {
     return merges;
-  }
-
-  public long lostPuts() {
-    return lostPuts;
   }
 
   /** The host of the oldest member, which plans the range table. */
@@ -196,10 +174,6 @@ public final class SimMembership {
       if (to == from || !from.view().contains(to.incarnation())) {
         continue;
       }
-      if (lossOfPuts > 0 && random.nextDouble() < lossOfPuts) {
-        lostPuts++;
-        continue;
-      }
       Queue<Consumer<SharedMapCopy>> queue = from.queueTo(to);
       queue.add(change);
       from.host()
@@ -212,9 +186,7 @@ public final class SimMembership {
   /** Updates between two members apply in order. */
   private void arrived(SimMember from, SimMember to, Queue<Consumer<SharedMapCopy>> queue) {
     Consumer<SharedMapCopy> change = queue.remove();
-    if (to.isGone() || !to.isToSee(from.incarnation())) {
-      lostPuts++;
-    } else {
+    if (!to.isGone() && to.isToSee(from.incarnation())) {
       change.accept(to.content());
     }
   }
@@ -374,9 +346,7 @@ public final class SimMembership {
             delayNanos,
             () -> {
               if (member.expects(view) && (merged || !member.view().equals(view))) {
-                views++;
-                lastViewNanos = events.nanos();
-                trace.mix(lastViewNanos);
+                trace.mix(events.nanos());
                 trace.mix(view.size());
                 trace.mix(view.getFirst().getMostSignificantBits());
                 member.installView(view, merged);

@@ -191,7 +191,7 @@ final class BulkWriter extends Probe {
 
   @Override
   void report(Observations observations) {
-    observations.served(emptied.outcomes());
-    expecteds.forEach(each -> each.pages().forEach(observations::listed));
+    observations.add(emptied.outcomes());
+    expecteds.forEach(each -> each.pages().forEach(observations::add));
   }
 }

@@ -1,6 +1,5 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimClient;
 import dev.weir.chaos.sim.cluster.SimCluster;
@@ -49,7 +48,4 @@ final class FastClockWriter extends Probe {
   private void pause() {
     later(50, 2_000, this::write);
   }
-
-  @Override
-  void report(Observations observations) {}
 }

@@ -80,9 +80,9 @@ final class LateAppends extends Probe {
   void report(Observations observations) {
     Set<Long> due = new HashSet<>(acknowledgedNanos.keySet());
     due.removeIf(id -> acknowledgedNanos.getOrDefault(id, 0L) > quiet.toNanos() - FOUND_NANOS);
-    observations.listed(
+    observations.add(
         new PageExpectation("the pages of a follower", due, Set.of(), deliveries.keySet()));
     int most = deliveries.values().stream().reduce(0, Math::max);
-    observations.limited(new LimitUsage("deliveries of one message", "a follower", 1, most));
+    observations.add(new LimitUsage("deliveries of one message", "a follower", 1, most));
   }
 }

@@ -101,6 +101,6 @@ final class OldSessionReaders extends Probe {
 
   @Override
   void report(Observations observations) {
-    observations.shared(new CoalescedReads("readers with old sessions", reads, shared));
+    observations.add(new CoalescedReads("readers with old sessions", reads, shared));
   }
 }

@@ -172,9 +172,9 @@ final class PagingReaders extends Probe {
 
   @Override
   void report(Observations observations) {
-    observations.served(service.outcomes());
+    observations.add(service.outcomes());
     if (isRead) {
-      observations.listed(new PageExpectation("all pages of a channel", oldIds, Set.of(), seen));
+      observations.add(new PageExpectation("all pages of a channel", oldIds, Set.of(), seen));
     }
   }
 }

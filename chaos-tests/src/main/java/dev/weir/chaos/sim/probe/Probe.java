@@ -46,7 +46,7 @@ abstract class Probe {
   abstract void start(Period quiet);
 
   /** Call after the last request has ended. */
-  abstract void report(Observations observations);
+  void report(Observations observations) {}
 
   /** Cancels the scheduled tasks. */
   final void finish() {

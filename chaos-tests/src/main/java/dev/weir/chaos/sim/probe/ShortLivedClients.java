@@ -86,6 +86,6 @@ final class ShortLivedClients extends Probe {
 
   @Override
   void report(Observations observations) {
-    observations.served(service.outcomes());
+    observations.add(service.outcomes());
   }
 }

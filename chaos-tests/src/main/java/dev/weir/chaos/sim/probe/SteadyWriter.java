@@ -62,6 +62,6 @@ final class SteadyWriter extends Probe {
 
   @Override
   void report(Observations observations) {
-    observations.dated(new IdTimestampDrift("a steady writer", names, mostAheadMillis));
+    observations.add(new IdTimestampDrift("a steady writer", names, mostAheadMillis));
   }
 }

@@ -1,6 +1,5 @@
 package dev.weir.chaos.sim.probe;
 
-import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.evidence.Period;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.kernel.SimHost;
@@ -30,7 +29,4 @@ final class TombstonePurger extends Probe {
     cluster.database().purge(TimeUnit.MILLISECONDS.toMicros(millis(clock)) - GRACE_MICROS);
     later(2_000, 10_000, this::purge);
   }
-
-  @Override
-  void report(Observations observations) {}
 }
