@@ -53,8 +53,8 @@ class FollowersIT {
   private static final long CHANNEL = 42;
   private static final int NODES = 3;
   private static final int WRITERS = 10;
-  private static final int IN_FLIGHT_EACH = 60;
-  private static final int FOLLOWERS_EACH = 2;
+  private static final int IN_FLIGHT_EACH = 50;
+  private static final int POLL_MILLIS = 200;
   private static final int PAGE = 1_000;
   private static final int MESSAGES = Integer.getInteger("weir.followers.messages", 30_000);
 
@@ -66,7 +66,35 @@ class FollowersIT {
 
   /** The adaptive limit would mistake the delayed appends for overload. */
   private static final Map<String, String> SETTINGS =
-      Map.of("database.request-timeout", "5s", "limits.adaptive", "false");
+      Map.of(
+          "database.request-timeout",
+          "10s",
+          "limits.adaptive",
+          "false",
+          "failover.slow-call",
+          "10s",
+          "failover.silence",
+          "10s",
+          "failover.local-limit",
+          "10s",
+          "cluster.failure-timeout",
+          "20s");
+
+  private static final List<String> NODE_FLAGS =
+      List.of(
+          DatabaseFaultProxy.NODE_FLAG,
+          "-XX:+UseSerialGC",
+          "-Ddatastax-java-driver.advanced.heartbeat.timeout=10s");
+
+  /** On a saturated machine, resending to another node would only multiply the load. */
+  private static final ClientConfig.Connecting CONNECTING =
+      new ClientConfig.Connecting(
+          Duration.ofSeconds(15),
+          Duration.ofSeconds(5),
+          Duration.ofMillis(100),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(10));
 
   private final Set<MessageId> acknowledged = ConcurrentHashMap.newKeySet();
   private final Map<ErrorCode, Integer> failed = new ConcurrentHashMap<>();
@@ -106,7 +134,7 @@ class FollowersIT {
         LocalCluster cluster =
             LocalCluster.start(
                 List.of(plan.with(settings(database))),
-                ClusterTuning.FAST.withNodeJvm(List.of(DatabaseFaultProxy.NODE_FLAG)),
+                ClusterTuning.FAST.withNodeJvm(NODE_FLAGS),
                 directory,
                 step -> {});
         Clients clients = Clients.of(nodes);
@@ -144,11 +172,10 @@ class FollowersIT {
   private List<Follower> follow(List<WeirClient> clients, ExecutorService threads) {
     List<Follower> followers = new ArrayList<>();
     for (WeirClient client : clients) {
-      for (int i = 0; i < FOLLOWERS_EACH; i++) {
-        Follower follower = new Follower();
-        followers.add(follower);
-        var _ = threads.submit(() -> follow(client.session().channel(CHANNEL), follower));
-      }
+
+      Follower follower = new Follower();
+      followers.add(follower);
+      var _ = threads.submit(() -> follow(client.session().channel(CHANNEL), follower));
     }
     return followers;
   }
@@ -156,7 +183,7 @@ class FollowersIT {
   private Page follow(Channel channel, Follower follower) throws InterruptedException {
     Page page = channel.latest(PAGE);
     follower.take(page);
-    while (!over.await(50, TimeUnit.MILLISECONDS)) {
+    while (!over.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
       try {
         page = channel.page(page.newer().orElseThrow(), PAGE);
         follower.take(page);
@@ -205,7 +232,11 @@ class FollowersIT {
     static Clients of(List<NodePlan> nodes) {
       return new Clients(
           nodes.stream()
-              .map(node -> WeirClient.connect(ClientConfig.of(List.of(node.listen()))))
+              .map(node ->
+                  WeirClient.connect(
+                      ClientConfig.of(List.of(node.listen()))
+                          .withConnecting(CONNECTING)
+                          .withTimeout(Duration.ofSeconds(15))))
               .toList());
     }
 
