@@ -163,12 +163,12 @@ public final class BenchCommand extends CommandGroup {
       try {
         return BenchScenarios.of(scenario).run(context, options);
       } catch (InvalidMeasurementException e) {
-        return withoutFigure(context.output(), String.valueOf(e.getMessage()));
+        return reportInvalid(context.output(), String.valueOf(e.getMessage()));
       }
     }
 
     /** Bypasses the usual error handling, whose exit status could suggest a retry. */
-    private int withoutFigure(Output output, String why) {
+    private int reportInvalid(Output output, String why) {
       output.note("weir: " + why);
       if (output.isJson()) {
         output.json(Map.of("scenario", scenario, "error", why));

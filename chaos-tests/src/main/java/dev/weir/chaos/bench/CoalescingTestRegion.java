@@ -81,7 +81,7 @@ final class CoalescingTestRegion implements AutoCloseable {
             .with(SETTINGS),
         isolatedNode);
     Eventually.await(
-        "the stranger to own everything",
+        "the isolated node to own all ranges",
         () -> NodeMetrics.of(isolatedNode).owned() == 4_096,
         ticker);
   }

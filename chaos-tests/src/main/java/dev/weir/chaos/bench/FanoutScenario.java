@@ -44,7 +44,8 @@ final class FanoutScenario implements BenchScenario {
       contenders.add(ServerUnderTest.echo());
       contenders.add(ServerUnderTest.grpc());
       ServerUnderTest.redis()
-          .ifPresentOrElse(contenders::add, () -> warnings.add("no redis-server here, so no P6"));
+          .ifPresentOrElse(
+              contenders::add, () -> warnings.add("P6 is skipped: redis-server is not installed"));
       Map<String, List<Measurement>> measurements =
           measure(contenders, options.rounds().orElse(ROUNDS), context);
       return new BenchReport("fanout", ratios(measurements), List.of(table(measurements)), warnings)
@@ -82,7 +83,7 @@ final class FanoutScenario implements BenchScenario {
         ratios.add(
             MeasuredRatio.of(
                 goal.id,
-                "the server's processor time of an answer, weir ÷ " + rival,
+                "server CPU per answer, weir ÷ " + rival,
                 cpuMicros(measurements.getOrDefault(SideBySideSetup.WEIR, List.of())),
                 cpuMicros(theirs),
                 Threshold.atMost(goal.most)));

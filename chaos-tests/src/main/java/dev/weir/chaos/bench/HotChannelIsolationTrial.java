@@ -46,15 +46,15 @@ final class HotChannelIsolationTrial {
       double stormPerSecond,
       int tries) {
 
-    private static final double MOST_TIMES = 2;
-    private static final double MOST_ERRORS = 0.001;
+    private static final double MAX_RATIO = 2;
+    private static final double MAX_ERRORS = 0.001;
 
     double ratio() {
       return duringMillis / ((beforeMillis + afterMillis) / 2);
     }
 
     boolean isMet() {
-      return ratio() <= MOST_TIMES && errors <= MOST_ERRORS;
+      return ratio() <= MAX_RATIO && errors <= MAX_ERRORS;
     }
   }
 

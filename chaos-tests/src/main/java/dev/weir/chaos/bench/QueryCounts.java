@@ -19,7 +19,7 @@ record QueryCounts(double reads, double queries) {
    */
   static QueryCounts of(NodeMetrics metrics) {
     if (metrics.epoch() == 0) {
-      throw new InvalidMeasurementException("the node did not tell its metrics");
+      throw new InvalidMeasurementException("the node did not return its metrics");
     }
     return new QueryCounts(
         metrics.value("weir_reads_total{at=\"clients\"}"),

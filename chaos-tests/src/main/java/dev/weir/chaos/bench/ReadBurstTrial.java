@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 
 /**
  * Counts the queries caused by many readers of one channel. The cases are 10,000 identical reads,
@@ -117,24 +116,20 @@ final class ReadBurstTrial implements AutoCloseable {
                 () -> {
                   long lost = ReadBurst.queriesOf(owner) - before;
                   region.kill(owner);
-                  awaitWaiting(survivors(owner));
+                  awaitWaiting(region.nodes().stream().filter(n -> !n.equals(owner)).toList());
                   return lost;
                 })));
     region.restart(owner);
     moving.add(logged(burst.fire("owner back", IDENTICAL, ReadBurstTrial::newest)));
     List<Cost> tail = new ArrayList<>();
-    IntFunction<History> following = this::tail;
+
     for (int i = 0; i < bursts; i++) {
-      tail.add(logged(burst.fire("tail", FOLLOWERS, following)));
+      tail.add(logged(burst.fire("tail", FOLLOWERS, this::tail)));
     }
     return List.of(
         new Bursts(identical, MAX_QUERIES),
         new Bursts(moving, MAX_QUERIES_ON_OWNER_CHANGE),
         new Bursts(tail, MAX_QUERIES_OF_FOLLOWERS));
-  }
-
-  private List<NodePlan> survivors(NodePlan killed) {
-    return region.nodes().stream().filter(node -> !node.equals(killed)).toList();
   }
 
   /** Waits briefly until the killed node's reads are waiting at the other nodes. */
@@ -175,7 +170,7 @@ final class ReadBurstTrial implements AutoCloseable {
 
   private Cost logged(Cost cost) {
     progress.accept(
-        "%-12s %5d reads, %d came in, failed %s, %d queries, %d of them again"
+        "%-12s %5d reads, %d received, failed %s, %d queries, %d retries"
             .formatted(
                 cost.what(),
                 cost.reads(),

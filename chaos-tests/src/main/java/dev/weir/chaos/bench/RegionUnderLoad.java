@@ -128,17 +128,17 @@ final class RegionUnderLoad implements AutoCloseable {
   /**
    * Injects a fault and waits for the recovery.
    *
-   * @param there the members of the next range table; empty to skip that wait
+   * @param members the members of the next range table; empty to skip that wait
    */
-  FaultImpact disturb(String what, Runnable disturbance, List<NodePlan> there) {
+  FaultImpact disturb(String what, Runnable disturbance, List<NodePlan> members) {
     load.interval();
     Eventually.sleep(BEFORE, ticker);
     long epoch =
         region.nodes().stream().mapToLong(node -> NodeMetrics.of(node).epoch()).max().orElse(0);
     long begun = ticker.nanos();
     disturbance.run();
-    if (!there.isEmpty()) {
-      awaitOneTable(there, epoch, ticker);
+    if (!members.isEmpty()) {
+      awaitOneTable(members, epoch, ticker);
     }
     double healed = (ticker.nanos() - begun) / 1e6;
     Eventually.sleep(AFTER, ticker);

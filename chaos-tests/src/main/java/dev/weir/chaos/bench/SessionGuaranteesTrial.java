@@ -47,15 +47,15 @@ final class SessionGuaranteesTrial {
       Verdict.ReadCoverage seen,
       Map<String, Long> reads) {
 
-    private static final int LEAST_SHARE = 1_000;
+    private static final int PER_MILLE = 1_000;
 
     /** Whether nothing was violated and the load was dense enough to reveal a violation. */
     boolean isMet() {
       return violated == 0
-          && failed * LEAST_SHARE <= operations
-          && seen.closeReads() * LEAST_SHARE >= operations
-          && seen.edits() * LEAST_SHARE >= operations
-          && seen.deletions() * LEAST_SHARE >= operations;
+          && failed * PER_MILLE <= operations
+          && seen.closeReads() * PER_MILLE >= operations
+          && seen.edits() * PER_MILLE >= operations
+          && seen.deletions() * PER_MILLE >= operations;
     }
   }
 
@@ -95,7 +95,8 @@ final class SessionGuaranteesTrial {
           "checking %d operations, %d MB".formatted(history.size(), history.bytes() >> 20));
       Verdict verdict = new SessionChecker(OLDEST_FLIGHT).check(history);
       verdict.violations().forEach(violation -> progress.accept(violation.toString()));
-      load.examples().forEach((code, said) -> progress.accept("the first " + code + ": " + said));
+      load.examples()
+          .forEach((code, message) -> progress.accept("the first " + code + ": " + message));
       return new Result(
           history.size(),
           history.size() / seconds,

@@ -48,7 +48,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   private static final int CHANNELS = 10_000;
   private static final int MESSAGES = 10;
   private static final long FIRST_MILLIS = 1_700_000_000_000L;
-  private static final int AT_ONCE = 64;
+  private static final int CONCURRENCY = 64;
   private static final double WARM_RATE = 1_500;
   private static final Duration WARMING = Duration.ofSeconds(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -110,7 +110,7 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
     try {
       progress.accept("filling %d channels".formatted(CHANNELS));
       RequestSender fill = n -> region.client.appendAll(messages(n), region.client.call());
-      fill.sendAll(CHANNELS, AT_ONCE);
+      fill.sendAll(CHANNELS, CONCURRENCY);
       region.offer("warm-up", WARM_RATE, WARMING);
       progress.accept("the database gets %.0f %% of a processor".formatted(100 * DATABASE_SHARE));
       region.quota =

@@ -86,7 +86,11 @@ public record LostWrites(Map<Kind, Count> counts, List<Operation> first) {
 
   /** Sums the counts of some kinds of writes. */
   public Count count(Predicate<Kind> which) {
-    List<Count> some = counts.keySet().stream().filter(which).map(counts::get).toList();
+    List<Count> some =
+        counts.entrySet().stream()
+            .filter(entry -> which.test(entry.getKey()))
+            .map(Map.Entry::getValue)
+            .toList();
     return new Count(
         some.stream().mapToLong(Count::acknowledged).sum(),
         some.stream().mapToLong(Count::missing).sum());

@@ -54,8 +54,7 @@ public final class CpuQuota implements AutoCloseable {
       quota.close();
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "process %d cannot be given a quota of the processor, for which it takes root: %s"
-              .formatted(pid, e),
+          "cannot set a CPU quota for process %d, which needs root: %s".formatted(pid, e),
           e);
     }
   }

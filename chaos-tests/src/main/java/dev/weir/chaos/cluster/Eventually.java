@@ -31,7 +31,7 @@ public final class Eventually {
   /** Blocks until the condition holds. Fails after a minute. */
   public static void await(String what, BooleanSupplier condition, Ticker ticker) {
     if (!holdsWithin(LIMIT, condition, ticker)) {
-      throw new IllegalStateException("waited in vain for " + what);
+      throw new IllegalStateException("timed out waiting for " + what);
     }
   }
 

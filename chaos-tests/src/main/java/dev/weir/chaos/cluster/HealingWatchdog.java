@@ -61,7 +61,8 @@ public final class HealingWatchdog implements AutoCloseable {
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "no guardian, and so no fault: %s; it takes setsid and timeout".formatted(e.getMessage()),
+          "cannot start the healing watchdog: %s; install setsid and timeout"
+              .formatted(e.getMessage()),
           e);
     }
   }

@@ -64,18 +64,18 @@ record CapacityCheck(String explained, Optional<String> refusal) {
         long carries = region.load().map(RegionView.Load::carries).orElse(0L);
         spare += Math.max(0, carries - has);
         survivors.add(region.region());
-        details.add("%s carries %d/s, has %d/s".formatted(region.region(), carries, has));
+        details.add("%s: capacity %d/s, load %d/s".formatted(region.region(), carries, has));
       } else {
-        details.add("%s takes none: %s".formatted(region.region(), obstacle.get()));
+        details.add("%s cannot take over: %s".formatted(region.region(), obstacle.get()));
       }
     }
     long drill = (long) callers(spec, view.regions().size());
     long needed = (long) Math.ceil(MARGIN * (load + drill));
     String explained =
-        "%s has %d requests/s, the drill's callers there add %d/s; the others need %d/s to spare and have %d/s (%s)"
+        "%s has %d requests/s, the drill adds %d/s; the others need %d/s to spare and have %d/s (%s)"
             .formatted(
                 spec.scope().region(), load, drill, needed, spare, String.join("; ", details));
-    if (!spec.mode().takesAway()) {
+    if (!spec.mode().causesOutage()) {
       return new CapacityCheck(explained, Optional.empty());
     }
     if (survivors.isEmpty()) {
@@ -85,21 +85,21 @@ record CapacityCheck(String explained, Optional<String> refusal) {
         explained,
         spare >= needed
             ? Optional.empty()
-            : Optional.of("the other regions have too little to spare"));
+            : Optional.of("the other regions have too little spare capacity"));
   }
 
   /** Returns why a region cannot take over; empty if it can. */
   private static Optional<String> obstacle(RegionView region) {
     if (!region.state().equals(RegionView.HERE) && !region.state().equals(RegionView.FRESH)) {
-      return Optional.of("it has not been heard from lately");
+      return Optional.of("it has sent no recent report");
     }
     Optional<OrderView> order = region.order().filter(OrderView::inForce);
     if (order.isPresent()) {
-      return Optional.of("the order '%s' is in force".formatted(order.get().kind()));
+      return Optional.of("the override '%s' is in force".formatted(order.get().kind()));
     }
     if (!region.database().map(RegionView.Database::well).orElse(false)) {
       return Optional.of(
-          "its database is not well: "
+          "its database is unhealthy: "
               + region.database().map(RegionView.Database::detail).orElse("no report"));
     }
     return region.ready() > 0 ? Optional.empty() : Optional.of("none of its nodes is ready");

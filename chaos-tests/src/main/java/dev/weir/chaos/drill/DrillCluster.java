@@ -47,7 +47,7 @@ final class DrillCluster implements AutoCloseable {
 
   /** Returns empty if the drill needs a demo and none is running. */
   static Optional<DrillCluster> connect(DrillSpec spec, AdminHttpClient port, Path demoDirectory) {
-    if (!spec.isOfDemo()) {
+    if (!spec.targetsDemo()) {
       return Optional.of(new DrillCluster(spec, spec.targets(), port, null, null));
     }
     return ControlClient.to(demoDirectory)
@@ -66,7 +66,7 @@ final class DrillCluster implements AutoCloseable {
     if (there.isPresent()) {
       return there.get();
     }
-    progress.accept("no demo runs in %s: starting one".formatted(demoDirectory));
+    progress.accept("no demo is running in %s: starting one".formatted(demoDirectory));
     List<String> options = new ArrayList<>(demoOptions);
     options.addAll(neededBy(spec.mode()));
     DemoProcess process = DemoProcess.start(options, demoDirectory, progress);

@@ -11,12 +11,12 @@ import java.util.List;
 /**
  * The specification, cluster and fault injector of one drill run.
  *
- * @param sites all regions, in failover order
+ * @param regions all regions, in failover order
  * @param firstChannel the first of the channels reserved for the drill
  */
 record DrillContext(
     DrillSpec spec,
-    List<DrillRegion> sites,
+    List<DrillRegion> regions,
     AdminHttpClient port,
     FaultInjector injector,
     long firstChannel) {
@@ -25,7 +25,7 @@ record DrillContext(
   private static final long CHANNELS_PER_DRILL = 10_000;
 
   DrillContext {
-    sites = List.copyOf(sites);
+    regions = List.copyOf(regions);
   }
 
   /** Lies far above real channels. The start time separates the channels of different drills. */
@@ -34,23 +34,23 @@ record DrillContext(
   }
 
   List<RegionEndpoints> targets() {
-    return sites.stream().map(DrillRegion::target).toList();
+    return regions.stream().map(DrillRegion::target).toList();
   }
 
   /** Returns the region that gets the fault. */
   DrillRegion affected() {
-    return sites.stream()
-        .filter(site -> site.name().equals(spec.scope().region()))
+    return regions.stream()
+        .filter(region -> region.name().equals(spec.scope().region()))
         .findFirst()
         .orElseThrow();
   }
 
   /** Returns the regions that take over. */
   List<DrillRegion> others() {
-    return sites.stream().filter(site -> !site.name().equals(spec.scope().region())).toList();
+    return regions.stream().filter(region -> !region.name().equals(spec.scope().region())).toList();
   }
 
   List<NodePlan> nodes() {
-    return sites.stream().flatMap(site -> site.nodes().stream()).toList();
+    return regions.stream().flatMap(region -> region.nodes().stream()).toList();
   }
 }

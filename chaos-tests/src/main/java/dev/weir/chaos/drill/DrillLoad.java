@@ -79,8 +79,8 @@ final class DrillLoad implements AutoCloseable {
     this.targets = targets;
     this.firstChannel = firstChannel;
     this.ticker = ticker;
-    LoadSpec asked = spec.load();
-    random = new SplittableRandom(asked.seed());
+    LoadSpec settings = spec.load();
+    random = new SplittableRandom(settings.seed());
     List<RegionalClient> homes = new ArrayList<>();
     for (RegionEndpoints target : targets) {
       WeirClient client =
@@ -92,25 +92,25 @@ final class DrillLoad implements AutoCloseable {
     SessionBehaviour behaviour =
         new SessionBehaviour(
                 0,
-                asked.crossRegionSessions(),
-                asked.strongPercent() / PERCENT,
-                asked.eventualPercent() / PERCENT,
-                asked.everyRegionPercent() / PERCENT,
-                asked.think())
+                settings.crossRegionSessions(),
+                settings.strongPercent() / PERCENT,
+                settings.eventualPercent() / PERCENT,
+                settings.everyRegionPercent() / PERCENT,
+                settings.think())
             .repeating(REPEATS);
     load =
         new SessionLoad(
             homes,
             new SessionLoadConfig(
-                asked.sessions(),
+                settings.sessions(),
                 OPERATIONS,
                 firstChannel,
-                asked.channels(),
-                asked.seed(),
+                settings.channels(),
+                settings.seed(),
                 behaviour),
             ticker,
             ForkJoinPool.commonPool());
-    surge = new RisingLoad(asked.surge());
+    surge = new RisingLoad(settings.surge());
     recent =
         new RecentOperations(
             spec.stop().window().plus(spec.timing().preconditions()).plus(TIMEOUT));
@@ -150,9 +150,9 @@ final class DrillLoad implements AutoCloseable {
 
   /** Adds load in the affected region unless it already sheds requests. Call once per second. */
   void raiseSurge() {
-    LoadStats lately = new LoadStats();
-    extraLoads.forEach(each -> lately.add(each.interval()));
-    int rate = surge.rise(lately.reads(), lately.errors());
+    LoadStats lastSecond = new LoadStats();
+    extraLoads.forEach(each -> lastSecond.add(each.interval()));
+    int rate = surge.rise(lastSecond.reads(), lastSecond.errors());
     if (rate > 0) {
       List<String> names = targets.stream().map(target -> target.region().name()).toList();
       begin(
@@ -196,7 +196,7 @@ final class DrillLoad implements AutoCloseable {
   }
 
   /** Summarises a home region's requests that need only one region. */
-  OperationStats stretch(int home, long fromNanos, long toNanos) {
+  OperationStats stats(int home, long fromNanos, long toNanos) {
     return OperationStats.of(load.history(), fromNanos, toNanos, DrillRecording.callersOf(home));
   }
 
@@ -212,7 +212,7 @@ final class DrillLoad implements AutoCloseable {
   /** Returns the first error message for each error code. */
   Map<String, String> failures() {
     Map<String, String> failures = new TreeMap<>();
-    load.examples().forEach((code, said) -> failures.put(code.name(), said));
+    load.examples().forEach((code, message) -> failures.put(code.name(), message));
     return failures;
   }
 

@@ -57,7 +57,7 @@ final class DrillOptions {
 
   /** The demo is unprotected, so credentials in the environment belong to another cluster. */
   AdminHttpClient port(CommandContext context, DrillSpec spec) {
-    if (!spec.isOfDemo()) {
+    if (!spec.targetsDemo()) {
       return new AdminHttpClient(securityOptions.resolve(context));
     }
     if (!securityOptions.asGiven().isEmpty()) {

@@ -25,10 +25,10 @@ final class DrillPlanText {
   Map<String, String> phases() {
     PhaseDurations timing = spec.timing();
     Map<String, String> phases = new LinkedHashMap<>();
-    phases.put("pre-flight", "the file, every node by name, and what the other regions can carry");
+    phases.put("pre-flight", "checks the file, every node and the other regions' capacity");
     phases.put(
         "preconditions",
-        "%d callers ask; %s without a failure, everybody at home, p99 within %s; waits %s at most"
+        "%d sessions run for %s without error or failover, p99 within %s; waits up to %s"
             .formatted(
                 spec.load().sessions(),
                 text(timing.preconditions()),
@@ -36,28 +36,27 @@ final class DrillPlanText {
                 text(timing.patience())));
     phases.put("baseline", text(timing.baseline()) + " measured");
     if (spec.cold()) {
-      phases.put("cold", "the nodes of the other regions are started anew");
+      phases.put("cold", "restarts the nodes of the other regions");
     }
     phases.put("fault", "%s: %s".formatted(spec.scope(), spec.mode().meaning()));
     if (spec.mode() == FaultMode.PRACTICE) {
       phases.put(
           "steps",
           timing.steps().stream().map(each -> each + " %").collect(Collectors.joining(", "))
-              + ", a step each "
+              + ", one step every "
               + text(timing.step()));
     }
     phases.put("hold", text(timing.hold()));
     phases.put(
         "heal",
-        "undone; by itself %s after the fault, or when this process ends, whatever comes first"
+        "removes the fault, which also ends after %s or when this process exits"
             .formatted(text(timing.expiry())));
     phases.put(
         "return",
-        "until callers are at home again, %s at most, and %s more"
+        "waits up to %s for callers to return to their home region, then %s more"
             .formatted(text(timing.patience()), text(timing.settle())));
-    phases.put(
-        "sweep", "every channel is read: each acknowledged write once, what was deleted stays so");
-    phases.put("report", "JSON, JUnit XML and a page");
+    phases.put("sweep", "reads every channel to find lost, duplicated or resurrected messages");
+    phases.put("report", "JSON, JUnit XML and HTML");
     return phases;
   }
 
@@ -65,7 +64,7 @@ final class DrillPlanText {
   List<String> bounds() {
     List<String> bounds = new ArrayList<>();
     bounds.add(
-        "asked: recovery within %s, rpo %s, errors %s %%, p99 after it %s, degraded answers %s %%"
+        "objectives: recovery within %s, rpo %s, errors %s %%, p99 after it %s, degraded answers %s %%"
             .formatted(
                 text(spec.objectives().rto()),
                 text(spec.objectives().rpo()),
@@ -73,7 +72,7 @@ final class DrillPlanText {
                 text(spec.objectives().p99()),
                 spec.objectives().stalePercent()));
     bounds.add(
-        "broken off above: errors %s %%; in the other regions %s %% or p99 %s; over %s"
+        "aborts above: errors %s %%; in the other regions %s %% or p99 %s; over %s"
             .formatted(
                 spec.stop().errorPercent(),
                 spec.stop().survivorErrorPercent(),

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Runs one drill, from the preconditions to the final read of all channels. Even an aborted drill
@@ -33,10 +34,10 @@ public final class DrillRun {
 
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final double MOST_AWAY = 0.02;
+  private static final double MAX_REMOTE_SHARE = 0.02;
 
   /** Sessions must reach this share of their nominal request rate. */
-  private static final double LEAST_SHARE = 0.3;
+  private static final double MIN_RATE_SHARE = 0.3;
 
   private final DrillContext context;
   private final DrillSpec spec;
@@ -113,9 +114,9 @@ public final class DrillRun {
         injectFault();
       } catch (DrillAborted e) {
         aborted = Optional.of(String.valueOf(e.getMessage()));
-        log.add("drill", "broken off: " + e.getMessage());
+        log.add("drill", "aborted: " + e.getMessage());
       } catch (WeirException e) {
-        inconclusive.add("it could not go on: " + e.getMessage());
+        inconclusive.add("the drill could not continue: " + e.getMessage());
       } finally {
         heal();
       }
@@ -140,49 +141,50 @@ public final class DrillRun {
     Duration window = spec.timing().preconditions();
     long begun = ticker.nanos();
     long end = begun + spec.timing().patience().toNanos();
-    while (!isCalm(begun, window)) {
+    while (!isHealthy(begun, window)) {
       if (ticker.nanos() - end >= 0) {
-        inconclusive.add("no calm %d s before: %s".formatted(window.toSeconds(), describe(window)));
+        inconclusive.add(
+            "no healthy window of %d s before the fault: %s"
+                .formatted(window.toSeconds(), describe(window)));
         return;
       }
       sleep(Duration.ofMillis(200), false);
     }
   }
 
-  private boolean isCalm(long begun, Duration window) {
+  private boolean isHealthy(long begun, Duration window) {
     long now = ticker.nanos();
     long from = now - window.toNanos();
     return from - begun >= 0
-        && context.sites().stream().allMatch(site -> isCalm(lately(site, from, now), window));
+        && context.regions().stream()
+            .allMatch(region -> isHealthy(recentStats(region, from, now), window));
   }
 
-  private boolean isCalm(OperationStats stats, Duration window) {
+  private boolean isHealthy(OperationStats stats, Duration window) {
     return stats.operations() >= minRequests(window)
         && stats.failed() == 0
-        && stats.awayShare() <= MOST_AWAY
+        && stats.awayShare() <= MAX_REMOTE_SHARE
         && stats.p99Millis() <= spec.objectives().p99().toMillis();
   }
 
   /** Returns the requests per region that make a window meaningful. */
   private long minRequests(Duration window) {
-    double perSecond = CapacityCheck.callers(spec, context.sites().size()) - spec.load().hotReads();
+    double perSecond =
+        CapacityCheck.callers(spec, context.regions().size()) - spec.load().hotReads();
     return Math.max(
         StopConditionMonitor.MIN_REQUESTS,
-        (long) (LEAST_SHARE * perSecond * window.toMillis() / 1_000));
+        (long) (MIN_RATE_SHARE * perSecond * window.toMillis() / 1_000));
   }
 
   private String describe(Duration window) {
     long now = ticker.nanos();
-    Map<String, String> describe = new HashMap<>();
-    context
-        .sites()
-        .forEach(site ->
-            describe.put(site.name(), lately(site, now - window.toNanos(), now).toString()));
-    return describe.toString();
+    return context.regions().stream()
+        .map(region -> region.name() + ": " + recentStats(region, now - window.toNanos(), now))
+        .collect(Collectors.joining("; "));
   }
 
-  private OperationStats lately(DrillRegion site, long from, long to) {
-    return drillLoad.recent().stretch(site.target().number(), from, to);
+  private OperationStats recentStats(DrillRegion region, long from, long to) {
+    return drillLoad.recent().stats(region.target().number(), from, to);
   }
 
   private void baseline() throws DrillAborted {
@@ -246,7 +248,7 @@ public final class DrillRun {
     evidence.add(what);
     log.add(who, what.what() + (what.told().isEmpty() ? "" : ": " + what.told()));
     if (!what.seen()) {
-      inconclusive.add("%s: not seen: %s".formatted(what.what(), what.told()));
+      inconclusive.add("%s: not confirmed: %s".formatted(what.what(), what.told()));
     }
   }
 
@@ -262,7 +264,7 @@ public final class DrillRun {
     try {
       addEvidence("heal", context.injector().heal());
     } catch (WeirException e) {
-      inconclusive.add("it could not be healed, and heals by itself: " + e.getMessage());
+      inconclusive.add("healing failed; the fault ends at its expiry: " + e.getMessage());
     }
     healed = ticker.nanos();
   }
@@ -277,14 +279,14 @@ public final class DrillRun {
     try {
       while (!drillLoad.recent().isAtHome(home, ticker.nanos())) {
         if (ticker.nanos() - end >= 0) {
-          log.add("drill", "the region's callers are not back at home");
+          log.add("drill", "the region's callers have not returned");
           return;
         }
         sleep(Duration.ofMillis(200), false);
       }
       sleep(spec.timing().settle(), false);
     } catch (DrillAborted e) {
-      log.add("drill", "not waited for: " + e.getMessage());
+      log.add("drill", "stopped waiting for the return: " + e.getMessage());
     }
   }
 
@@ -311,10 +313,10 @@ public final class DrillRun {
     long now = ticker.nanos();
     long from = now - stopMonitor.conditions().window().toNanos();
     Map<String, OperationStats> others = new HashMap<>();
-    context.others().forEach(site -> others.put(site.name(), lately(site, from, now)));
+    context.others().forEach(region -> others.put(region.name(), recentStats(region, from, now)));
     Optional<String> why =
         StopConditionMonitor.violation(
-            stopMonitor.conditions(), lately(context.affected(), from, now), others);
+            stopMonitor.conditions(), recentStats(context.affected(), from, now), others);
     if (why.isPresent()) {
       throw new DrillAborted(why.get());
     }
@@ -332,17 +334,17 @@ public final class DrillRun {
     return recorder.build(times, log, evidence, inconclusive, aborted);
   }
 
-  private void requireSurge(LoadStats beyond, int perSecond) {
+  private void requireSurge(LoadStats extra, int perSecond) {
     log.add(
         "surge",
-        "up to %d requests/s beside; %d reads answered, failed %s"
-            .formatted(perSecond, beyond.reads(), beyond.errorsByCode()));
-    if (beyond.reads() == 0) {
-      inconclusive.add("the surge was not answered at all");
+        "up to %d extra requests/s; %d reads answered, failed %s"
+            .formatted(perSecond, extra.reads(), extra.errorsByCode()));
+    if (extra.reads() == 0) {
+      inconclusive.add("no request of the surge was answered");
     }
-    if (perSecond > 0 && beyond.errors() == 0) {
+    if (perSecond > 0 && extra.errors() == 0) {
       inconclusive.add(
-          "%d requests/s more were not too much: set load.surge higher".formatted(perSecond));
+          "%d extra requests/s caused no overload; raise load.surge".formatted(perSecond));
     }
   }
 
@@ -350,16 +352,16 @@ public final class DrillRun {
     if (evidence.isEmpty() || aborted.isPresent()) {
       return;
     }
-    for (DrillRegion site : context.sites()) {
+    for (DrillRegion region : context.regions()) {
       Duration before = Duration.ofNanos(times.fault() - times.baseline());
-      OperationStats calm =
-          drillLoad.stretch(site.target().number(), times.baseline(), times.fault());
-      if (!spec.cold() && calm.operations() < minRequests(before)) {
-        inconclusive.add("too little traffic before, in %s: %s".formatted(site.name(), calm));
+      OperationStats stats =
+          drillLoad.stats(region.target().number(), times.baseline(), times.fault());
+      if (!spec.cold() && stats.operations() < minRequests(before)) {
+        inconclusive.add("too little baseline traffic in %s: %s".formatted(region.name(), stats));
       }
     }
     OperationStats during =
-        drillLoad.stretch(context.affected().target().number(), times.fault(), times.heal());
+        drillLoad.stats(context.affected().target().number(), times.fault(), times.heal());
     if (during.operations() < StopConditionMonitor.MIN_REQUESTS) {
       inconclusive.add("too little traffic during the fault: " + during);
     }

@@ -96,11 +96,11 @@ final class NodeCounterSampler implements AutoCloseable {
     recordChange(
         node,
         TimelineEvent.VIEW,
-        "%d members, table %d".formatted(metrics.members(), metrics.epoch()));
+        "%d members, epoch %d".formatted(metrics.members(), metrics.epoch()));
     recordChange(
         node,
         TimelineEvent.BRIDGE,
-        "hears %.0f other regions".formatted(metrics.sum("weir_bridge_fresh")));
+        "fresh reports from %.0f remote regions".formatted(metrics.sum("weir_bridge_fresh")));
   }
 
   private void recordChange(String node, String kind, String what) {

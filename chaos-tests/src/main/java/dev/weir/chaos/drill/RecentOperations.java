@@ -15,11 +15,11 @@ import java.util.List;
 final class RecentOperations {
 
   /** Above this size the oldest operations are dropped. */
-  private static final int MOST = 200_000;
+  private static final int MAX_OPERATIONS = 200_000;
 
   private static final Duration WINDOW = Duration.ofMillis(500);
-  private static final int LEAST_ANSWERS = 5;
-  private static final double MOST_AWAY = 0.02;
+  private static final int MIN_ANSWERS = 5;
+  private static final double MAX_REMOTE_SHARE = 0.02;
 
   private final long keptNanos;
   private final Deque<Operation> operations = new ArrayDeque<>();
@@ -41,14 +41,15 @@ final class RecentOperations {
     synchronized (operations) {
       operations.addLast(operation);
       long oldest = operation.span().endedNanos() - keptNanos;
-      while (operations.size() > MOST || operations.getFirst().span().endedNanos() - oldest < 0) {
+      while (operations.size() > MAX_OPERATIONS
+          || operations.getFirst().span().endedNanos() - oldest < 0) {
         operations.removeFirst();
       }
     }
   }
 
   /** Summarises a home region's operations that started in an interval. */
-  OperationStats stretch(int home, long fromNanos, long toNanos) {
+  OperationStats stats(int home, long fromNanos, long toNanos) {
     List<Operation> begun = new ArrayList<>();
     synchronized (operations) {
       for (Operation each : operations) {
@@ -67,12 +68,12 @@ final class RecentOperations {
    */
   boolean isAtHome(int home, long nowNanos) {
     for (long window = WINDOW.toNanos(); 2 * window <= keptNanos; window += WINDOW.toNanos()) {
-      OperationStats later = stretch(home, nowNanos - window, nowNanos);
-      OperationStats earlier = stretch(home, nowNanos - 2 * window, nowNanos - window);
+      OperationStats later = stats(home, nowNanos - window, nowNanos);
+      OperationStats earlier = stats(home, nowNanos - 2 * window, nowNanos - window);
       if (later.operations() == 0) {
         return false;
       }
-      if (later.operations() >= LEAST_ANSWERS && earlier.operations() >= LEAST_ANSWERS) {
+      if (later.operations() >= MIN_ANSWERS && earlier.operations() >= MIN_ANSWERS) {
         return isAtHome(later) && isAtHome(earlier);
       }
     }
@@ -80,6 +81,6 @@ final class RecentOperations {
   }
 
   private static boolean isAtHome(OperationStats window) {
-    return window.answered() >= LEAST_ANSWERS && window.awayShare() <= MOST_AWAY;
+    return window.answered() >= MIN_ANSWERS && window.awayShare() <= MAX_REMOTE_SHARE;
   }
 }

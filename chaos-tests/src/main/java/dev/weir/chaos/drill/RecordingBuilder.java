@@ -158,19 +158,19 @@ final class RecordingBuilder {
     RecordedHistory history = drillLoad.history();
     // Must precede the STRONG reads, which repair what a region lacks.
     Map<String, Long> missing = new LinkedHashMap<>();
-    context.sites().forEach(site -> missing.put(site.name(), missingIn(site)));
+    context.regions().forEach(each -> missing.put(each.name(), missingIn(each)));
     Map<Integer, Map<Long, Integer>> contents = finalContents();
     List<String> why = new ArrayList<>(inconclusive);
     missing.forEach((region, count) -> {
       if (count < 0) {
-        why.add("%s could not be read in the end".formatted(region));
+        why.add("%s was unreadable at the end".formatted(region));
       }
     });
     Observations observations = new Observations();
-    contents.forEach((channel, there) ->
-        observations.add(new FinalContents(channel, FinalContents.EVERY_REGION, there)));
+    contents.forEach((channel, messages) ->
+        observations.add(new FinalContents(channel, FinalContents.EVERY_REGION, messages)));
     Map<Integer, String> regions = new TreeMap<>();
-    context.sites().forEach(site -> regions.put(site.target().number(), site.name()));
+    context.regions().forEach(each -> regions.put(each.target().number(), each.name()));
     return new DrillRecording(
         context.affected().target().number(),
         regions,
@@ -193,19 +193,19 @@ final class RecordingBuilder {
     Map<String, NodeRequestCounts> usage = new TreeMap<>();
     usage.put(
         DrillRecording.BEFORE,
-        counters.usage(DrillRecording.BEFORE, asked(history, times.baseline(), times.fault())));
+        counters.usage(DrillRecording.BEFORE, readsSent(history, times.baseline(), times.fault())));
     usage.put(
         DrillRecording.DURING,
         counters.usage(
             DrillRecording.DURING,
-            asked(history, times.fault(), times.heal()) + drillLoad.extra().reads()));
+            readsSent(history, times.fault(), times.heal()) + drillLoad.extra().reads()));
     usage.put(
         DrillRecording.AFTER,
-        counters.usage(DrillRecording.AFTER, asked(history, times.heal(), times.end())));
+        counters.usage(DrillRecording.AFTER, readsSent(history, times.heal(), times.end())));
     return usage;
   }
 
-  private static long asked(RecordedHistory history, long from, long to) {
+  private static long readsSent(RecordedHistory history, long from, long to) {
     return OperationStats.of(history, from, to, each -> each.action() instanceof Action.Read)
         .operations();
   }

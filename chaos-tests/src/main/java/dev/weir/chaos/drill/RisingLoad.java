@@ -8,18 +8,18 @@ final class RisingLoad {
 
   private static final int FIRST = 64;
   private static final int STEPS = 4;
-  private static final double HARDLY_ANY = 0.02;
+  private static final double MAX_FAILED_SHARE = 0.02;
 
-  private final int most;
+  private final int max;
   private int perSecond;
 
   /**
    * Starts at zero.
    *
-   * @param most maximum requests per second
+   * @param max maximum requests per second
    */
-  RisingLoad(int most) {
-    this.most = most;
+  RisingLoad(int max) {
+    this.max = max;
   }
 
   /**
@@ -29,10 +29,10 @@ final class RisingLoad {
    * @param refused requests failed in that time
    */
   int rise(long answered, long refused) {
-    if (refused > HARDLY_ANY * (answered + refused)) {
+    if (refused > MAX_FAILED_SHARE * (answered + refused)) {
       return 0;
     }
-    int more = Math.min(most - perSecond, Math.max(Math.ceilDiv(most, FIRST), perSecond / STEPS));
+    int more = Math.min(max - perSecond, Math.max(Math.ceilDiv(max, FIRST), perSecond / STEPS));
     perSecond += more;
     return more;
   }

@@ -49,27 +49,27 @@ final class StopConditionMonitor {
   /**
    * Describes the first stop condition that holds; empty if none does.
    *
-   * @param harmed the affected region's requests in the stop window
+   * @param affected the affected region's requests in the stop window
    * @param others each other region's requests, by region name
    */
   static Optional<String> violation(
-      StopConditions conditions, OperationStats harmed, Map<String, OperationStats> others) {
-    if (errors(harmed) > conditions.errorPercent()) {
+      StopConditions conditions, OperationStats affected, Map<String, OperationStats> others) {
+    if (errors(affected) > conditions.errorPercent()) {
       return Optional.of(
-          "stop.error-rate: %.1f %% of the harmed region's requests failed, stop is above %s %%"
-              .formatted(errors(harmed), conditions.errorPercent()));
+          "stop.error-rate: %.1f %% of the affected region's requests failed; the limit is %s %%"
+              .formatted(errors(affected), conditions.errorPercent()));
     }
     for (Map.Entry<String, OperationStats> other : others.entrySet()) {
       OperationStats stats = other.getValue();
       if (errors(stats) > conditions.survivorErrorPercent()) {
         return Optional.of(
-            "stop.survivor-error-rate: %.1f %% of the requests in %s failed, stop is above %s %%"
+            "stop.survivor-error-rate: %.1f %% of the requests in %s failed; the limit is %s %%"
                 .formatted(errors(stats), other.getKey(), conditions.survivorErrorPercent()));
       }
       double most = conditions.survivorP99().toMillis();
       if (stats.operations() >= MIN_REQUESTS && stats.p99Millis() > most) {
         return Optional.of(
-            "stop.survivor-p99: %.0f ms in %s, stop is above %.0f ms"
+            "stop.survivor-p99: %.0f ms in %s; the limit is %.0f ms"
                 .formatted(stats.p99Millis(), other.getKey(), most));
       }
     }

@@ -24,7 +24,7 @@ class QueryCountsTest {
     QueryCounts before = new QueryCounts(1_000, 500);
     assertThatThrownBy(() -> before.queriesPerReadSince(before))
         .isInstanceOf(InvalidMeasurementException.class)
-        .hasMessageContaining("no figure");
+        .hasMessageContaining("measurement is invalid");
   }
 
   @Test
@@ -32,6 +32,6 @@ class QueryCountsTest {
     NodeMetrics nothing = NodeMetrics.of(NOBODY);
     assertThatThrownBy(() -> QueryCounts.of(nothing))
         .isInstanceOf(InvalidMeasurementException.class)
-        .hasMessageContaining("no figure");
+        .hasMessageContaining("measurement is invalid");
   }
 }

@@ -47,9 +47,9 @@ class CapacityCheckTest {
   @Test
   void refusal_namesItsReason() {
     assertThat(CapacityCheck.of(LOSS, view(10, "fresh", false, 9_000, 0)).explained())
-        .contains("us takes none: its database is not well");
+        .contains("us cannot take over: its database is unhealthy");
     assertThat(CapacityCheck.of(LOSS, view(10, "stale", true, 9_000, 0)).explained())
-        .contains("not been heard from");
+        .contains("no recent report");
   }
 
   @Test

@@ -31,7 +31,7 @@ class DrillIT {
   private static final int BASE_PORT = 26_000 + (int) (ProcessHandle.current().pid() % 1_500);
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int TRIES = 3;
-  private static final String WELL = "all is well";
+  private static final String HEALTHY = "all is well";
 
   @TempDir private static Path directory;
   private static DemoProcess demo;
@@ -74,7 +74,7 @@ class DrillIT {
     assertThat(told.openings()).as(said()).isPositive();
     assertThat(report().resolve(ReportFiles.PAGE)).exists();
     assertThat(report().resolve(ReportFiles.JUNIT)).exists();
-    assertThat(orders.send("check")).isEqualTo(WELL);
+    assertThat(orders.send("check")).isEqualTo(HEALTHY);
   }
 
   private static DrillReport databaseLoss() throws Exception {
@@ -117,7 +117,7 @@ class DrillIT {
 
     drill.destroyForcibly().waitFor();
 
-    Awaitility.await().atMost(LIMIT).until(() -> orders.send("check").equals(WELL));
+    Awaitility.await().atMost(LIMIT).until(() -> orders.send("check").equals(HEALTHY));
     try (WeirClient eu =
         WeirClient.connect(
             ClientConfig.of("127.0.0.1:" + BASE_PORT).withTimeout(Duration.ofSeconds(20)))) {

@@ -43,9 +43,9 @@ class RecentOperationsTest {
   @Test
   void whatIsOld_isForgotten() {
     ask(0, 20_000, 0);
-    assertThat(recent.stretch(0, 0, nanos(5_000)).operations()).isZero();
-    assertThat(recent.stretch(0, nanos(15_000), nanos(20_000)).operations()).isEqualTo(100);
-    assertThat(recent.stretch(1, nanos(15_000), nanos(20_000)).operations()).isZero();
+    assertThat(recent.stats(0, 0, nanos(5_000)).operations()).isZero();
+    assertThat(recent.stats(0, nanos(15_000), nanos(20_000)).operations()).isEqualTo(100);
+    assertThat(recent.stats(1, nanos(15_000), nanos(20_000)).operations()).isZero();
   }
 
   private boolean isAtHome(long atMillis) {

@@ -41,7 +41,7 @@ final class ServerProcess implements AutoCloseable {
         return new ServerProcess(process, port);
       }
     }
-    throw new IOException(main.getSimpleName() + " ended before it served");
+    throw new IOException(main.getSimpleName() + " exited before it was ready");
   }
 
   /** Starts Redis without persistence. Blocks. */
@@ -70,7 +70,7 @@ final class ServerProcess implements AutoCloseable {
       }
     }
     process.destroyForcibly();
-    throw new IOException("Redis does not listen");
+    throw new IOException("Redis did not open its port");
   }
 
   private static Process start(List<String> command) throws IOException {

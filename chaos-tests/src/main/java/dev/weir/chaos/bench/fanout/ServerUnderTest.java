@@ -124,7 +124,7 @@ public final class ServerUnderTest implements AutoCloseable {
           !(clients instanceof PipelinedConnections some)
               || some.minAnswerBytes() > BYTES - 2 * FRAME_BYTES;
       if (more == 0 || !whole) {
-        throw new InvalidMeasurementException(name + " did not answer with what was asked for");
+        throw new InvalidMeasurementException(name + " did not return the requested bytes");
       }
       return new Measurement(more * 1e9 / took, used / 1e3 / more);
     }

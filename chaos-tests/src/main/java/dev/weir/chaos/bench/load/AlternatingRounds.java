@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jgroups.protocols.pbcast.STABLE;
 
 /**
  * Measures contenders in turns (A B A B), so that noise longer than a round affects all. Each
@@ -83,7 +84,7 @@ public final class AlternatingRounds {
       if (result.errors() == 0) {
         costs.add(1 / result.perCpuSecond());
       } else {
-        warnings.add(what + ", while it was cold: " + failures(contender, result));
+        warnings.add(what + ", during the warm-up: " + failures(contender, result));
       }
     }
   }

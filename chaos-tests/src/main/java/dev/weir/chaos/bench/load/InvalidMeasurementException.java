@@ -7,6 +7,6 @@ import dev.weir.messages.WeirException;
 public final class InvalidMeasurementException extends WeirException {
 
   public InvalidMeasurementException(String why) {
-    super(ErrorCode.UNAVAILABLE, why + ": no figure can be given");
+    super(ErrorCode.UNAVAILABLE, why + ": the measurement is invalid");
   }
 }

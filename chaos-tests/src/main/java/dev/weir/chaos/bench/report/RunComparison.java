@@ -56,7 +56,7 @@ public record RunComparison(String scenario, List<Change> changes) {
     String scenario = one.path("scenario").asString("");
     if (!scenario.equals(other.path("scenario").asString(""))) {
       throw WeirException.invalid(
-          "%s is of scenario %s, %s of %s: compare two runs of one"
+          "%s has scenario %s, but %s has %s; compare two runs of one scenario"
               .formatted(before, scenario, after, other.path("scenario").asString("")));
     }
     List<Change> changes = new ArrayList<>();
@@ -99,7 +99,7 @@ public record RunComparison(String scenario, List<Change> changes) {
       }
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE,
-          file + " holds no report: make one with weir bench run SCENARIO -o json");
+          file + " is not a report; create one with weir bench run SCENARIO -o json");
     } catch (IOException | JacksonException e) {
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE, "cannot read %s: %s".formatted(file, FileErrors.reason(e)), e);

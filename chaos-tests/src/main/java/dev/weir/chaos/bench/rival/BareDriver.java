@@ -31,7 +31,7 @@ public final class BareDriver implements AutoCloseable {
 
   private static final long BUCKET_MILLIS = Duration.ofDays(10).toMillis();
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final int AT_ONCE = 1_024;
+  private static final int CONCURRENCY = 1_024;
   private static final int QUEUE = 100_000;
 
   private final CqlSession session;
@@ -52,11 +52,12 @@ public final class BareDriver implements AutoCloseable {
             .withConfigLoader(
                 DriverConfigLoader.programmaticBuilder()
                     .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TIMEOUT)
-                    .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, 2 * AT_ONCE)
+                    .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, 2 * CONCURRENCY)
                     .withClass(
                         DefaultDriverOption.REQUEST_THROTTLER_CLASS,
                         ConcurrencyLimitingRequestThrottler.class)
-                    .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, AT_ONCE)
+                    .withInt(
+                        DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, CONCURRENCY)
                     .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, QUEUE)
                     .build())
             .build();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandFaultInjector implements FaultInjector {
 
-  private static final int MOST_TOLD = 300;
+  private static final int MAX_OUTPUT_CHARS = 300;
 
   /**
    * How long to wait for a hook's output after it exits. A child process may hold the pipe open.
@@ -87,7 +87,7 @@ public final class CommandFaultInjector implements FaultInjector {
               .redirectErrorStream(true)
               .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .start();
-      CompletableFuture<String> said =
+      CompletableFuture<String> output =
           CompletableFuture.supplyAsync(() -> read(process), BlockingTasks.THREADS);
       if (!process.waitFor(spec.hooks().timeout())) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -96,7 +96,7 @@ public final class CommandFaultInjector implements FaultInjector {
             name, false, "took longer than %d s".formatted(spec.hooks().timeout().toSeconds()));
       }
       int status = process.exitValue();
-      return new FaultEvidence(name, status == 0, "status %d%s".formatted(status, told(said)));
+      return new FaultEvidence(name, status == 0, "status %d%s".formatted(status, tail(output)));
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE, "hook %s cannot be run: %s".formatted(name, e.getMessage()), e);
@@ -114,10 +114,11 @@ public final class CommandFaultInjector implements FaultInjector {
     }
   }
 
-  private static String told(CompletableFuture<String> said) throws InterruptedException {
+  private static String tail(CompletableFuture<String> output) throws InterruptedException {
     try {
-      String all = said.get(STRAGGLER_SECONDS, TimeUnit.SECONDS);
-      String end = all.length() > MOST_TOLD ? all.substring(all.length() - MOST_TOLD) : all;
+      String all = output.get(STRAGGLER_SECONDS, TimeUnit.SECONDS);
+      String end =
+          all.length() > MAX_OUTPUT_CHARS ? all.substring(all.length() - MAX_OUTPUT_CHARS) : all;
       return end.isEmpty() ? "" : ": " + end;
     } catch (ExecutionException | TimeoutException _) {
       return "";

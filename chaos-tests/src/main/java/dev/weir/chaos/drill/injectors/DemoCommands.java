@@ -33,17 +33,17 @@ public record DemoCommands(DrillSpec spec, List<String> nodes, List<String> othe
     };
   }
 
-  private List<String> each(String order) {
+  private List<String> each(String command) {
     String region = spec.scope().region();
     return switch (spec.scope().part()) {
-      case REGION, LINK -> List.of(order + region);
-      case DATABASE -> List.of(order + region + "-db");
+      case REGION, LINK -> List.of(command + region);
+      case DATABASE -> List.of(command + region + "-db");
       case DATABASES ->
           Stream.concat(Stream.of(region), others.stream())
-              .map(each -> order + each + "-db")
+              .map(each -> command + each + "-db")
               .toList();
-      case NODES -> nodes.stream().map(node -> order + node).toList();
-      case OWNER -> List.of(order + owner);
+      case NODES -> nodes.stream().map(node -> command + node).toList();
+      case OWNER -> List.of(command + owner);
     };
   }
 

@@ -12,73 +12,76 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Injects faults through a demo's control socket. The demo heals them if this process dies. */
 public final class DemoFaultInjector implements FaultInjector {
 
-  private static final String WELL = "all is well";
+  private static final String HEALTHY = "all is well";
 
   private final ControlClient demo;
   private final DrillSpec spec;
   private final List<String> others;
-  private final DemoCommands orders;
+  private final DemoCommands commands;
   private final Ticker ticker;
-  private boolean harmed;
+  private boolean injected;
 
-  public DemoFaultInjector(ControlClient demo, DemoCommands orders, Ticker ticker) {
+  public DemoFaultInjector(ControlClient demo, DemoCommands commands, Ticker ticker) {
     this.demo = demo;
-    this.spec = orders.spec();
-    this.others = orders.others();
-    this.orders = orders;
+    this.spec = commands.spec();
+    this.others = commands.others();
+    this.commands = commands;
     this.ticker = ticker;
   }
 
   @Override
   public FaultEvidence inject() {
-    List<String> all = orders.all();
+    List<String> all = commands.all();
     demo.send("expire " + Math.max(1, spec.timing().expiry().toSeconds()));
-    harmed = true;
-    String told = "";
-    for (String order : all) {
-      told = demo.send(order);
+    injected = true;
+    String status = "";
+    for (String command : all) {
+      status = demo.send(command);
     }
     String what = String.join(", ", all);
     boolean isOver = spec.mode() == FaultMode.GRACEFUL;
-    return new FaultEvidence(what, isOver || !told.equals(WELL), isOver ? "all serve again" : told);
+    return new FaultEvidence(
+        what, isOver || !status.equals(HEALTHY), isOver ? "all nodes are ready" : status);
   }
 
   @Override
   public FaultEvidence check() {
-    String told = demo.send("check");
-    return new FaultEvidence("check", !told.equals(WELL) && !told.contains("still pass"), told);
+    String status = demo.send("check");
+    return new FaultEvidence(
+        "check", !status.equals(HEALTHY) && !status.contains("still pass"), status);
   }
 
   @Override
   public FaultEvidence heal() {
-    AtomicReference<String> told = new AtomicReference<>(demo.send("heal"));
-    harmed = false;
+    AtomicReference<String> status = new AtomicReference<>(demo.send("heal"));
+    injected = false;
     // Under load, a restarted process may not answer at once.
-    boolean isWell =
+    boolean healthy =
         Eventually.holdsWithin(
             spec.timing().patience(),
             () -> {
-              if (!told.get().equals(WELL)) {
-                told.set(demo.send("check"));
+              if (!status.get().equals(HEALTHY)) {
+                status.set(demo.send("check"));
               }
-              return told.get().equals(WELL);
+              return status.get().equals(HEALTHY);
             },
             ticker);
-    return new FaultEvidence("heal", isWell, told.get());
+    return new FaultEvidence("heal", healthy, status.get());
   }
 
   @Override
   public FaultEvidence restartSurvivors() {
-    String told = "";
+    String status = "";
     for (String other : others) {
-      told = demo.send("restart " + other);
+      status = demo.send("restart " + other);
     }
-    return new FaultEvidence("restart " + String.join(", ", others), told.equals(WELL), told);
+    return new FaultEvidence(
+        "restart " + String.join(", ", others), status.equals(HEALTHY), status);
   }
 
   @Override
   public void close() {
-    if (harmed) {
+    if (injected) {
       heal();
     }
   }

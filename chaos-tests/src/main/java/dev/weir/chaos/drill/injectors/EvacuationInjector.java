@@ -67,7 +67,8 @@ public final class EvacuationInjector implements FaultInjector {
             .mapToInt(OrderView::awayShare)
             .findFirst()
             .orElse(0);
-    return new FaultEvidence("check", away > 0, "%d %% are sent away".formatted(away));
+    return new FaultEvidence(
+        "check", away > 0, "%d %% of the requests are evacuated".formatted(away));
   }
 
   @Override

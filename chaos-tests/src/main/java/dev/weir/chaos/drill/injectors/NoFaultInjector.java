@@ -7,7 +7,7 @@ public final class NoFaultInjector implements FaultInjector {
 
   @Override
   public FaultEvidence inject() {
-    return new FaultEvidence("surge", true, "callers ask for more");
+    return new FaultEvidence("surge", true, "extra load is running");
   }
 
   @Override
@@ -17,7 +17,7 @@ public final class NoFaultInjector implements FaultInjector {
 
   @Override
   public FaultEvidence heal() {
-    return new FaultEvidence("surge ends", true, "callers ask for as much as before");
+    return new FaultEvidence("surge ends", true, "the load is back to normal");
   }
 
   @Override

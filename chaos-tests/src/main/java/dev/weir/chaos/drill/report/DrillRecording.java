@@ -86,7 +86,7 @@ public record DrillRecording(
 
   /** Returns the circuit breaker transitions into a state since the fault, oldest first. */
   Stream<TimelineEvent> transitionsTo(String state) {
-    return events.stream().filter(event -> event.seconds() >= 0 && event.isMoveTo(state));
+    return events.stream().filter(event -> event.seconds() >= 0 && event.isTransitionTo(state));
   }
 
   /** Returns the openings of the affected region's circuit breakers since the fault. */

@@ -26,7 +26,7 @@ final class JUnitXml {
       xml.writeEndDocument();
       xml.close();
     } catch (XMLStreamException e) {
-      throw new IllegalStateException("a string can be written", e);
+      throw new IllegalStateException("writing to a string cannot fail", e);
     }
     // XML forbids control characters, and hooks may print them.
     return ControlCharacters.escape(text.toString()) + "\n";

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * How long the fault affected the region's callers, in milliseconds.
@@ -30,7 +31,7 @@ public record RecoveryTimes(
 
   private static final long STEP = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long WINDOW = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final int LEAST = 3;
+  private static final int MIN_REQUESTS = 3;
   private static final Map<String, Double> PERCENTILES =
       Map.of("p50", 0.5, "p90", 0.9, "p99", 0.99);
 
@@ -46,15 +47,15 @@ public record RecoveryTimes(
       PhaseTimes times,
       OptionalLong opened,
       double limitMillis) {
-    List<Operation> operations = asked(history, home, times);
-    OptionalLong well = wellFrom(operations, times, limitMillis);
-    if (well.isEmpty()) {
+    List<Operation> operations = overlapping(history, home, times);
+    OptionalLong healthy = healthyFrom(operations, times, limitMillis);
+    if (healthy.isEmpty()) {
       return new RecoveryTimes(
           detection(operations, times, opened), Optional.empty(), Optional.empty(), Map.of());
     }
     List<Operation> bad =
         operations.stream()
-            .filter(each -> each.span().startedNanos() - well.getAsLong() < 0)
+            .filter(each -> each.span().startedNanos() - healthy.getAsLong() < 0)
             .filter(each -> isBad(each, limitMillis))
             .toList();
     double total = ended(bad, operations, times);
@@ -68,8 +69,8 @@ public record RecoveryTimes(
   }
 
   /** Returns the operations that overlap the fault, ordered by start time. */
-  private static List<Operation> asked(RecordedHistory history, int home, PhaseTimes times) {
-    List<Operation> asked = new ArrayList<>();
+  private static List<Operation> overlapping(RecordedHistory history, int home, PhaseTimes times) {
+    List<Operation> overlapping = new ArrayList<>();
     for (int i = 0; i < history.size(); i++) {
       Operation each = history.operation(i);
       if (each.channel() != Operation.EVERY_CHANNEL
@@ -77,14 +78,14 @@ public record RecoveryTimes(
           && OperationStats.needsOneRegion(each)
           && each.span().endedNanos() - times.fault() >= 0
           && each.span().startedNanos() - times.heal() < 0) {
-        asked.add(each);
+        overlapping.add(each);
       }
     }
-    asked.sort(Comparator.comparingLong(each -> each.span().startedNanos() - times.fault()));
-    return asked;
+    overlapping.sort(Comparator.comparingLong(each -> each.span().startedNanos() - times.fault()));
+    return overlapping;
   }
 
-  private static OptionalLong wellFrom(
+  private static OptionalLong healthyFrom(
       List<Operation> operations, PhaseTimes times, double limitMillis) {
     for (long at = times.fault(); at + 2 * WINDOW - times.heal() <= 0; at += STEP) {
       OptionalLong next = goodWindowEnd(operations, at, limitMillis);
@@ -98,7 +99,7 @@ public record RecoveryTimes(
 
   /**
    * The end of the window that begins at {@code from}; empty if a request in it was bad. With few
-   * callers the window grows until it holds {@value #LEAST} requests.
+   * callers the window grows until it holds {@value #MIN_REQUESTS} requests.
    */
   private static OptionalLong goodWindowEnd(
       List<Operation> operations, long from, double limitMillis) {
@@ -106,7 +107,7 @@ public record RecoveryTimes(
     int requests = 0;
     for (Operation each : operations) {
       long offset = each.span().startedNanos() - from;
-      if (offset >= length && requests >= LEAST) {
+      if (offset >= length && requests >= MIN_REQUESTS) {
         break;
       }
       if (offset >= 0) {
@@ -117,7 +118,7 @@ public record RecoveryTimes(
         length = Math.max(length, offset + 1);
       }
     }
-    return requests >= LEAST ? OptionalLong.of(from + length) : OptionalLong.empty();
+    return requests >= MIN_REQUESTS ? OptionalLong.of(from + length) : OptionalLong.empty();
   }
 
   private static boolean isBad(Operation operation, double limitMillis) {
@@ -173,10 +174,7 @@ public record RecoveryTimes(
   }
 
   private static Map<Integer, List<Operation>> byChannel(List<Operation> operations) {
-    Map<Integer, List<Operation>> channels = new HashMap<>();
-    operations.forEach(
-        each -> channels.computeIfAbsent(each.channel(), _ -> new ArrayList<>()).add(each));
-    return channels;
+    return operations.stream().collect(Collectors.groupingBy(Operation::channel));
   }
 
   private static double millis(long nanos, PhaseTimes times) {

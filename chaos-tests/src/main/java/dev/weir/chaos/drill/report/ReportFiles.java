@@ -74,7 +74,7 @@ public final class ReportFiles {
     } catch (JacksonException e) {
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE,
-          "%s is no report: %s".formatted(json, e.getOriginalMessage()),
+          "%s is not a report: %s".formatted(json, e.getOriginalMessage()),
           e);
     }
   }

@@ -22,7 +22,7 @@ public final class ReportText {
     output.line("%s: %s".formatted(report.drill(), report.outcome()));
     report.reasons().forEach(reason -> output.line("  " + reason));
     output.line("");
-    TextTable bars = TextTable.of("ASKED", "MEASURED", "BOUND", "");
+    TextTable bars = TextTable.of("OBJECTIVE", "MEASURED", "BOUND", "");
     for (ObjectiveResult objective : report.bars()) {
       bars.row(
           objective.what(),
@@ -36,7 +36,7 @@ public final class ReportText {
     output.line("");
     callers(report).print(output);
     output.line("");
-    TextTable usage = TextTable.of("DATABASE", "READS ASKED", "QUERIES", "PER READ", "COALESCED");
+    TextTable usage = TextTable.of("DATABASE", "READS", "QUERIES", "PER READ", "COALESCED");
     report
         .usage()
         .forEach((part, each) ->
@@ -49,7 +49,7 @@ public final class ReportText {
     usage.print(output);
     report.difference().ifPresent(difference -> print(output, difference));
     output.line("");
-    output.line("again: " + report.provenance().command());
+    output.line("repeat with: " + report.provenance().command());
   }
 
   private static List<String> facts(DrillReport report) {
@@ -69,7 +69,7 @@ public final class ReportText {
                 millis(recovery.rerouting()),
                 channels),
         "return    %s after the heal".formatted(millis(report.returnMillis())),
-        "data      %d writes acknowledged, %d missing; while away %d, the oldest %.0f ms before; %d unknown, %d of them applied"
+        "data      %d writes acknowledged, %d missing; %d missing in the outage, up to %.0f ms old; %d unknown, %d of them applied"
             .formatted(
                 data.acknowledged(),
                 data.missing(),
@@ -77,7 +77,7 @@ public final class ReportText {
                 data.rpoMillis(),
                 data.unknown(),
                 data.unknownApplied()),
-        "answers   %d degraded by their own word, %d stale without a word; %d of %d checks violated"
+        "answers   %d marked degraded, %d stale and not marked; %d of %d checks violated"
             .formatted(data.declared(), data.stale(), data.violated(), data.judged()),
         "breakers  opened %d times, closed %d times"
             .formatted(report.openings(), report.closings()));
@@ -90,7 +90,7 @@ public final class ReportText {
   private static TextTable callers(DrillReport report) {
     TextTable table =
         TextTable.of(
-            "CALLERS OF", "", "ANSWERED", "FAILED", "ELSEWHERE", "P50 MS", "P99 MS", "MAX MS");
+            "CALLERS OF", "", "ANSWERED", "FAILED", "REMOTE", "P50 MS", "P99 MS", "MAX MS");
     for (CallerStats each : report.callers()) {
       table.row(
           each.region(),
@@ -108,12 +108,12 @@ public final class ReportText {
   private static void print(Output output, ReportDiff difference) {
     output.line("");
     output.line(
-        "since the last one, %s, %s%s"
+        "compared with the previous run, %s, %s%s"
             .formatted(
                 difference.started(),
                 difference.outcome(),
-                difference.sameConfig() ? "" : ", of another configuration"));
-    TextTable table = TextTable.of("FIGURE", "THEN", "NOW");
+                difference.sameConfig() ? "" : ", with a different configuration"));
+    TextTable table = TextTable.of("MEASUREMENT", "BEFORE", "NOW");
     difference
         .changes()
         .forEach(each ->

@@ -13,11 +13,11 @@ public final class ReturnDetector {
   /** A region is back when at most this share of a window's answers comes from remote regions. */
   private static final double BACK = 0.02;
 
-  private static final double BETWEEN_LEAST = 0.1;
-  private static final double BETWEEN_MOST = 0.9;
+  private static final double MIN_MIXED_SHARE = 0.1;
+  private static final double MAX_MIXED_SHARE = 0.9;
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final int LEAST_ANSWERS = 10;
+  private static final int MIN_ANSWERS = 10;
 
   private final RecordedHistory history;
   private final Predicate<Operation> which;
@@ -48,7 +48,8 @@ public final class ReturnDetector {
     int steps = 0;
     for (long at = fromNanos; at - untilNanos < 0; at += WINDOW_NANOS) {
       OperationStats window = window(at);
-      boolean between = window.awayShare() > BETWEEN_LEAST && window.awayShare() < BETWEEN_MOST;
+      boolean between =
+          window.awayShare() > MIN_MIXED_SHARE && window.awayShare() < MAX_MIXED_SHARE;
       steps += between ? 1 : 0;
     }
     return steps;
@@ -59,6 +60,6 @@ public final class ReturnDetector {
   }
 
   private static boolean isBack(OperationStats window) {
-    return window.answered() >= LEAST_ANSWERS && window.awayShare() <= BACK;
+    return window.answered() >= MIN_ANSWERS && window.awayShare() <= BACK;
   }
 }

@@ -17,7 +17,7 @@ public record TimelineEvent(double seconds, String kind, String who, String what
    *
    * @param state such as {@code open}
    */
-  boolean isMoveTo(String state) {
+  boolean isTransitionTo(String state) {
     return kind.equals(BREAKER)
         && what.toLowerCase(Locale.ROOT).matches("[^:]+:[^:]+(→|->)\\s*" + state + "\\b.*");
   }

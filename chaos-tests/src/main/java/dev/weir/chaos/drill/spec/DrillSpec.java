@@ -47,7 +47,7 @@ public record DrillSpec(
   }
 
   /** Whether the drill runs on the demo rather than on a cluster named in the file. */
-  public boolean isOfDemo() {
+  public boolean targetsDemo() {
     return targets.isEmpty();
   }
 

@@ -5,34 +5,34 @@ import java.util.Locale;
 /** The kind of fault that a drill injects. */
 public enum FaultMode {
   /** Evacuates the region in steps, without a fault. */
-  PRACTICE("evacuates, in steps; harms nothing", "", true),
+  PRACTICE("evacuated in steps", "", true),
   /** Restarts nodes gracefully, one at a time. */
-  GRACEFUL("stops in order, one node after the other, and starts each again", "stop", false),
+  GRACEFUL("restarted gracefully, one node at a time", "stop", false),
   /** Kills processes (SIGKILL). */
-  KILL("kills (SIGKILL)", "kill", true),
+  KILL("killed (SIGKILL)", "kill", true),
   /** Drops all packets in both directions. */
-  PARTITION("lets nothing pass, in either direction", "cut", false),
+  PARTITION("partitioned in both directions", "cut", false),
   /** Drops all packets from the scope to the other regions. */
-  ONE_WAY("lets nothing pass in one direction", "cut", false),
+  ONE_WAY("partitioned in one direction", "cut", false),
   /** Lets processes run for a tenth of the time. */
-  GRAY_SLOW("lets it run for a tenth of the time", "slow", true),
+  GRAY_SLOW("throttled to a tenth of the time", "slow", true),
   /** Freezes processes (SIGSTOP). Their connections stay open. */
-  PAUSE("freezes (SIGSTOP)", "pause", true),
+  PAUSE("frozen (SIGSTOP)", "pause", true),
   /** Fails some database statements, too few to cause a failover. */
-  FLAKY("has it answer some statements with errors", "spoil", false),
+  FLAKY("some statements fail", "spoil", false),
   /** Kills the database (SIGKILL) and leaves its nodes running. */
-  DATABASE_ONLY("kills the database (SIGKILL), not the nodes before it", "kill", true),
+  DATABASE_ONLY("killed (SIGKILL); its nodes keep running", "kill", true),
   /** Adds load, without a fault. */
-  SURGE("asks for more than usual; harms nothing", "", false);
+  SURGE("extra load", "", false);
 
   private final String meaning;
   private final String hook;
-  private final boolean takesAway;
+  private final boolean causesOutage;
 
-  FaultMode(String meaning, String hook, boolean takesAway) {
+  FaultMode(String meaning, String hook, boolean causesOutage) {
     this.meaning = meaning;
     this.hook = hook;
-    this.takesAway = takesAway;
+    this.causesOutage = causesOutage;
   }
 
   /** Describes the fault. */
@@ -49,13 +49,13 @@ public enum FaultMode {
   }
 
   /** Whether the fault affects a process or a network and needs healing. */
-  public boolean isHarm() {
+  public boolean needsHealing() {
     return !hook.isEmpty();
   }
 
   /** Whether a region may miss writes during the fault. */
-  public boolean takesAway() {
-    return takesAway;
+  public boolean causesOutage() {
+    return causesOutage;
   }
 
   /** Returns the name in a drill file, such as {@code gray-slow}. */

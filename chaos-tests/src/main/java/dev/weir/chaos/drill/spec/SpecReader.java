@@ -114,12 +114,12 @@ final class SpecReader {
     if (spec.mode() == FaultMode.SURGE && !surges) {
       settings.reject(DrillKeys.SURGE, "mode surge needs load.surge or load.hot-reads");
     }
-    if (!spec.isOfDemo() && spec.targets().size() < 2) {
+    if (!spec.targetsDemo() && spec.targets().size() < 2) {
       settings.reject(DrillKeys.TARGETS, "two regions at least");
     }
     boolean knows =
         spec.targets().stream().anyMatch(t -> t.region().name().equals(spec.scope().region()));
-    if (!spec.isOfDemo() && !knows) {
+    if (!spec.targetsDemo() && !knows) {
       settings.reject(DrillKeys.REGION, "one of cluster.regions");
     }
   }
@@ -144,7 +144,7 @@ final class SpecReader {
           case DATABASE_ONLY, FLAKY -> part == FaultScope.Part.DATABASE;
         };
     if (!fits) {
-      settings.reject(DrillKeys.PART, "mode %s cannot be done to it".formatted(spec.mode().word()));
+      settings.reject(DrillKeys.PART, "a part that mode %s supports".formatted(spec.mode().word()));
     }
   }
 
@@ -156,21 +156,21 @@ final class SpecReader {
           "more than steps and hold take, %d s".formatted(Math.ceilDiv(away.toMillis(), 1_000)));
     }
     boolean forgets = spec.timing().expiry().compareTo(spec.timing().gcGrace()) >= 0;
-    if (forgets && spec.mode().takesAway()) {
+    if (forgets && spec.mode().causesOutage()) {
       settings.reject(
           DrillKeys.EXPIRY,
-          "less than gc-grace: what was deleted meanwhile would come back with the region");
+          "less than gc-grace: deleted messages could reappear when the region returns");
     }
   }
 
   private void requireHooks(DrillSpec spec) {
-    if (spec.isOfDemo()) {
+    if (spec.targetsDemo()) {
       return;
     }
     for (ConfigKey<String> key : DrillKeys.HOOKS) {
       String name = key.name().substring("hooks.".length());
       boolean isNeeded =
-          (spec.mode().isHarm()
+          (spec.mode().needsHealing()
                   && (name.equals(spec.mode().hook())
                       || name.equals(ShellHooks.HEAL)
                       || name.equals(ShellHooks.CHECK)))
@@ -178,11 +178,11 @@ final class SpecReader {
       if (isNeeded && spec.hooks().command(name).isEmpty()) {
         settings.reject(
             key,
-            "a command: mode %s needs it where there is no demo".formatted(spec.mode().word()));
+            "a command: mode %s needs this hook on your own cluster".formatted(spec.mode().word()));
       }
     }
     if (spec.targets().stream().anyMatch(target -> target.admin().isEmpty())) {
-      settings.reject(DrillKeys.ADMIN, "where operators reach each of cluster.regions");
+      settings.reject(DrillKeys.ADMIN, "admin addresses for each of cluster.regions");
     }
   }
 }

@@ -54,14 +54,14 @@ function text() {
   tile(ms(r.total), `recovery: detection ${ms(r.detection)}, rerouting ${ms(r.rerouting)}`);
   tile(ms(report.return_millis), 'return, after the heal');
   tile(String(during.reduce((sum, c) => sum + c.failed, 0)), `failed of ${during.reduce((sum, c) => sum + c.failed + c.answered, 0)} during the fault`);
-  tile(`${d.missing} of ${d.acknowledged}`, `acknowledged writes missing in the end; ${d.missing_away} while away`);
-  tile(`${d.violated} of ${d.judged}`, 'checks of what was promised violated');
+  tile(`${d.missing} of ${d.acknowledged}`, `acknowledged writes missing at the end; ${d.missing_away} during the outage`);
+  tile(`${d.violated} of ${d.judged}`, 'invariant checks failed');
   tile(`${report.openings} / ${report.closings}`, 'breakers opened / closed');
 }
 
 function tables() {
   table('bars', report.bars, [
-    ['', b => b.what], ['measured', b => b.measured], ['asked', b => b.bound],
+    ['', b => b.what], ['measured', b => b.measured], ['bound', b => b.bound],
     ['', b => b.met ? 'met' : 'MISSED', b => b.met ? 'met' : 'missed']]);
   table('callers', report.callers, [
     ['region', c => c.region, 'word'], ['', c => c.part, 'word'], ['answered', c => c.answered, 'number'],
@@ -72,10 +72,10 @@ function tables() {
   const d = report.data;
   table('data', [
     ['writes acknowledged', d.acknowledged], ['of them missing in the end', d.missing],
-    ['missing elsewhere while away', d.missing_away], ['of them for every region', d.missing_away_every_region],
-    ['age of the oldest of those, at the fault', ms(d.rpo_millis)], ['deleted, and there again', d.resurrected],
-    ['repeated, with a second effect', d.duplicated], ['pages out of order', d.reordered],
-    ['stale without a word', d.stale], ['degraded by their own word', d.declared],
+    ['missing in a survivor during the outage', d.missing_away], ['of them EVERY_REGION', d.missing_away_every_region],
+    ['age of the oldest of those, at the fault', ms(d.rpo_millis)], ['deleted messages that reappeared', d.resurrected],
+    ['retries that took effect twice', d.duplicated], ['pages out of order', d.reordered],
+    ['stale and not marked', d.stale], ['marked degraded', d.declared],
     ['outcome unknown to the caller', d.unknown], ['of them applied', d.unknown_applied],
     ['channels that could not be read', d.unswept]],
     [['', e => e[0]], ['', e => e[1], 'number']], true);
@@ -83,11 +83,11 @@ function tables() {
   const usage = (name, of) => [name, ...parts.map(p => of(report.usage[p]))];
   const per = u => u.asked ? u.database_reads / u.asked : 0;
   table('usage', [
-    usage('reads asked', u => u.asked), usage('queries of databases', u => u.database_reads),
-    usage('queries for a read', u => per(u).toFixed(2)), usage('reads coalesced', u => percent(Math.max(0, 1 - per(u)))),
+    usage('reads sent', u => u.asked), usage('database queries', u => u.database_reads),
+    usage('queries per read', u => per(u).toFixed(2)), usage('reads coalesced', u => percent(Math.max(0, 1 - per(u)))),
     usage('requests at nodes', u => u.requests), usage('retries', u => u.retries), usage('hedges', u => u.hedges),
     usage('of the requests', u => percent(u.requests ? (u.retries + u.hedges) / u.requests : 0)),
-    usage('on credit when it began', u => u.credit),
+    usage('retry budget at the start', u => u.credit),
     usage('refused by the budgets', u => u.refused), usage('beyond a budget', u => u.beyond)],
     [['', e => e[0]], ...parts.map((p, i) => [p, e => e[i + 1], 'number'])]);
   byId('violated').hidden = report.violations.length === 0;
@@ -101,7 +101,7 @@ function tables() {
   byId('since').hidden = !report.difference;
   if (report.difference) {
     const last = report.difference;
-    byId('last').textContent = `${last.started}: ${last.outcome}${last.same_config ? '' : ', of another configuration'}`;
+    byId('last').textContent = `${last.started}: ${last.outcome}${last.same_config ? '' : ', with a different configuration'}`;
     table('difference', last.changes, [
       ['', c => c.what], ['then', c => c.before.toFixed(1), 'number'], ['now', c => c.now.toFixed(1), 'number']]);
   }

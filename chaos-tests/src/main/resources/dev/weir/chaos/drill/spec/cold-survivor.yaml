@@ -1,4 +1,4 @@
-about: A region is lost just after the nodes that stand in were started anew.
+about: A region is lost just after the other regions' nodes were restarted.
 mode: kill
 cold: true
 scope:

@@ -1,4 +1,4 @@
-about: A region's database is killed, and comes back; its nodes answer from elsewhere.
+about: A region's database is killed and restarted; its nodes fail over.
 mode: database-only
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: A region's database answers a quarter of its statements with errors; nodes try again, but not without end.
+about: A region's database fails a quarter of its statements; nodes retry within their budget.
 mode: flaky
 scope:
   region: eu

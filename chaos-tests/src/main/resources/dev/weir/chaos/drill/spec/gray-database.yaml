@@ -1,4 +1,4 @@
-about: A region's database runs for a tenth of the time only; it answers, late.
+about: A region's database runs for only a tenth of the time and answers late.
 mode: gray-slow
 scope:
   region: eu

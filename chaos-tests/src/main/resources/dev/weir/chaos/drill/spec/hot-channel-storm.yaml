@@ -1,4 +1,4 @@
-about: All of a sudden everybody reads one channel; the database and other channels do not notice.
+about: One channel suddenly becomes hot; the database and other channels stay unaffected.
 mode: surge
 load:
   hot-reads: 1500

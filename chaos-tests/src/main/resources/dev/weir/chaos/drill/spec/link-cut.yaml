@@ -1,4 +1,4 @@
-about: Nothing passes between two regions; those who stay at home do not notice.
+about: The link between the regions is cut; requests within a region stay unaffected.
 mode: partition
 scope:
   region: eu

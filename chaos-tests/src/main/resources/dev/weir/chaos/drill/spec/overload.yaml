@@ -1,4 +1,4 @@
-about: Callers of a region ask for more and more, until it is too much; who gets no answer in time is told so at once.
+about: A region's load rises until it is overloaded; excess requests are rejected quickly.
 mode: surge
 load:
   surge: 32000

@@ -1,4 +1,4 @@
-about: The node that owns most of the channels is killed; its region goes on without it.
+about: The node that owns most channels is killed; its peers take over.
 mode: kill
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: The node that owns most of the channels is frozen, and goes on as if nothing had been.
+about: The node that owns most channels is frozen and then resumed.
 mode: pause
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: The node that owns most channels loses the way to its database; the region's other nodes take over.
+about: The node that owns most channels is cut off from its database; its peers take over.
 mode: partition
 scope:
   region: eu

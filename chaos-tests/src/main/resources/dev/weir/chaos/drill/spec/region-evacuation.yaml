@@ -1,4 +1,4 @@
-about: A region's requests are sent away in steps, and come back; nothing is harmed.
+about: A region is evacuated in steps and restored, without a fault.
 mode: practice
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: A region is lost, database and nodes, and comes back.
+about: A region's database and nodes are killed and restarted.
 mode: kill
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: The nodes of a region are restarted in order, one after the other.
+about: A region's nodes are restarted gracefully, one at a time.
 mode: graceful
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: The databases of all regions run for a tenth of the time only; callers wait, and nobody is sent to a region that is no better.
+about: All databases run for only a tenth of the time; requests wait instead of failing over.
 mode: gray-slow
 scope:
   region: eu

@@ -1,4 +1,4 @@
-about: The nodes of a region do not hear each other; both reach database and clients.
+about: A region's nodes are partitioned from each other but still reach the database and clients.
 mode: partition
 scope:
   region: eu

@@ -103,7 +103,7 @@ class LoadGeneratorTest {
     assertThat(rounds.warnings())
         .first()
         .asString()
-        .contains("while it was cold", "of cold failed", "not yet");
+        .contains("during the warm-up", "of cold failed", "not yet");
   }
 
   @Test

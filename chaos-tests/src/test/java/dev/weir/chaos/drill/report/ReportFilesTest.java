@@ -86,7 +86,7 @@ class ReportFilesTest {
     Files.writeString(directory.resolve(ReportFiles.JSON), "{]");
     assertThatThrownBy(() -> ReportFiles.read(directory))
         .isInstanceOf(WeirException.class)
-        .hasMessageContaining("is no report");
+        .hasMessageContaining("is not a report");
   }
 
   @Test

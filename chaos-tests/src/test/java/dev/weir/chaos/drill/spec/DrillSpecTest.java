@@ -40,7 +40,7 @@ class DrillSpecTest {
     DrillSpec spec = DrillSpec.read(ShippedDrills.file(name), Map.of());
     assertThat(spec.name()).isEqualTo(name);
     assertThat(spec.about()).isNotEmpty();
-    assertThat(spec.isOfDemo()).isTrue();
+    assertThat(spec.targetsDemo()).isTrue();
   }
 
   @Test
@@ -102,7 +102,7 @@ class DrillSpecTest {
   @Test
   void anotherCluster_needsItsHooks() {
     DrillSpec spec = read(STAGING);
-    assertThat(spec.isOfDemo()).isFalse();
+    assertThat(spec.targetsDemo()).isFalse();
     assertThat(spec.targets())
         .extracting(target -> target.region().name())
         .containsExactly("eu", "us");
