@@ -1,6 +1,6 @@
 package dev.weir.node;
 
-import dev.weir.node.coalesce.AllRegionsGate;
+import dev.weir.node.coalesce.CrossRegionReads.AllRegionsGate;
 import dev.weir.node.failover.AllRegionsBreaker;
 import dev.weir.node.store.Store;
 

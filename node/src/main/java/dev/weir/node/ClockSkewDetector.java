@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.ReadinessCheck;
-import dev.weir.node.server.LeaseHandler;
+import dev.weir.node.server.ServerServices.LeaseHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.node.failover.CrossRegionBatching;
-import dev.weir.node.failover.OtherRegion;
+import dev.weir.node.failover.MultiRegionWrites.RemoteRegion;
 import dev.weir.node.failover.RegionTarget;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.topology.Region;
@@ -67,8 +67,8 @@ final class RegionClients implements AutoCloseable {
   }
 
   /** Returns the regions as targets of multi-region writes. */
-  List<OtherRegion> others() {
-    return links.stream().map(each -> new OtherRegion(each.peer().number(), each.link())).toList();
+  List<RemoteRegion> others() {
+    return links.stream().map(each -> new RemoteRegion(each.peer().number(), each.link())).toList();
   }
 
   /** Returns how far the clocks of remote nodes are ahead of this node's. */

@@ -17,8 +17,8 @@ import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.CatchUpRepair;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.Failover;
+import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverStatus;
-import dev.weir.node.failover.FailoverTargets;
 import dev.weir.node.failover.MultiRegionWrites;
 import dev.weir.node.store.Store;
 import io.micrometer.core.instrument.Gauge;
@@ -167,8 +167,8 @@ final class RequestPipeline implements AutoCloseable {
                     config.failover().slowCall(),
                     ticker)
                 ::tick,
-            coalescer::expireWaiters,
-            home::expireWaiters,
+            coalescer::tick,
+            home::tick,
             everywhere::tick));
     return requestPipeline;
   }

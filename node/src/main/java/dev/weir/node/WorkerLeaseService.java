@@ -7,7 +7,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
-import dev.weir.node.server.LeaseHandler;
+import dev.weir.node.server.ServerServices.LeaseHandler;
 import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   request ─► may it wait? ─► its priority's queue ─► a slot is free ─► database
- *              ControlledDelay  FairQueue              AdaptiveLimit, Priority, FailoverRamp
+ *              ControlledDelay  FairQueue              ConcurrencyLimit, Priority, FailoverRamp
  *                  │                │
  *                  └─► OVERLOADED ◄─┘ no time is left
  * </pre>
@@ -91,10 +91,8 @@ public final class AdmissionControl implements RequestHandler {
     this.next = next;
     this.region = region;
     this.maxWaiting = limits.inFlight();
-    this.limit =
-        limits.adaptive()
-            ? new AdaptiveLimit(limits.leastInFlight(), limits.inFlight(), timeout)
-            : new ConcurrencyLimit.Fixed(limits.inFlight());
+    int min = limits.adaptive() ? limits.leastInFlight() : limits.inFlight();
+    this.limit = new ConcurrencyLimit(min, limits.inFlight(), timeout);
     this.retryAfterHint = new RetryAfterHint(dependencies.random());
     this.dependencies = dependencies;
     for (Priority _ : PRIORITIES) {

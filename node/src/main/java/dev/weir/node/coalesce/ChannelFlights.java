@@ -11,6 +11,9 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.coalesce.Flight.JoinContext;
+import dev.weir.node.coalesce.FlightTable.JoinResult;
+import dev.weir.node.coalesce.TailReadBatches.TailReadBatch;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -80,7 +83,7 @@ final class ChannelFlights {
   }
 
   /** Records a token that all later flights may claim. */
-  void witness(Token token) {
+  void observe(Token token) {
     observed.add(token);
   }
 
@@ -96,64 +99,65 @@ final class ChannelFlights {
   }
 
   <A extends Answer> JoinResult<A> joinOrLead(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
     if (waiters >= settings.waitersPerChannel()) {
       return new JoinResult.Refused<>(
           "%d reads of the channel wait, as many as this node lets wait".formatted(waiters));
     }
-    if (join(waiter, request, call, now) || batchBehindTailReads(waiter, request, call, now)) {
+    if (join(waiter, request, call, context)
+        || batchBehindTailReads(waiter, request, call, context)) {
       return JoinResult.Joined.joined();
     }
-    if (places(now.here()).hasFree()) {
-      return new JoinResult.Leads<>(lead(waiter, request, call, now));
+    if (slots(context.here()).hasFree()) {
+      return new JoinResult.Leads<>(lead(waiter, request, call, context));
     }
-    return awaitSlot(waiter, request, call, now)
+    return awaitSlot(waiter, request, call, context)
         ? JoinResult.Joined.joined()
-        : new JoinResult.Alone<>(observed.claims(call, now.crossRegion()));
+        : new JoinResult.Alone<>(observed.claims(call, context.crossRegion()));
   }
 
   /** Queues a read for a slot, unless it would add too many distinct requests. */
   private <A extends Answer> boolean awaitSlot(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
-    FlightSlots slots = places(now.here());
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
+    FlightSlots slots = slots(context.here());
     boolean mayBeFirst =
-        latest.containsKey(new FlightKey(request, now.crossRegion()))
+        latest.containsKey(new FlightKey(request, context.crossRegion()))
             || latest.size() + slots.wanted() < settings.flightsPerChannel();
-    boolean waits = slots.await(waiter, request, call, now, mayBeFirst);
+    boolean waits = slots.await(waiter, request, call, context, mayBeFirst);
     waiters += waits ? 1 : 0;
     return waits;
   }
 
-  private FlightSlots places(boolean isHere) {
+  private FlightSlots slots(boolean isHere) {
     return isHere ? localSlots : forwardedSlots;
   }
 
   private <A extends Answer> boolean join(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
-    Flight<A> same = flightOf(new FlightKey(request, now.crossRegion()));
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
+    Flight<A> same = flightOf(new FlightKey(request, context.crossRegion()));
     if (same != null) {
-      Optional<JoinRefusal> refusal = refusal(same, call, now);
+      Optional<JoinRefusal> refusal = same.refusal(call, context, settings);
       if (refusal.isEmpty()) {
-        admit(waiter, same, Role.FOLLOWED, now);
+        admit(waiter, same, Role.FOLLOWED, context);
         return true;
       }
       events.refused(refusal.get());
     }
-    return now.shares()
+    return context.shares()
         && request instanceof History wanted
-        && joinLarger(waiter, request, wanted, call, now);
+        && joinLarger(waiter, request, wanted, call, context);
   }
 
   @SuppressWarnings("unchecked") // The flight of a History request yields a Page.
   private <A extends Answer> boolean joinLarger(
-      Waiter<A> waiter, Request<A> request, History wanted, Call call, JoinContext now) {
+      Waiter<A> waiter, Request<A> request, History wanted, Call call, JoinContext context) {
     Flight<A> found = null;
     for (Flight<?> flight : latest.values()) {
       if (flight.request instanceof History larger
-          && flight.crossRegion == now.crossRegion()
+          && flight.crossRegion == context.crossRegion()
           && PageOverlap.mayHold(larger, wanted)
           && !tailBatches.endsTooEarly(larger, wanted)
-          && refusal(flight, call, now).isEmpty()) {
+          && flight.refusal(call, context, settings).isEmpty()) {
         found = (Flight<A>) flight;
       }
     }
@@ -162,7 +166,7 @@ final class ChannelFlights {
     }
     waiter.request = request;
     waiter.call = call;
-    admit(waiter, found, Role.SHARED, now);
+    admit(waiter, found, Role.SHARED, context);
     return true;
   }
 
@@ -170,27 +174,27 @@ final class ChannelFlights {
    * Batches a tail read that no running flight can serve, until the running tail reads complete.
    */
   private <A extends Answer> boolean batchBehindTailReads(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
-    return now.shares()
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
+    return context.shares()
         && request instanceof History wanted
-        && TailReads.cursorOf(wanted).isPresent()
-        && tailBatches.mustWaitFor(latest.values(), now, lastSequence)
-        && joinTailBatch(waiter, wanted, call, now);
+        && PageOverlap.cursorOf(wanted).isPresent()
+        && tailBatches.mustWaitFor(latest.values(), context, lastSequence)
+        && joinTailBatch(waiter, wanted, call, context);
   }
 
   /** Adds a tail read to the next batch, unless it is more than a page behind. */
   @SuppressWarnings("unchecked") // A History request yields a Page.
   <A extends Answer> boolean joinTailBatch(
-      Waiter<A> waiter, History wanted, Call call, JoinContext now) {
+      Waiter<A> waiter, History wanted, Call call, JoinContext context) {
     if (tailBatches.isFarBack(wanted)) {
       return false;
     }
-    TailReadBatch batch = tailBatches.open(wanted, now, ++lastSequence);
-    if (batch.here != now.here()) {
+    TailReadBatch batch = tailBatches.open(wanted, context, ++lastSequence);
+    if (batch.here != context.here()) {
       return false;
     }
     waiter.role = batch.size() == 0 ? Role.LED : Role.SHARED;
-    waiter.joinedNanos = now.nanos();
+    waiter.joinedNanos = context.nanos();
     batch.add((Waiter<Page>) waiter, wanted, call);
     waiters++;
     return true;
@@ -203,11 +207,11 @@ final class ChannelFlights {
   List<Flight<?>> startBatches(long nowNanos) {
     List<Flight<?>> started = new ArrayList<>(0);
     for (TailReadBatch ready : tailBatches.list()) {
-      JoinContext now = ready.startContext(nowNanos);
-      if (!tailBatches.mustWaitFor(latest.values(), now, ready.sequence)) {
+      JoinContext context = ready.startContext(nowNanos);
+      if (!tailBatches.mustWaitFor(latest.values(), context, ready.sequence)) {
         tailBatches.remove(ready);
         if (ready.size() > 0) {
-          Flight<Page> flight = startBatches(ready, now);
+          Flight<Page> flight = start(ready, context);
           flight.sequence = ready.sequence;
           started.add(flight);
         }
@@ -215,15 +219,15 @@ final class ChannelFlights {
     }
     for (FlightSlots slots : List.of(localSlots, forwardedSlots)) {
       for (WaiterBatch<?> ready : slots.pollReady(nowNanos)) {
-        started.add(startBatches(ready, ready.startContext(nowNanos)));
+        started.add(start(ready, ready.startContext(nowNanos)));
       }
     }
     return started;
   }
 
-  private <A extends Answer> Flight<A> startBatches(WaiterBatch<A> ready, JoinContext now) {
+  private <A extends Answer> Flight<A> start(WaiterBatch<A> ready, JoinContext context) {
     Tokens claims = observed.claims(ready.tokens(), ready.crossRegion);
-    Flight<A> flight = new Flight<>(ready.request(), ready.level(), claims, now);
+    Flight<A> flight = new Flight<>(ready.request(), ready.level(), claims, context);
     register(flight);
     flight.add(ready.waiters());
     return flight;
@@ -244,59 +248,35 @@ final class ChannelFlights {
   }
 
   private <A extends Answer> Flight<A> hedgeOf(Flight<A> slow, long nowNanos) {
-    JoinContext now = slow.hedgeContext(nowNanos);
+    JoinContext context = slow.hedgeContext(nowNanos);
     Tokens claims =
         slow.level == ReadLevel.EVENTUAL
             ? Tokens.NONE
             : observed.claims(slow.claims, slow.crossRegion);
-    Flight<A> hedge = new Flight<>(slow.request, slow.level, claims, now);
+    Flight<A> hedge = new Flight<>(slow.request, slow.level, claims, context);
     register(hedge);
     events.hedged();
     return hedge;
   }
 
   /** Records that one page cannot reach from before this id to the newest message. */
-  void markTooFarBack(MessageId place) {
-    tailBatches.markTooFarBack(place);
-  }
-
-  private Optional<JoinRefusal> refusal(Flight<?> flight, Call call, JoinContext now) {
-    if (now.here() && !flight.here) {
-      return Optional.of(JoinRefusal.ELSEWHERE);
-    }
-    if (flight.isSlow(now.nanos(), settings.joinCutOff())) {
-      return Optional.of(JoinRefusal.TOO_OLD);
-    }
-    if (flight.joined() >= settings.waitersPerFlight()) {
-      return Optional.of(JoinRefusal.FULL);
-    }
-    if (call.level() == ReadLevel.EVENTUAL) {
-      return Optional.empty();
-    }
-    if (flight.level.compareTo(call.level()) < 0) {
-      return Optional.of(JoinRefusal.WEAKER);
-    }
-    if (flight.isSealed()) {
-      return Optional.of(JoinRefusal.SEALED);
-    }
-    return flight.claims.covers(call.tokens())
-        ? Optional.empty()
-        : Optional.of(JoinRefusal.NOT_COVERED);
+  void markTooFarBack(MessageId cursor) {
+    tailBatches.markTooFarBack(cursor);
   }
 
   /** Creates a flight. An older flight of the same request keeps running. */
   private <A extends Answer> Flight<A> lead(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
     Flight<A> flight =
-        new Flight<>(request, call.level(), observed.claims(call, now.crossRegion()), now);
+        new Flight<>(request, call.level(), observed.claims(call, context.crossRegion()), context);
     register(flight);
-    admit(waiter, flight, Role.LED, now);
+    admit(waiter, flight, Role.LED, context);
     return flight;
   }
 
   private <A extends Answer> void register(Flight<A> flight) {
     flight.sequence = ++lastSequence;
-    places(flight.here).acquire();
+    slots(flight.here).acquire();
     FlightKey key = FlightKey.of(flight);
     Flight<A> slower = flightOf(key);
     if (slower != null) {
@@ -307,9 +287,9 @@ final class ChannelFlights {
   }
 
   private <A extends Answer> void admit(
-      Waiter<A> waiter, Flight<A> flight, Role role, JoinContext now) {
+      Waiter<A> waiter, Flight<A> flight, Role role, JoinContext context) {
     waiter.role = role;
-    waiter.joinedNanos = now.nanos();
+    waiter.joinedNanos = context.nanos();
     flight.add(waiter);
     waiters++;
   }
@@ -318,7 +298,7 @@ final class ChannelFlights {
    * Ends a successful flight. Returns its waiters and those of older flights that it can replace.
    */
   <A extends Answer> List<Waiter<A>> succeed(Flight<A> flight) {
-    places(flight.here).release();
+    slots(flight.here).release();
     if (flight.isEnded()) {
       return List.of();
     }
@@ -338,7 +318,7 @@ final class ChannelFlights {
 
   /** Ends a failed flight. Returns its waiters, unless a newer flight adopts them. */
   <A extends Answer> List<Waiter<A>> fail(Flight<A> flight) {
-    places(flight.here).release();
+    slots(flight.here).release();
     if (flight.isEnded()) {
       return List.of();
     }

@@ -17,6 +17,8 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.coalesce.Flight.JoinContext;
+import dev.weir.node.coalesce.FlightTable.JoinResult;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,7 +95,7 @@ public final class Coalescer implements RequestHandler {
     if (call.level() == ReadLevel.STRONG) {
       return readAlone(request, channel.get(), call);
     }
-    return coalesce(new Waiter<>(call), request, call, now(channel.get(), call, true));
+    return coalesce(new Waiter<>(call), request, call, joinContext(channel.get(), call, true));
   }
 
   /** Flights that have waiters. */
@@ -123,14 +125,14 @@ public final class Coalescer implements RequestHandler {
    * Expires waiters, abandons flights without waiters, and starts due batches and hedges. Call it
    * every few milliseconds. Does not block.
    */
-  public void expireWaiters() {
+  public void tick() {
     if (table.isIdle()) {
       return;
     }
     List<Waiter<?>> expired = new ArrayList<>();
     long now = ticker.nanos();
     table.expireWaiters(now, expired);
-    table.startBatches(now, hedgeBudget).forEach(this::startFlight);
+    table.startDueFlights(now, hedgeBudget).forEach(this::startFlight);
     for (Waiter<?> waiter : expired) {
       count(waiter.role, 1);
       waiter.completeExceptionally(
@@ -140,7 +142,7 @@ public final class Coalescer implements RequestHandler {
     }
   }
 
-  private boolean hasSeenOtherRegions(Call call) {
+  private boolean hasSeenRemoteRegions(Call call) {
     if (call.level() == ReadLevel.EVENTUAL) {
       return false;
     }
@@ -168,16 +170,16 @@ public final class Coalescer implements RequestHandler {
     events.sealed(table.seal(channel, served == null ? Optional.empty() : ownToken(served)));
   }
 
-  private JoinContext now(ChannelId channel, Call call, boolean shares) {
+  private JoinContext joinContext(ChannelId channel, Call call, boolean shares) {
     boolean here = call.forwarded() || ownership.isHere(channel);
     return new JoinContext(
-        ticker.nanos(), here, shares, hasSeenOtherRegions(call), call.regional());
+        ticker.nanos(), here, shares, hasSeenRemoteRegions(call), call.regional());
   }
 
   private <A extends Answer> CompletionStage<Served<A>> coalesce(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
     ChannelId channel = channelOf(request);
-    return switch (table.joinOrLead(channel, waiter, request, call, now)) {
+    return switch (table.joinOrLead(channel, waiter, request, call, context)) {
       case JoinResult.Joined<A> _ -> waiter;
       case JoinResult.Leads<A>(Flight<A> flight) -> {
         startFlight(flight);
@@ -255,22 +257,22 @@ public final class Coalescer implements RequestHandler {
     for (Waiter<A> waiter : unserved) {
       Request<A> request = Objects.requireNonNull(waiter.request);
       Call call = Objects.requireNonNull(waiter.call);
-      JoinContext now = now(channel, call, !tooFarBack);
+      JoinContext context = joinContext(channel, call, !tooFarBack);
       boolean batched =
           !tooFarBack
               && request instanceof History wanted
-              && table.joinTailBatch(channel, waiter, wanted, call, now);
+              && table.joinTailBatch(channel, waiter, wanted, call, context);
       if (!batched) {
         waiter.request = null;
         waiter.call = null;
-        joinByItself(waiter, request, call, now);
+        joinByItself(waiter, request, call, context);
       }
     }
   }
 
   private <A extends Answer> void joinByItself(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
-    CompletionStage<Served<A>> stage = coalesce(waiter, request, call, now.alone());
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
+    CompletionStage<Served<A>> stage = coalesce(waiter, request, call, context.alone());
     if (!stage.equals(waiter)) {
       var _ =
           stage.whenComplete((served, failure) -> {

@@ -91,7 +91,7 @@ public final class CrossRegionReads implements RequestHandler {
     return progress
         .from(request, call.tokens())
         .map(from -> readLocally(request, call, remoteTokens, from))
-        .orElseGet(() -> everywhere(request, call, remoteTokens));
+        .orElseGet(() -> readAllOrDegrade(request, call, remoteTokens));
   }
 
   /** Reads local replicas, which have caught up on ids from {@code from} upwards. */
@@ -101,16 +101,16 @@ public final class CrossRegionReads implements RequestHandler {
         .thenCompose(served ->
             ReplicationProgress.isWithin(from, served.answer())
                 ? CompletableFuture.completedStage(served)
-                : everywhere(request, call, remoteTokens));
+                : readAllOrDegrade(request, call, remoteTokens));
   }
 
-  private <A extends Answer> CompletionStage<Served<A>> everywhere(
+  private <A extends Answer> CompletionStage<Served<A>> readAllOrDegrade(
       Request<A> request, Call call, List<Token> remoteTokens) {
     if (!gate.tryAcquire()) {
       return degraded(request, call, remoteTokens);
     }
-    long most = Math.min(call.deadline().leftNanos(ticker) / 2, limit.toNanos());
-    return readAllReplicas(request, call, new PendingRead<>(ticker.nanos(), most))
+    long maxWaitNanos = Math.min(call.deadline().leftNanos(ticker) / 2, limit.toNanos());
+    return readAllReplicas(request, call, new PendingRead<>(ticker.nanos(), maxWaitNanos))
         .exceptionallyCompose(failure -> degraded(request, call, remoteTokens));
   }
 
@@ -119,7 +119,7 @@ public final class CrossRegionReads implements RequestHandler {
     synchronized (pendingReads) {
       pendingReads.add(pending);
     }
-    ReplicationProgress.RepairRead repairRead = progress.look(request, call.tokens());
+    ReplicationProgress.RepairRead repairRead = progress.startRepair(request, call.tokens());
     var _ =
         next.handle(request, call.at(ReadLevel.STRONG))
             .whenComplete((served, failure) -> {
@@ -196,5 +196,23 @@ public final class CrossRegionReads implements RequestHandler {
         Degraded.Reason.OTHER_REGION,
         one ? latest.region() : Degraded.SEVERAL_REGIONS,
         latest.sequence() + 1);
+  }
+
+  /**
+   * Decides whether reading all regions' replicas is worth trying. Thread-safe and non-blocking.
+   */
+  public interface AllRegionsGate {
+
+    /** Whether to try. If true, the caller must report the outcome. */
+    boolean tryAcquire();
+
+    /** Whether the circuit breaker is open, so pending reads should stop waiting. */
+    boolean isOpen();
+
+    /** Reports that all replicas answered. */
+    void answered(long nanos);
+
+    /** Reports that a replica did not answer. */
+    void failed(long nanos);
   }
 }

@@ -9,6 +9,7 @@ import dev.weir.node.budget.QueuedCaller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +56,10 @@ final class Flight<A extends Answer> implements QueuedCaller {
   private volatile boolean forwarded = true;
 
   /** The latest deadline of all waiters so far. */
-  private volatile long leavesAtNanos;
+  private volatile long expiresAtNanos;
 
   /** Whether the query is queued in admission control. */
-  private volatile boolean waits;
+  private volatile boolean queued;
 
   private volatile long begunNanos;
 
@@ -76,7 +77,30 @@ final class Flight<A extends Answer> implements QueuedCaller {
     this.regional = context.regional();
     this.createdNanos = context.nanos();
     this.begunNanos = createdNanos;
-    this.leavesAtNanos = createdNanos;
+    this.expiresAtNanos = createdNanos;
+  }
+
+  /** Why a read may not join this flight; empty if it may. */
+  Optional<JoinRefusal> refusal(Call call, JoinContext context, FlightSettings settings) {
+    if (context.here() && !here) {
+      return Optional.of(JoinRefusal.ELSEWHERE);
+    }
+    if (isSlow(context.nanos(), settings.joinCutOff())) {
+      return Optional.of(JoinRefusal.TOO_OLD);
+    }
+    if (joined() >= settings.waitersPerFlight()) {
+      return Optional.of(JoinRefusal.FULL);
+    }
+    if (call.level() == ReadLevel.EVENTUAL) {
+      return Optional.empty();
+    }
+    if (level.compareTo(call.level()) < 0) {
+      return Optional.of(JoinRefusal.WEAKER);
+    }
+    if (isSealed()) {
+      return Optional.of(JoinRefusal.SEALED);
+    }
+    return claims.covers(call.tokens()) ? Optional.empty() : Optional.of(JoinRefusal.NOT_COVERED);
   }
 
   JoinContext hedgeContext(long nowNanos) {
@@ -89,7 +113,7 @@ final class Flight<A extends Answer> implements QueuedCaller {
     slower.newer = this;
     client = slower.client;
     forwarded = slower.forwarded;
-    extendDeadline(slower.leavesAtNanos);
+    extendDeadline(slower.expiresAtNanos);
   }
 
   @Nullable Flight<A> older() {
@@ -101,8 +125,8 @@ final class Flight<A extends Answer> implements QueuedCaller {
   }
 
   private void extendDeadline(long deadlineNanos) {
-    if (deadlineNanos - leavesAtNanos > 0) {
-      leavesAtNanos = deadlineNanos;
+    if (deadlineNanos - expiresAtNanos > 0) {
+      expiresAtNanos = deadlineNanos;
     }
   }
 
@@ -202,7 +226,7 @@ final class Flight<A extends Answer> implements QueuedCaller {
 
   /** Whether the query has run longer than {@code limit}, excluding queueing time. */
   boolean isSlow(long nowNanos, Duration limit) {
-    return !waits && nowNanos - begunNanos > limit.toNanos();
+    return !queued && nowNanos - begunNanos > limit.toNanos();
   }
 
   @Override
@@ -212,7 +236,7 @@ final class Flight<A extends Answer> implements QueuedCaller {
 
   @Override
   public long expiresAtNanos(long deadlineNanos) {
-    return leavesAtNanos;
+    return expiresAtNanos;
   }
 
   @Override
@@ -222,12 +246,31 @@ final class Flight<A extends Answer> implements QueuedCaller {
 
   @Override
   public void onQueued() {
-    waits = true;
+    queued = true;
   }
 
   @Override
   public void onStarted(long nowNanos) {
     begunNanos = nowNanos;
-    waits = false;
+    queued = false;
+  }
+
+  /**
+   * The circumstances in which a read joins or leads a flight.
+   *
+   * @param nanos the ticker's time
+   * @param here whether this node must serve the read, regardless of the range table
+   * @param shares whether the read accepts part of a larger answer
+   * @param crossRegion whether the session has seen a remote region, so local replicas may not
+   *     suffice
+   * @param regional whether a remote region sent the read, which lowers its flight's priority
+   */
+  record JoinContext(
+      long nanos, boolean here, boolean shares, boolean crossRegion, boolean regional) {
+
+    /** A copy for a read that joins only flights of an identical request. */
+    JoinContext alone() {
+      return new JoinContext(nanos, here, false, crossRegion, regional);
+    }
   }
 }

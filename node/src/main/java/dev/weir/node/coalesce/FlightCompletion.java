@@ -8,6 +8,8 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Receipt;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.sharedanswers.SharedAnswer;
+import dev.weir.node.sharedanswers.SharedAnswer.EncodeOnce;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** Distributes a flight's answer: each waiter gets all of it or its part. */
@@ -24,15 +27,15 @@ final class FlightCompletion<A extends Answer> {
   private final Served<A> served;
   private final Receipt receipt;
   private final OwnershipView ownership;
-  private final int waiters;
+  private final int waiterCount;
 
-  FlightCompletion(Flight<A> flight, Served<A> served, OwnershipView ownership, int waiters) {
+  FlightCompletion(Flight<A> flight, Served<A> served, OwnershipView ownership, int waiterCount) {
     this.flight = flight;
     this.served = served;
     this.receipt =
         new Receipt(served.receipt().token(), served.receipt().degraded(), Optional.empty());
     this.ownership = ownership;
-    this.waiters = waiters;
+    this.waiterCount = waiterCount;
   }
 
   /**
@@ -40,11 +43,11 @@ final class FlightCompletion<A extends Answer> {
    */
   List<Waiter<A>> distribute(List<Waiter<A>> recipients) {
     List<Waiter<A>> unserved = new ArrayList<>(0);
-    Map<Executor, ResultDelivery<A>> deliveries = new LinkedHashMap<>();
+    Map<Executor, Delivery> deliveries = new LinkedHashMap<>();
     for (Waiter<A> waiter : recipients) {
       try {
         if (isServed(waiter)) {
-          deliveries.computeIfAbsent(waiter.caller.thread(), this::gate).add(waiter);
+          deliveries.computeIfAbsent(waiter.caller.thread(), Delivery::new).add(waiter);
         } else {
           unserved.add(waiter);
         }
@@ -52,12 +55,8 @@ final class FlightCompletion<A extends Answer> {
         waiter.completeExceptionally(WeirException.of(e));
       }
     }
-    deliveries.values().forEach(ResultDelivery::schedule);
+    deliveries.values().forEach(Delivery::schedule);
     return unserved;
-  }
-
-  private ResultDelivery<A> gate(Executor thread) {
-    return new ResultDelivery<>(thread, this, served.answer(), receipt);
   }
 
   /** Whether the answer covers the waiter's request. Stores the matching part in the waiter. */
@@ -71,7 +70,7 @@ final class FlightCompletion<A extends Answer> {
     return true;
   }
 
-  Receipt receiptOf(Waiter<A> waiter) {
+  private Receipt receiptOf(Waiter<A> waiter) {
     return waiter.explained ? receipt.with(explanation(waiter)) : receipt;
   }
 
@@ -89,7 +88,7 @@ final class FlightCompletion<A extends Answer> {
             own.epoch(),
             waiter.role,
             TimeUnit.NANOSECONDS.toMicros(ageNanos),
-            waiters,
+            waiterCount,
             own.consistency()));
     behind.stream().skip(asked ? 1 : 0).limit(1).forEach(steps::add);
     return new Explanation(steps);
@@ -97,5 +96,78 @@ final class FlightCompletion<A extends Answer> {
 
   private ChannelId channel() {
     return flight.request.routingKey().orElseThrow();
+  }
+
+  /**
+   * Completes the waiters of one flight that belong to one thread. It works in bounded tasks, so
+   * other work can run in between. Only the answer is shared with other threads.
+   */
+  private final class Delivery implements Runnable {
+
+    private static final int MAX_PER_TASK = 256;
+
+    private final Executor thread;
+
+    private final EncodeOnce whole;
+
+    /** The response for waiters that need neither a part nor an explanation. */
+    private final SharedAnswer<A> all;
+
+    private final List<Waiter<A>> waiters = new ArrayList<>();
+    private int delivered;
+
+    Delivery(Executor thread) {
+      this.thread = thread;
+      this.whole = new EncodeOnce(served.answer());
+      this.all = new SharedAnswer<>(whole, Optional.empty(), receipt);
+    }
+
+    void add(Waiter<A> waiter) {
+      waiters.add(waiter);
+    }
+
+    /** Hands this object over to the waiters' thread. */
+    void schedule() {
+      try {
+        thread.execute(this);
+      } catch (RejectedExecutionException e) {
+        // The thread has stopped, but in-flight counts must still be released.
+        deliverUpTo(waiters.size());
+      }
+    }
+
+    @Override
+    public void run() {
+      deliverUpTo(Math.min(delivered + MAX_PER_TASK, waiters.size()));
+      if (delivered < waiters.size()) {
+        schedule();
+      }
+    }
+
+    private void deliverUpTo(int end) {
+      while (delivered < end) {
+        deliver(waiters.get(delivered));
+        delivered++;
+      }
+      if (delivered == waiters.size()) {
+        whole.close();
+      }
+    }
+
+    /** An exception for one waiter must not leave the others waiting. */
+    private void deliver(Waiter<A> waiter) {
+      try {
+        SharedAnswer<A> share = shareOf(waiter);
+        waiter.complete(waiters.size() == 1 ? Served.of(share.answer(), share.receipt()) : share);
+      } catch (RuntimeException e) {
+        waiter.completeExceptionally(WeirException.of(e));
+      }
+    }
+
+    private SharedAnswer<A> shareOf(Waiter<A> waiter) {
+      return waiter.part.isEmpty() && !waiter.explained
+          ? all
+          : new SharedAnswer<>(whole, waiter.part, receiptOf(waiter));
+    }
   }
 }

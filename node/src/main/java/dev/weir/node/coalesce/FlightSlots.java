@@ -4,6 +4,7 @@ import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Explanation.Role;
 import dev.weir.messages.Request;
+import dev.weir.node.coalesce.Flight.JoinContext;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -51,25 +52,26 @@ final class FlightSlots {
    * @param mayBeFirst whether a new batch may be created
    */
   <A extends Answer> boolean await(
-      Waiter<A> waiter, Request<A> request, Call call, JoinContext now, boolean mayBeFirst) {
-    WaiterBatch<A> batch = batchOf(request, now);
+      Waiter<A> waiter, Request<A> request, Call call, JoinContext context, boolean mayBeFirst) {
+    WaiterBatch<A> batch = batchOf(request, context);
     if (batch == null) {
       if (!mayBeFirst) {
         return false;
       }
-      batch = new WaiterBatch<>(request, now);
+      batch = new WaiterBatch<>(request, context);
       batches.add(batch);
     }
     waiter.role = batch.size() == 0 ? Role.LED : Role.FOLLOWED;
-    waiter.joinedNanos = now.nanos();
+    waiter.joinedNanos = context.nanos();
     batch.add(waiter, request, call);
     return true;
   }
 
   @SuppressWarnings("unchecked") // Equal requests have the same answer type.
-  private <A extends Answer> @Nullable WaiterBatch<A> batchOf(Request<A> request, JoinContext now) {
+  private <A extends Answer> @Nullable WaiterBatch<A> batchOf(
+      Request<A> request, JoinContext context) {
     for (WaiterBatch<?> batch : batches) {
-      if (batch.crossRegion == now.crossRegion()
+      if (batch.crossRegion == context.crossRegion()
           && batch.size() < settings.waitersPerFlight()
           && batch.first.equals(request)) {
         return (WaiterBatch<A>) batch;

@@ -6,27 +6,42 @@ import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
 import dev.weir.messages.Token;
+import dev.weir.messages.Tokens;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.coalesce.Flight.JoinContext;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.ToIntFunction;
 
 /** A node's flights and observed session tokens, by channel. Thread-safe through lock striping. */
 final class FlightTable {
 
   private static final int STRIPES = 64;
 
+  private final int region;
   private final FlightSettings settings;
-  private final FlightTableStripe[] stripes = new FlightTableStripe[STRIPES];
+  private final FlightEvents events;
+  private final int maxIdlePerStripe;
+  private final Stripe[] stripes = new Stripe[STRIPES];
   private final AtomicInteger waiters = new AtomicInteger();
 
   FlightTable(int region, FlightSettings settings, FlightEvents events) {
+    this.region = region;
     this.settings = settings;
-    int idle = Math.ceilDiv(settings.channels(), STRIPES);
-    Arrays.setAll(stripes, i -> new FlightTableStripe(region, settings, idle, events));
+    this.events = events;
+    this.maxIdlePerStripe = Math.ceilDiv(settings.channels(), STRIPES);
+    Arrays.setAll(stripes, _ -> new Stripe());
   }
 
   int waiters() {
@@ -35,8 +50,8 @@ final class FlightTable {
 
   /** Whether there is nothing to expire or start. Takes no lock. */
   boolean isIdle() {
-    for (FlightTableStripe stripe : stripes) {
-      if (!stripe.isIdle()) {
+    for (Stripe stripe : stripes) {
+      if (!stripe.quiet) {
         return false;
       }
     }
@@ -45,36 +60,39 @@ final class FlightTable {
 
   /** Flights that have waiters. */
   int flights() {
-    int flights = 0;
-    for (FlightTableStripe stripe : stripes) {
-      flights += stripe.isIdle() ? 0 : stripe.flights();
-    }
-    return flights;
+    return (int) sample(ChannelFlights::size).getSum();
   }
 
   /** The largest number of reads that joined one running flight. */
   int fullest() {
-    int most = 0;
-    for (FlightTableStripe stripe : stripes) {
-      most = Math.max(most, stripe.isIdle() ? 0 : stripe.fullest());
+    return Math.max(0, sample(ChannelFlights::fullest).getMax());
+  }
+
+  private IntSummaryStatistics sample(ToIntFunction<ChannelFlights> gauge) {
+    IntSummaryStatistics samples = new IntSummaryStatistics();
+    for (Stripe stripe : stripes) {
+      if (!stripe.quiet) {
+        stripe.sampleBusy(gauge, samples);
+      }
     }
-    return most;
+    return samples;
   }
 
   /** Channels whose observed tokens are remembered. */
   int channels() {
-    return Arrays.stream(stripes).mapToInt(stripe -> stripe.remembered().size()).sum();
+    return Arrays.stream(stripes).mapToInt(Stripe::channels).sum();
   }
 
   <A extends Answer> JoinResult<A> joinOrLead(
-      ChannelId channel, Waiter<A> waiter, Request<A> request, Call call, JoinContext now) {
+      ChannelId channel, Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
     if (waiters.incrementAndGet() > settings.waiters()) {
       waiters.decrementAndGet();
       return new JoinResult.Refused<>(
           "%d reads wait, as many as this node lets wait".formatted(settings.waiters()));
     }
     JoinResult<A> result =
-        stripe(channel).with(channel, flights -> flights.joinOrLead(waiter, request, call, now));
+        stripe(channel)
+            .with(channel, flights -> flights.joinOrLead(waiter, request, call, context));
     if (result instanceof JoinResult.Alone || result instanceof JoinResult.Refused) {
       waiters.decrementAndGet();
     }
@@ -83,14 +101,7 @@ final class FlightTable {
 
   /** Records the token of a read that ran outside any flight. */
   void observe(ChannelId channel, Token token) {
-    int _ =
-        stripe(channel)
-            .with(
-                channel,
-                flights -> {
-                  flights.witness(token);
-                  return 0;
-                });
+    update(channel, flights -> flights.observe(token));
   }
 
   /** Seals the channel's flights after a write, and returns how many were newly sealed. */
@@ -99,16 +110,17 @@ final class FlightTable {
         .with(
             channel,
             flights -> {
-              token.ifPresent(flights::witness);
+              token.ifPresent(flights::observe);
               return flights.seal();
             });
   }
 
   /** Adds a tail read to the next batch; false if it must run separately. */
   <A extends Answer> boolean joinTailBatch(
-      ChannelId channel, Waiter<A> waiter, History wanted, Call call, JoinContext now) {
+      ChannelId channel, Waiter<A> waiter, History wanted, Call call, JoinContext context) {
     boolean joined =
-        stripe(channel).with(channel, flights -> flights.joinTailBatch(waiter, wanted, call, now));
+        stripe(channel)
+            .with(channel, flights -> flights.joinTailBatch(waiter, wanted, call, context));
     waiters.addAndGet(joined ? 1 : 0);
     return joined;
   }
@@ -119,25 +131,17 @@ final class FlightTable {
   }
 
   /** Records that one page cannot reach from before this id to the newest message. */
-  void markTooFarBack(ChannelId channel, MessageId place) {
-    int _ =
-        stripe(channel)
-            .with(
-                channel,
-                flights -> {
-                  flights.markTooFarBack(place);
-                  return 0;
-                });
+  void markTooFarBack(ChannelId channel, MessageId cursor) {
+    update(channel, flights -> flights.markTooFarBack(cursor));
   }
 
   /** Creates the flights that are due in all channels: ready batches and hedges. */
-  List<Flight<?>> startBatches(long nowNanos, RetryBudget budget) {
+  List<Flight<?>> startDueFlights(long nowNanos, RetryBudget budget) {
     List<Flight<?>> started = new ArrayList<>(0);
-    for (FlightTableStripe stripe : stripes) {
-      if (!stripe.isIdle()) {
-        stripe.startBatches(nowNanos, budget, started);
-      }
-    }
+    forEachBusy(flights -> {
+      started.addAll(flights.startBatches(nowNanos));
+      started.addAll(flights.hedge(nowNanos, budget));
+    });
     return started;
   }
 
@@ -149,7 +153,7 @@ final class FlightTable {
             .with(
                 channel,
                 flights -> {
-                  token.ifPresent(flights::witness);
+                  token.ifPresent(flights::observe);
                   return flights.succeed(flight);
                 }));
   }
@@ -161,11 +165,7 @@ final class FlightTable {
 
   /** Applies {@link ChannelFlights#expireWaiters} to all channels. */
   void expireWaiters(long nowNanos, List<Waiter<?>> expired) {
-    for (FlightTableStripe stripe : stripes) {
-      if (!stripe.isIdle()) {
-        stripe.expireWaiters(nowNanos, expired);
-      }
-    }
+    forEachBusy(flights -> flights.expireWaiters(nowNanos, expired));
     if (!expired.isEmpty()) {
       waiters.addAndGet(-expired.size());
     }
@@ -176,7 +176,126 @@ final class FlightTable {
     return completed;
   }
 
-  private FlightTableStripe stripe(ChannelId channel) {
+  private Stripe stripe(ChannelId channel) {
     return stripes[(int) (channel.hash() & (STRIPES - 1))];
+  }
+
+  private void update(ChannelId channel, Consumer<ChannelFlights> work) {
+    var _ =
+        stripe(channel)
+            .with(
+                channel,
+                flights -> {
+                  work.accept(flights);
+                  return flights;
+                });
+  }
+
+  private void forEachBusy(Consumer<ChannelFlights> work) {
+    for (Stripe stripe : stripes) {
+      if (!stripe.quiet) {
+        stripe.forEachBusy(work);
+      }
+    }
+  }
+
+  /** The channels that share one lock: all busy ones and the most recently used idle ones. */
+  private final class Stripe {
+
+    private final Map<ChannelId, ChannelFlights> busy = new HashMap<>();
+    private final Map<ChannelId, ChannelFlights> idle =
+        new LinkedHashMap<>() {
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<ChannelId, ChannelFlights> eldest) {
+            return size() > maxIdlePerStripe;
+          }
+        };
+
+    /** Read without the lock, to skip idle stripes. */
+    private volatile boolean quiet = true;
+
+    /** Runs {@code work} under the lock. It must not call other stages or complete futures. */
+    synchronized <R> R with(ChannelId channel, Function<ChannelFlights, R> work) {
+      ChannelFlights flights = busy.get(channel);
+      boolean wasBusy = flights != null;
+      if (flights == null) {
+        flights = idle.remove(channel);
+      }
+      if (flights == null) {
+        flights = new ChannelFlights(region, settings, events);
+      }
+      R result = work.apply(flights);
+      keep(channel, flights, wasBusy);
+      return result;
+    }
+
+    private void keep(ChannelId channel, ChannelFlights flights, boolean wasBusy) {
+      if (flights.isIdle()) {
+        if (wasBusy) {
+          busy.remove(channel);
+        }
+        idle.put(channel, flights);
+      } else if (!wasBusy) {
+        busy.put(channel, flights);
+      }
+      if (quiet != busy.isEmpty()) {
+        quiet = busy.isEmpty();
+      }
+    }
+
+    /** Skips idle channels, which have no batches. */
+    synchronized List<Flight<?>> startBatches(ChannelId channel, long nowNanos) {
+      return busy.containsKey(channel)
+          ? with(channel, flights -> flights.startBatches(nowNanos))
+          : List.of();
+    }
+
+    synchronized void forEachBusy(Consumer<ChannelFlights> work) {
+      for (var channels = busy.entrySet().iterator(); channels.hasNext(); ) {
+        Map.Entry<ChannelId, ChannelFlights> channel = channels.next();
+        ChannelFlights flights = channel.getValue();
+        work.accept(flights);
+        if (flights.isIdle()) {
+          idle.put(channel.getKey(), flights);
+          channels.remove();
+        }
+      }
+      quiet = busy.isEmpty();
+    }
+
+    synchronized int channels() {
+      return busy.size() + idle.size();
+    }
+
+    synchronized void sampleBusy(ToIntFunction<ChannelFlights> gauge, IntConsumer samples) {
+      busy.values().forEach(flights -> samples.accept(gauge.applyAsInt(flights)));
+    }
+  }
+
+  /** The result of a read's attempt to join a flight. */
+  sealed interface JoinResult<A extends Answer> {
+
+    /** The read joined a running flight or a batch. */
+    record Joined<A extends Answer>() implements JoinResult<A> {
+
+      private static final Joined<?> JOINED = new Joined<>();
+
+      @SuppressWarnings("unchecked") // The record holds no value of type A.
+      static <A extends Answer> JoinResult<A> joined() {
+        return (JoinResult<A>) JOINED;
+      }
+    }
+
+    /** The read leads a new flight, whose query the caller must send. */
+    record Leads<A extends Answer>(Flight<A> flight) implements JoinResult<A> {}
+
+    /**
+     * The channel has too many flights, so the read runs unshared. It carries its claims, because
+     * it may still join a flight at the owner.
+     */
+    record Alone<A extends Answer>(Tokens claims) implements JoinResult<A> {}
+
+    /** A waiter limit is reached. */
+    record Refused<A extends Answer>(String why) implements JoinResult<A> {}
   }
 }

@@ -6,8 +6,10 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 
 /**
- * The session tokens that this node has observed for one channel. A read that starts later comes
- * after all of them. Guarded by the stripe's lock.
+ * The session tokens that this node has observed for one channel: a small version vector. A read
+ * that starts later comes after all of them. A missing token costs a query but never consistency,
+ * so a full vector drops its oldest token. A reader's own tokens are never dropped. Guarded by the
+ * stripe's lock.
  */
 final class ObservedTokens {
 
@@ -26,9 +28,9 @@ final class ObservedTokens {
 
   void add(Token token) {
     if (token.region() == region) {
-      local = VersionVectors.remember(local, token);
+      local = remember(local, token);
     } else {
-      remote = VersionVectors.remember(remote, token);
+      remote = remember(remote, token);
     }
   }
 
@@ -39,11 +41,33 @@ final class ObservedTokens {
 
   /** The claims of a flight whose waiters bring {@code own}. Also records those tokens. */
   Tokens claims(Tokens own, boolean crossRegion) {
-    Tokens claims = VersionVectors.claims(local, own);
+    Tokens claims = merge(local, own);
     if (crossRegion) {
-      claims = VersionVectors.claims(remote, claims);
+      claims = merge(remote, claims);
     }
     own.listed().forEach(this::add);
     return own.more() ? new Tokens(claims.listed(), true) : claims;
+  }
+
+  /** Adds a token, evicting the oldest if the vector is full. */
+  static Tokens remember(Tokens observed, Token token) {
+    Tokens next = observed.and(token);
+    if (!next.more()) {
+      return next;
+    }
+    // Evict by arrival: a token from a clock that is ahead would never be the oldest by time.
+    return new Tokens(observed.listed().subList(1, Tokens.MAX), false).and(token);
+  }
+
+  /** The reader's tokens plus as many observed tokens as fit. */
+  static Tokens merge(Tokens observed, Tokens brought) {
+    Tokens claims = new Tokens(brought.listed(), false);
+    for (Token token : observed.listed()) {
+      Tokens next = claims.and(token);
+      if (!next.more()) {
+        claims = next;
+      }
+    }
+    return claims;
   }
 }

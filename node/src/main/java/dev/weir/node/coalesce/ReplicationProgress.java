@@ -75,7 +75,7 @@ final class ReplicationProgress {
    * reaches further back.
    */
   Optional<MessageId> from(Request<?> request, Tokens seen) {
-    RepairedRange range = part(request);
+    RepairedRange range = rangeOf(request);
     return range == null
             || seen.more()
             || !range.repairRead.after.covers(remoteTokens(seen))
@@ -105,11 +105,11 @@ final class ReplicationProgress {
   }
 
   /** Registers the start of a read of all replicas. */
-  RepairRead look(Request<?> request, Tokens seen) {
-    RepairedRange range = part(request);
+  RepairRead startRepair(Request<?> request, Tokens seen) {
+    RepairedRange range = rangeOf(request);
     Tokens after = range == null ? Tokens.NONE : range.repairRead.after;
     for (Token token : remoteTokens(seen).listed()) {
-      after = VersionVectors.remember(after, token);
+      after = ObservedTokens.remember(after, token);
     }
     synchronized (ranges) {
       repairReads++;
@@ -147,7 +147,7 @@ final class ReplicationProgress {
     return id.compareTo(known.from) >= 0 && lowest.compareTo(known.from) < 0;
   }
 
-  private @Nullable RepairedRange part(Request<?> request) {
+  private @Nullable RepairedRange rangeOf(Request<?> request) {
     ChannelId channel = request.routingKey().orElseThrow();
     synchronized (ranges) {
       return ranges.get(channel);

@@ -1,8 +1,12 @@
 package dev.weir.node.coalesce;
 
+import dev.weir.messages.Call;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
+import dev.weir.node.coalesce.Flight.JoinContext;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -35,7 +39,7 @@ final class TailReadBatches {
 
   /** Whether this is a tail read known to be more than a page behind. */
   boolean isFarBack(History wanted) {
-    return TailReads.cursorOf(wanted)
+    return PageOverlap.cursorOf(wanted)
         .filter(cursor -> cursor.compareTo(tooFarBack) < 0)
         .isPresent();
   }
@@ -53,15 +57,15 @@ final class TailReadBatches {
    * a page behind are ignored too. A local read never waits for a forwarded flight, because two
    * nodes could then wait for each other.
    */
-  boolean mustWaitFor(Collection<Flight<?>> flights, JoinContext now, long last) {
+  boolean mustWaitFor(Collection<Flight<?>> flights, JoinContext context, long last) {
     for (Flight<?> flight : flights) {
       if (flight.request instanceof History running
           && flight.sequence <= last
-          && flight.crossRegion == now.crossRegion()
-          && (flight.here || !now.here())
-          && TailReads.cursorOf(running).isPresent()
+          && flight.crossRegion == context.crossRegion()
+          && (flight.here || !context.here())
+          && PageOverlap.cursorOf(running).isPresent()
           && !isFarBack(running)
-          && now.nanos() - flight.createdNanos <= settings.joinCutOff().toNanos()) {
+          && context.nanos() - flight.createdNanos <= settings.joinCutOff().toNanos()) {
         return true;
       }
     }
@@ -73,13 +77,14 @@ final class TailReadBatches {
    *
    * @param sequence the sequence number for a new batch
    */
-  TailReadBatch open(History wanted, JoinContext now, long sequence) {
+  TailReadBatch open(History wanted, JoinContext context, long sequence) {
     for (TailReadBatch batch : all) {
-      if (batch.crossRegion == now.crossRegion() && batch.size() < settings.waitersPerFlight()) {
+      if (batch.crossRegion == context.crossRegion()
+          && batch.size() < settings.waitersPerFlight()) {
         return batch;
       }
     }
-    TailReadBatch first = new TailReadBatch(wanted, now, sequence);
+    TailReadBatch first = new TailReadBatch(wanted, context, sequence);
     all.add(first);
     return first;
   }
@@ -95,5 +100,39 @@ final class TailReadBatches {
 
   void expireWaiters(long nowNanos, List<Waiter<?>> expired) {
     all.forEach(batch -> batch.expireWaiters(nowNanos, expired));
+  }
+
+  /**
+   * Tail reads that arrived while another tail read was running. They share the next flight, which
+   * reaches back to their lowest cursor. As in group commit, one flight runs while one batch fills.
+   */
+  static final class TailReadBatch extends WaiterBatch<Page> {
+
+    /** Its order among the channel's flights and batches. It waits only for earlier ones. */
+    final long sequence;
+
+    private MessageId lowest;
+    private boolean allTheSame = true;
+
+    TailReadBatch(History first, JoinContext context, long sequence) {
+      super(first, context);
+      this.sequence = sequence;
+      this.lowest = PageOverlap.cursorOf(first).orElseThrow();
+    }
+
+    @Override
+    void add(Waiter<Page> waiter, Request<Page> wanted, Call call) {
+      super.add(waiter, wanted, call);
+      MessageId cursor = PageOverlap.cursorOf((History) wanted).orElseThrow();
+      lowest = cursor.compareTo(lowest) < 0 ? cursor : lowest;
+      allTheSame &= wanted.equals(first);
+    }
+
+    @Override
+    Request<Page> request() {
+      return allTheSame
+          ? first
+          : new History(((History) first).channel(), new Slice.Since(lowest), History.MAX_LIMIT);
+    }
   }
 }

@@ -6,7 +6,7 @@ import dev.weir.messages.Caller;
 import dev.weir.messages.Explanation.Role;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
-import dev.weir.node.sharedanswers.PagePart;
+import dev.weir.node.sharedanswers.SharedAnswer.PagePart;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

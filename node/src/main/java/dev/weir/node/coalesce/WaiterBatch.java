@@ -5,6 +5,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Tokens;
+import dev.weir.node.coalesce.Flight.JoinContext;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,12 +24,12 @@ class WaiterBatch<A extends Answer> {
   private Tokens tokens = Tokens.NONE;
   private ReadLevel level = ReadLevel.EVENTUAL;
 
-  WaiterBatch(Request<A> first, JoinContext now) {
+  WaiterBatch(Request<A> first, JoinContext context) {
     this.first = first;
-    this.createdNanos = now.nanos();
-    this.here = now.here();
-    this.crossRegion = now.crossRegion();
-    this.regional = now.regional();
+    this.createdNanos = context.nanos();
+    this.here = context.here();
+    this.crossRegion = context.crossRegion();
+    this.regional = context.regional();
   }
 
   void add(Waiter<A> waiter, Request<A> wanted, Call call) {

@@ -1,9 +1,9 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Ticker;
+import dev.weir.node.failover.CircuitBreakers.BreakerSignal;
+import dev.weir.node.failover.CircuitBreakers.TickerClock;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -14,9 +14,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class AllRegionsBreaker {
 
-  private static final float HALF = 50;
   private static final int WINDOW = 10;
-  private static final int LEAST_CALLS = 4;
+  private static final int MIN_CALLS = 4;
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final CircuitBreaker breaker;
@@ -37,21 +36,11 @@ public final class AllRegionsBreaker {
     this.breaker =
         CircuitBreaker.of(
             "all-regions",
-            CircuitBreakerConfig.custom()
-                .slidingWindow(
-                    WINDOW,
-                    LEAST_CALLS,
-                    SlidingWindowType.COUNT_BASED,
-                    SlidingWindowSynchronizationStrategy.SYNCHRONIZED)
-                .failureRateThreshold(HALF)
-                .slowCallRateThreshold(HALF)
+            CircuitBreakers.config(clock, SlidingWindowType.COUNT_BASED, WINDOW, MIN_CALLS)
+                .slowCallRateThreshold(CircuitBreakers.THRESHOLD)
                 .slowCallDurationThreshold(slow)
                 .permittedNumberOfCallsInHalfOpenState(1)
                 .waitDurationInOpenState(PAUSE)
-                .automaticTransitionFromOpenToHalfOpenEnabled(false)
-                .clock(clock)
-                .currentTimestampFunction(ignored -> clock.nanos(), TimeUnit.NANOSECONDS)
-                .writableStackTraceEnabled(false)
                 .build());
   }
 

@@ -1,10 +1,12 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Ticker;
+import dev.weir.node.failover.CircuitBreakers.BreakerSignal;
+import dev.weir.node.failover.CircuitBreakers.TickerClock;
+import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import dev.weir.topology.ChannelId;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;
 import java.util.Comparator;
@@ -31,8 +33,7 @@ final class ChannelBreakers {
   private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final int WINDOW = 10;
-  private static final int LEAST_CALLS = 5;
-  private static final float HALF = 50;
+  private static final int MIN_CALLS = 5;
 
   private final int max;
   private final Ticker ticker;
@@ -45,19 +46,9 @@ final class ChannelBreakers {
     this.ticker = ticker;
     TickerClock clock = new TickerClock(ticker, 1);
     this.config =
-        CircuitBreakerConfig.custom()
-            .slidingWindow(
-                WINDOW,
-                LEAST_CALLS,
-                SlidingWindowType.COUNT_BASED,
-                SlidingWindowSynchronizationStrategy.SYNCHRONIZED)
-            .failureRateThreshold(HALF)
+        CircuitBreakers.config(clock, SlidingWindowType.COUNT_BASED, WINDOW, MIN_CALLS)
             .permittedNumberOfCallsInHalfOpenState(1)
             .waitDurationInOpenState(RETRY)
-            .automaticTransitionFromOpenToHalfOpenEnabled(false)
-            .clock(clock)
-            .currentTimestampFunction(ignored -> clock.nanos(), TimeUnit.NANOSECONDS)
-            .writableStackTraceEnabled(false)
             .build();
   }
 

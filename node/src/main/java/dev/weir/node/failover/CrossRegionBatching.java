@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -55,8 +54,9 @@ public final class CrossRegionBatching implements RequestHandler {
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    boolean isRead = request.isRead();
-    Optional<ChannelId> channel = isRead ? request.routingKey() : Optional.empty();
+    if (!request.isRead()) {
+      return remote.handle(request, call);
+    }
     CompletableFuture<Served<A>> later = new CompletableFuture<>();
     Runnable send =
         () -> {
@@ -71,7 +71,7 @@ public final class CrossRegionBatching implements RequestHandler {
                     }
                   });
         };
-    return channel.isEmpty() || sendsNow(new DelayedRead(channel.get(), send))
+    return sendsNow(new DelayedRead(request.routingKey().orElseThrow(), send))
         ? remote.handle(request, call)
         : later;
   }
@@ -81,7 +81,7 @@ public final class CrossRegionBatching implements RequestHandler {
       waiting.add(read);
       return false;
     }
-    lastSent(read.channel());
+    markSent(read.channel());
     return true;
   }
 
@@ -90,7 +90,7 @@ public final class CrossRegionBatching implements RequestHandler {
     return last != null && now - last < MIN_INTERVAL.toNanos();
   }
 
-  private void lastSent(ChannelId channel) {
+  private void markSent(ChannelId channel) {
     lastSent.remove(channel);
     lastSent.put(channel, ticker.nanos());
   }
@@ -109,7 +109,7 @@ public final class CrossRegionBatching implements RequestHandler {
         }
       }
       waiting.removeAll(due);
-      due.forEach(read -> lastSent(read.channel()));
+      due.forEach(read -> markSent(read.channel()));
     }
     due.forEach(read -> read.send().run());
   }

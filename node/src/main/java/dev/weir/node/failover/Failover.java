@@ -5,9 +5,11 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
+import dev.weir.messages.Ticker;
 import dev.weir.node.budget.RetryBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,7 +59,7 @@ public final class Failover implements RequestHandler {
         new FailoverContext(
             new GuardedLocalRegion(targets, settings, awayShare, clocks, timeline),
             targets.remotes().stream()
-                .map(peer -> new GuardedRemoteRegion(peer, settings, clocks.ticker(), timeline))
+                .map(remote -> new GuardedRemoteRegion(remote, settings, clocks.ticker(), timeline))
                 .toList(),
             settings,
             budget,
@@ -112,5 +114,35 @@ public final class Failover implements RequestHandler {
 
   public int inFlight() {
     return context.inFlight().size();
+  }
+
+  /**
+   * State shared by all requests in the failover stage.
+   *
+   * @param remotes the remote regions in failover order
+   * @param inFlight all requests without an outcome
+   */
+  record FailoverContext(
+      GuardedLocalRegion local,
+      List<GuardedRemoteRegion> remotes,
+      FailoverSettings settings,
+      RetryBudget budget,
+      Ticker ticker,
+      FailoverEvents events,
+      Set<FailoverRequest<?>> inFlight) {}
+
+  /**
+   * The regions that can serve a node's requests.
+   *
+   * @param number the local region's number in session tokens, 0 to 7
+   * @param probe probes the local database
+   * @param remotes the remote regions in failover order
+   */
+  public record FailoverTargets(
+      RegionTarget local, int number, HealthProbe probe, List<RegionTarget> remotes) {
+
+    public FailoverTargets {
+      remotes = List.copyOf(remotes);
+    }
   }
 }

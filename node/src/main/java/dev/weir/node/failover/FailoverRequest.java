@@ -6,6 +6,9 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.failover.Failover.FailoverContext;
+import dev.weir.node.failover.GuardedRegion.AdmissionResult;
+import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request's attempts across regions, ending in exactly one outcome. Each event (answer,
- * failure, tick) is evaluated under the lock and yields a {@link NextStep}, which runs outside it.
- * The first success wins. Only a degraded remote answer is held back while another attempt may do
+ * failure, tick) is evaluated under the lock and yields the next step, which runs outside it. The
+ * first success wins. Only a degraded remote answer is held back while another attempt may do
  * better.
  *
  * @param <A> the answer type
@@ -25,6 +28,8 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
 
   /** No retry with less than 10 ms left. */
   private static final long MIN_RETRY_NANOS = 10_000_000;
+
+  private static final Runnable WAIT = () -> {};
 
   private final int number;
   private final Request<A> request;
@@ -78,39 +83,39 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
 
   /** Starts the first attempt. */
   void begin() {
-    NextStep<A> step;
+    Runnable step;
     synchronized (this) {
       step = first(context.ticker().nanos());
     }
-    execute(step);
+    step.run();
   }
 
   /** Checks timeouts and starts due hedges. Called every few milliseconds. */
   void tick(long nowNanos) {
-    NextStep<A> step;
+    Runnable step;
     synchronized (this) {
       step = timePassed(nowNanos);
     }
-    execute(step);
+    step.run();
   }
 
   private void answered(
       RegionAttempt attempt, @Nullable Served<A> served, @Nullable Throwable thrown) {
     long now = context.ticker().nanos();
     Optional<WeirException> failure = Optional.ofNullable(thrown).map(WeirException::of);
-    NextStep<A> step;
+    Runnable step;
     synchronized (this) {
       attempt.outstanding = false;
       attempt.failure = failure.orElse(null);
-      attempt.recordOutcome(traits, verdict(attempt, now), now, attempt.describe());
-      step = finished ? new NextStep.Await<>() : ended(attempt, served, now);
+      attempt.recordOutcome(traits, outcomeOf(attempt, now), now, attempt.describe());
+      step = finished ? WAIT : ended(attempt, served, now);
     }
     attempt.target.release(traits);
     context.events().answered(attempt.target.region(), failure.map(WeirException::code));
-    execute(step);
+    step.run();
   }
 
-  private AttemptOutcome verdict(RegionAttempt attempt, long now) {
+  private AttemptOutcome outcomeOf(RegionAttempt attempt, long now) {
     if (attempt.failure == null) {
       return AttemptOutcome.GOOD;
     }
@@ -120,21 +125,6 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
             : context.settings().localLimit().toNanos();
     boolean hadEnoughTime = attempt.isLate(now, slowNanos) && !call.caller().isGone();
     return AttemptOutcome.of(attempt.failure, hadEnoughTime);
-  }
-
-  private void execute(NextStep<A> step) {
-    switch (step) {
-      case NextStep.Await<A> _ -> {}
-      case NextStep.Send<A>(RegionAttempt attempt) -> sendAttempt(attempt);
-      case NextStep.Succeed<A>(Served<A> served) -> {
-        context.inFlight().remove(this);
-        complete(served);
-      }
-      case NextStep.Fail<A>(WeirException failure) -> {
-        context.inFlight().remove(this);
-        completeExceptionally(failure);
-      }
-    }
   }
 
   private void sendAttempt(RegionAttempt attempt) {
@@ -149,7 +139,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
 
   // The methods below run under the lock.
 
-  private NextStep<A> first(long now) {
+  private Runnable first(long now) {
     if (isLate(now)) {
       return fail(FailoverErrors.late(attempts));
     }
@@ -175,7 +165,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     return firstRemote(now, admission == AdmissionResult.CHANNEL_OPEN);
   }
 
-  private NextStep<A> firstRemote(long now, boolean channelOpen) {
+  private Runnable firstRemote(long now, boolean channelOpen) {
     boolean full = false;
     for (GuardedRemoteRegion remote : candidates.remotesByPreference()) {
       AdmissionResult admission = remote.tryAcquire(traits);
@@ -194,7 +184,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
   }
 
   /** All breakers are open: uses the first region that still answers, preferring the local one. */
-  private NextStep<A> tryLastResort(long now) {
+  private Runnable tryLastResort(long now) {
     Optional<GuardedRemoteRegion> remote = candidates.acquireRemoteAsLastResort();
     if (remote.isPresent()) {
       return tryRegion(remote.get(), now, false, false);
@@ -204,7 +194,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
         : fail(FailoverErrors.full());
   }
 
-  private NextStep<A> ended(RegionAttempt attempt, @Nullable Served<A> served, long now) {
+  private Runnable ended(RegionAttempt attempt, @Nullable Served<A> served, long now) {
     if (served != null) {
       return succeeded(attempt, served);
     }
@@ -213,14 +203,14 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
       noFailover |= !attempt.hedge;
       invalidRequest |= !attempt.hedge && FailoverErrors.isOfRequest(failure);
     }
-    return candidates.isAwaiting() ? new NextStep.Await<>() : retryOrFinish(now);
+    return candidates.isAwaiting() ? WAIT : retryOrFinish(now);
   }
 
-  private NextStep<A> succeeded(RegionAttempt attempt, Served<A> served) {
+  private Runnable succeeded(RegionAttempt attempt, Served<A> served) {
     boolean mayLack = served.receipt().degraded().isPresent() && !attempt.isLocal();
     if (mayLack && candidates.isAwaiting()) {
       held = served;
-      return new NextStep.Await<>();
+      return WAIT;
     }
     if (attempt.hedge) {
       context.events().hedgeWon(attempt.target.region());
@@ -228,10 +218,10 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     return succeed(served);
   }
 
-  private NextStep<A> timePassed(long now) {
+  private Runnable timePassed(long now) {
     if (finished || attempts.isEmpty()) {
       // A tick may come before the first attempt has started.
-      return new NextStep.Await<>();
+      return WAIT;
     }
     if (isLate(now)) {
       return held == null ? fail(FailoverErrors.late(attempts)) : succeed(held);
@@ -268,46 +258,46 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     return call.deadline().atNanos() - now <= 0;
   }
 
-  private NextStep<A> hedge(long now) {
+  private Runnable hedge(long now) {
     RegionAttempt only = attempts.getFirst();
     if (hedgeRefused
         || attempts.size() > 1
         || !only.isLocal()
         || !traits.isHedgeable()
         || !only.isLate(now, context.local().hedgeAfterNanos())) {
-      return new NextStep.Await<>();
+      return WAIT;
     }
     Optional<GuardedRemoteRegion> remote = candidates.acquireRemote();
     if (remote.isEmpty()) {
-      return new NextStep.Await<>();
+      return WAIT;
     }
     if (!context.budget().tryWithdraw()) {
       hedgeRefused = true;
       releaseUnused(remote.get());
-      return new NextStep.Await<>();
+      return WAIT;
     }
     context.events().hedged(remote.get().region());
     return tryRegion(remote.get(), now, true, false);
   }
 
   /** Called when no attempt is awaited. */
-  private NextStep<A> retryOrFinish(long now) {
+  private Runnable retryOrFinish(long now) {
     if (held != null) {
       return succeed(held);
     }
     Optional<RegionAttempt> next = mayRetry(now) ? next(now) : Optional.empty();
     if (next.isPresent()) {
-      return new NextStep.Send<>(next.get());
+      return sendStep(next.get());
     }
     for (RegionAttempt attempt : attempts) {
       if (mayStillServe(attempt)) {
-        return new NextStep.Await<>();
+        return WAIT;
       }
     }
     return fail(
         isLate(now)
             ? FailoverErrors.late(attempts)
-            : FailoverErrors.summarize(attempts, traits.write()));
+            : FailoverErrors.summarize(attempts, request.isWrite()));
   }
 
   /** After a refusal, the request does not wait until its deadline for a failed-over database. */
@@ -356,8 +346,12 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     target.release(traits);
   }
 
-  private NextStep<A> tryRegion(GuardedRegion target, long now, boolean hedge, boolean lastResort) {
-    return new NextStep.Send<>(attempt(target, now, hedge, lastResort));
+  private Runnable tryRegion(GuardedRegion target, long now, boolean hedge, boolean lastResort) {
+    return sendStep(attempt(target, now, hedge, lastResort));
+  }
+
+  private Runnable sendStep(RegionAttempt attempt) {
+    return () -> sendAttempt(attempt);
   }
 
   /** A remote attempt gets at most the remote limit if another region could follow it. */
@@ -379,13 +373,19 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
     attempts.forEach(attempt -> attempt.wanted = false);
   }
 
-  private NextStep<A> succeed(Served<A> served) {
+  private Runnable succeed(Served<A> served) {
     end();
-    return new NextStep.Succeed<>(served);
+    return () -> {
+      context.inFlight().remove(this);
+      complete(served);
+    };
   }
 
-  private NextStep<A> fail(WeirException failure) {
+  private Runnable fail(WeirException failure) {
     end();
-    return new NextStep.Fail<>(failure);
+    return () -> {
+      context.inFlight().remove(this);
+      completeExceptionally(failure);
+    };
   }
 }

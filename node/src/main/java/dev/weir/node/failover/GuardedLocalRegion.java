@@ -1,20 +1,20 @@
 package dev.weir.node.failover;
 
-import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
-import dev.weir.topology.Region;
-import io.github.resilience4j.bulkhead.Bulkhead;
+import dev.weir.node.failover.Failover.FailoverTargets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntSupplier;
 
 /** The local region, protected by a bulkhead, the region's breaker and channel breakers. */
-final class GuardedLocalRegion implements GuardedRegion {
+final class GuardedLocalRegion extends GuardedRegion {
 
   private static final int ALL = 100;
   private static final long RENEW_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final RegionTarget target;
   private final FailoverSettings settings;
   private final Ticker ticker;
   private final IntSupplier awayShare;
@@ -22,7 +22,6 @@ final class GuardedLocalRegion implements GuardedRegion {
   /** Without remote regions, an open breaker would only turn slow answers into errors. */
   private final boolean singleRegion;
 
-  private final Bulkhead bulkhead;
   private final RegionBreaker breaker;
   private final ChannelBreakers channels;
   private final TimedProbe probe;
@@ -41,27 +40,16 @@ final class GuardedLocalRegion implements GuardedRegion {
       IntSupplier awayShare,
       Clocks clocks,
       TransitionLog timeline) {
-    this.target = targets.local();
+    super(targets.local(), settings.localInFlight());
     this.singleRegion = targets.remotes().isEmpty();
     this.settings = settings;
     this.ticker = clocks.ticker();
     this.awayShare = awayShare;
-    this.bulkhead = Bulkheads.of(target.region(), settings.localInFlight());
     this.breaker = new RegionBreaker(target.region(), settings, clocks, timeline);
     this.channels = new ChannelBreakers(settings.channels(), ticker);
     this.probe = new TimedProbe(targets.probe(), ticker);
     this.prober = new HealthProber(probe, breaker, settings, ticker);
     this.renewNanos = ticker.nanos();
-  }
-
-  @Override
-  public Region region() {
-    return target.region();
-  }
-
-  @Override
-  public RequestHandler handler() {
-    return target.handler();
   }
 
   /**
@@ -105,12 +93,12 @@ final class GuardedLocalRegion implements GuardedRegion {
   }
 
   @Override
-  public boolean isUsable() {
-    return !isFailedOver() && Bulkheads.hasRoom(bulkhead);
+  boolean isUsable() {
+    return !isFailedOver() && hasFreePermit();
   }
 
   @Override
-  public AdmissionResult tryAcquire(RequestTraits traits) {
+  AdmissionResult tryAcquire(RequestTraits traits) {
     if (!bulkhead.tryAcquirePermission()) {
       return AdmissionResult.FULL;
     }
@@ -147,8 +135,7 @@ final class GuardedLocalRegion implements GuardedRegion {
   }
 
   @Override
-  public void recordOutcome(
-      RequestTraits traits, AttemptOutcome outcome, long tookNanos, String why) {
+  void recordOutcome(RequestTraits traits, AttemptOutcome outcome, long tookNanos, String why) {
     if (!traits.healthSignal()) {
       return;
     }
@@ -174,8 +161,8 @@ final class GuardedLocalRegion implements GuardedRegion {
   }
 
   @Override
-  public void release(RequestTraits traits) {
-    bulkhead.releasePermission();
+  void release(RequestTraits traits) {
+    super.release(traits);
     if (traits.healthSignal()) {
       breaker.ended();
     }
@@ -220,7 +207,7 @@ final class GuardedLocalRegion implements GuardedRegion {
   }
 
   @Override
-  public RegionStatus status() {
+  RegionStatus status() {
     return new RegionStatus(
         region(),
         true,
@@ -228,7 +215,44 @@ final class GuardedLocalRegion implements GuardedRegion {
         admittedShare(),
         breaker.sinceMicros(),
         breaker.why(),
-        Bulkheads.inFlight(bulkhead),
+        inFlight(),
         target.isReachable());
+  }
+
+  /**
+   * The latencies of the last 1,000 reads, so that a uniformly slow database does not cause
+   * constant hedging. Thread-safe, but only one thread may call {@link #renew}.
+   */
+  private static final class RecentReadLatencies {
+
+    private static final int KEPT = 1_000;
+    private static final int P99 = KEPT * 99 / 100;
+
+    private final AtomicLongArray nanos = new AtomicLongArray(KEPT);
+    private final AtomicInteger next = new AtomicInteger();
+    private int sorted;
+    private volatile long p99Nanos;
+
+    void add(long tookNanos) {
+      nanos.set(Integer.remainderUnsigned(next.getAndIncrement(), KEPT), tookNanos);
+    }
+
+    /** Recomputes the p99 by sorting, so call it rarely. Missing samples count as zero. */
+    void renew() {
+      int added = next.get();
+      if (added == sorted) {
+        return;
+      }
+      sorted = added;
+      long[] all = new long[KEPT];
+      Arrays.setAll(all, nanos::get);
+      Arrays.sort(all);
+      p99Nanos = all[P99];
+    }
+
+    /** As of the last {@link #renew}. */
+    long p99Nanos() {
+      return p99Nanos;
+    }
   }
 }

@@ -1,13 +1,10 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Deadline;
-import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
-import dev.weir.topology.Region;
-import io.github.resilience4j.bulkhead.Bulkhead;
+import dev.weir.node.failover.CircuitBreakers.BreakerSignal;
+import dev.weir.node.failover.CircuitBreakers.TickerClock;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowSynchronizationStrategy;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowType;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
@@ -17,20 +14,17 @@ import java.util.concurrent.TimeUnit;
  * A remote region, protected by a bulkhead and a circuit breaker. That region probes its own
  * database, so a few trial requests per second suffice to detect recovery.
  */
-final class GuardedRemoteRegion implements GuardedRegion {
+final class GuardedRemoteRegion extends GuardedRegion {
 
   /** Older outcomes are ignored. */
   private static final Duration MEMORY = Duration.ofSeconds(5);
 
-  private static final int LEAST_CALLS = 10;
-  private static final float HALF = 50;
+  private static final int MIN_CALLS = 10;
   private static final int TRIALS = 3;
   private static final Duration WAIT = Duration.ofSeconds(1);
 
-  private final RegionTarget target;
   private final Ticker ticker;
   private final TransitionLog timeline;
-  private final Bulkhead bulkhead;
   private final CircuitBreaker breaker;
   private final TimedProbe probe;
   private volatile boolean probeFailed;
@@ -51,47 +45,27 @@ final class GuardedRemoteRegion implements GuardedRegion {
 
   GuardedRemoteRegion(
       RegionTarget target, FailoverSettings settings, Ticker ticker, TransitionLog timeline) {
-    this.target = target;
+    super(target, settings.crossRegionInFlight());
     this.ticker = ticker;
     this.timeline = timeline;
-    this.bulkhead = Bulkheads.of(target.region(), settings.crossRegionInFlight());
     this.answeredNanos = ticker.nanos();
     this.probe = new TimedProbe(target::probe, ticker);
     TickerClock clock = new TickerClock(ticker, 1);
     this.breaker =
         CircuitBreaker.of(
             target.region().name(),
-            CircuitBreakerConfig.custom()
-                .slidingWindow(
-                    (int) MEMORY.toSeconds(),
-                    LEAST_CALLS,
-                    SlidingWindowType.TIME_BASED,
-                    SlidingWindowSynchronizationStrategy.SYNCHRONIZED)
-                .failureRateThreshold(HALF)
-                .slowCallRateThreshold(HALF)
+            CircuitBreakers.config(
+                    clock, SlidingWindowType.TIME_BASED, (int) MEMORY.toSeconds(), MIN_CALLS)
+                .slowCallRateThreshold(CircuitBreakers.THRESHOLD)
                 .slowCallDurationThreshold(settings.localLimit())
                 .permittedNumberOfCallsInHalfOpenState(TRIALS)
                 .waitDurationInOpenState(WAIT)
-                .automaticTransitionFromOpenToHalfOpenEnabled(false)
-                .clock(clock)
-                .currentTimestampFunction(ignored -> clock.nanos(), TimeUnit.NANOSECONDS)
-                .writableStackTraceEnabled(false)
                 .build());
   }
 
   @Override
-  public Region region() {
-    return target.region();
-  }
-
-  @Override
-  public RequestHandler handler() {
-    return target.handler();
-  }
-
-  @Override
-  public boolean isUsable() {
-    return target.isReachable() && Bulkheads.hasRoom(bulkhead) && breakerPermits();
+  boolean isUsable() {
+    return target.isReachable() && hasFreePermit() && breakerPermits();
   }
 
   boolean isPassedOver() {
@@ -129,7 +103,7 @@ final class GuardedRemoteRegion implements GuardedRegion {
   }
 
   @Override
-  public AdmissionResult tryAcquire(RequestTraits traits) {
+  AdmissionResult tryAcquire(RequestTraits traits) {
     if (!bulkhead.tryAcquirePermission()) {
       return AdmissionResult.FULL;
     }
@@ -151,8 +125,7 @@ final class GuardedRemoteRegion implements GuardedRegion {
   }
 
   @Override
-  public void recordOutcome(
-      RequestTraits traits, AttemptOutcome outcome, long tookNanos, String reason) {
+  void recordOutcome(RequestTraits traits, AttemptOutcome outcome, long tookNanos, String reason) {
     switch (ofThisRegion(traits, outcome)) {
       case GOOD -> {
         lastOutcomeNanos = ticker.nanos();
@@ -184,11 +157,6 @@ final class GuardedRemoteRegion implements GuardedRegion {
         : outcome;
   }
 
-  @Override
-  public void release(RequestTraits traits) {
-    bulkhead.releasePermission();
-  }
-
   /** Logs breaker transitions. One thread calls it every few milliseconds. */
   void tick() {
     BreakerState now =
@@ -210,7 +178,7 @@ final class GuardedRemoteRegion implements GuardedRegion {
   }
 
   @Override
-  public RegionStatus status() {
+  RegionStatus status() {
     return new RegionStatus(
         region(),
         false,
@@ -218,7 +186,7 @@ final class GuardedRemoteRegion implements GuardedRegion {
         state == BreakerState.OPEN ? 0 : 100,
         sinceMicros,
         why,
-        Bulkheads.inFlight(bulkhead),
+        inFlight(),
         target.isReachable());
   }
 }

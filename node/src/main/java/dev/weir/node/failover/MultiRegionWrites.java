@@ -31,7 +31,7 @@ public final class MultiRegionWrites implements RequestHandler {
 
   private final RequestHandler next;
   private final int region;
-  private final List<OtherRegion> others;
+  private final List<RemoteRegion> others;
   private final Supplier<Set<Integer>> lost;
   private final Durability defaultDurability;
 
@@ -45,7 +45,7 @@ public final class MultiRegionWrites implements RequestHandler {
   public MultiRegionWrites(
       RequestHandler next,
       int region,
-      List<OtherRegion> others,
+      List<RemoteRegion> others,
       Supplier<Set<Integer>> lost,
       Durability defaultDurability) {
     this.next = next;
@@ -75,7 +75,7 @@ public final class MultiRegionWrites implements RequestHandler {
     if (!without.contains(region)) {
       writes.add(next.handle(request, one).toCompletableFuture());
     }
-    for (OtherRegion other : others) {
+    for (RemoteRegion other : others) {
       if (!without.contains(other.number())) {
         writes.add(other.handler().handle(request, one).toCompletableFuture());
       }
@@ -138,4 +138,7 @@ public final class MultiRegionWrites implements RequestHandler {
     int which = without.size() == 1 ? without.iterator().next() : Degraded.SEVERAL_REGIONS;
     return new Degraded(Degraded.Reason.LOST_REGION, which, 0);
   }
+
+  /** A remote region and its number in message ids and session tokens, 0 to 7. */
+  public record RemoteRegion(int number, RequestHandler handler) {}
 }

@@ -4,6 +4,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Caller;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.QueuedCaller;
+import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package dev.weir.node.failover;
 
+import dev.weir.node.failover.Failover.FailoverContext;
+import dev.weir.node.failover.GuardedRegion.AdmissionResult;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Deadline;
+import dev.weir.node.failover.Failover.FailoverContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;

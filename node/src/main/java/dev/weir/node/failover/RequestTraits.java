@@ -12,7 +12,6 @@ import java.util.Optional;
  * The properties of a request that decide where it may be served.
  *
  * @param channel selects the channel breaker
- * @param write whether it may change stored data
  * @param regional whether it must stay in this region, as when a remote region sent it
  * @param allRegions whether it needs all regions, so that failover does not help
  * @param healthSignal whether its outcome reflects the local database's health
@@ -21,7 +20,6 @@ import java.util.Optional;
  */
 record RequestTraits(
     Optional<ChannelId> channel,
-    boolean write,
     boolean regional,
     boolean allRegions,
     boolean healthSignal,
@@ -37,21 +35,20 @@ record RequestTraits(
    */
   static RequestTraits of(Request<?> request, Call call, int localRegion, Durability usual) {
     boolean read = request.isRead();
-    boolean write = request.isWrite();
+
     boolean allRegions =
-        write
+        request.isWrite()
             ? call.durability().orElse(usual) == Durability.EVERY_REGION || deletesBefore(request)
             : call.level() == ReadLevel.STRONG;
     boolean crossRegion =
         read && call.level() == ReadLevel.SESSION && !call.tokens().outside(localRegion).isEmpty();
-    boolean bulk = request.isBulk();
+
     return new RequestTraits(
         request.routingKey(),
-        write,
         call.regional(),
         allRegions,
         !allRegions && !crossRegion,
-        bulk,
+        request.isBulk(),
         read);
   }
 

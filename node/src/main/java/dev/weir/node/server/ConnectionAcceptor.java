@@ -7,6 +7,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
 import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.server.ServerContext.ByteBudget;
 import dev.weir.topology.RangeTable;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

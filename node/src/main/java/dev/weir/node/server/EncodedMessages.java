@@ -7,8 +7,8 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Message;
 import dev.weir.messages.Page;
 import dev.weir.messages.WeirException;
-import dev.weir.node.sharedanswers.PagePart;
 import dev.weir.node.sharedanswers.SharedAnswer;
+import dev.weir.node.sharedanswers.SharedAnswer.PagePart;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.ByteBuffer;
@@ -106,4 +106,44 @@ final class EncodedMessages implements AutoCloseable {
     heads.close();
     bytes.release();
   }
+
+  /**
+   * Slices small buffers from larger ones, which is cheaper than allocating each. Not thread-safe.
+   */
+  private static final class BufferSlicer implements AutoCloseable {
+
+    private static final int CHUNK_BYTES = 8_192;
+
+    private final ByteBufAllocator allocator;
+    private ByteBuf rest;
+
+    BufferSlicer(ByteBufAllocator allocator) {
+      this.allocator = allocator;
+      this.rest = allocator.directBuffer(CHUNK_BYTES);
+    }
+
+    /** Returns an uninitialized buffer, which the caller must release. */
+    ByteBuf slice(int size) {
+      if (!rest.isWritable(size)) {
+        ByteBuf next = allocator.directBuffer(Math.max(size, CHUNK_BYTES));
+        rest.release();
+        rest = next;
+      }
+      int at = rest.writerIndex();
+      rest.writerIndex(at + size);
+      // Not retainedSlice: that takes the slice from a pool, to which another thread may return it.
+      return rest.retain().slice(at, size);
+    }
+
+    /** Existing slices stay valid. */
+    @Override
+    public void close() {
+      rest.release();
+    }
+  }
+
+  /**
+   * A response frame with its own head and shared message bytes. The holder releases both buffers.
+   */
+  record HeadAndBody(ByteBuf head, ByteBuf messages) {}
 }

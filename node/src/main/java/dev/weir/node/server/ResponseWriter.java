@@ -11,6 +11,7 @@ import dev.weir.messages.Found;
 import dev.weir.messages.Page;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.server.EncodedMessages.HeadAndBody;
 import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
@@ -18,10 +19,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -343,6 +346,45 @@ final class ResponseWriter {
     } catch (RuntimeException | Error e) {
       bytes.release();
       throw e;
+    }
+  }
+
+  /**
+   * Collects a connection's requests that get the same answer as the one written last. One frame
+   * with their ids answers them all, so the messages are sent once. Event loop only.
+   */
+  private static final class RepeatedAnswers {
+
+    private List<Long> ids = new ArrayList<>(0);
+    private @Nullable SharedAnswer<?> answer;
+    private long answered;
+
+    /** Records the answer just written. */
+    void begin(SharedAnswer<?> share, long id) {
+      answer = share;
+      answered = id;
+    }
+
+    /** Adds the request if it gets the answer written last. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean tryAdd(SharedAnswer<?> share, long id) {
+      return share == answer && ids.size() < Reply.Ditto.MAX_IDS && ids.add(id);
+    }
+
+    /** The id of the request that got the full answer. */
+    long answered() {
+      return answered;
+    }
+
+    /** Returns the collected ids and stops collecting. Called before anything else is written. */
+    List<Long> end() {
+      answer = null;
+      if (ids.isEmpty()) {
+        return List.of();
+      }
+      List<Long> waiting = ids;
+      ids = new ArrayList<>(0);
+      return waiting;
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.topology.RangeTable;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** State shared by all connections of a server. */
 final class ServerContext {
@@ -101,5 +102,38 @@ final class ServerContext {
 
   void drain() {
     draining = true;
+  }
+
+  /** A memory limit shared by all connections of a node. Thread-safe. */
+  static final class ByteBudget {
+
+    private final long max;
+    private final AtomicLong taken = new AtomicLong();
+
+    ByteBudget(long max) {
+      this.max = max;
+    }
+
+    boolean tryAcquire(long bytes) {
+      if (taken.addAndGet(bytes) <= max) {
+        return true;
+      }
+      taken.addAndGet(-bytes);
+      return false;
+    }
+
+    /** Counts bytes already in use, even beyond the limit. A negative value releases bytes. */
+    void count(long bytes) {
+      taken.addAndGet(bytes);
+    }
+
+    boolean isSpent() {
+      return taken.get() >= max;
+    }
+
+    /** Bytes in use. */
+    long taken() {
+      return taken.get();
+    }
   }
 }

@@ -1,13 +1,18 @@
 package dev.weir.node.server;
 
+import dev.weir.client.protocol.Query;
+import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.Spread;
+import dev.weir.messages.Deadline;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services that a server calls to answer its clients.
@@ -30,5 +35,29 @@ public record ServerServices(
 
   public ServerServices withAway(IntSupplier share) {
     return new ServerServices(messages, naming, leaseHandler, spreading, share, timer);
+  }
+
+  /** Leases worker ids to clients and to nodes of remote regions. */
+  @FunctionalInterface
+  public interface LeaseHandler {
+
+    /**
+     * Answers a lease request. Does not block; fails with a {@link
+     * dev.weir.messages.WeirException}.
+     */
+    CompletionStage<Reply> answer(Query.AboutWorker query, Deadline deadline);
+  }
+
+  /** Records request latencies. Called on any thread; must be fast. */
+  @FunctionalInterface
+  public interface RequestTimer {
+
+    /**
+     * Records an answered request.
+     *
+     * @param nanos time since the request was read
+     * @param failure null on success
+     */
+    void took(Class<?> request, long nanos, @Nullable Throwable failure);
   }
 }

@@ -108,7 +108,7 @@ class CoalescerTest {
     fixture.advanceMillis(200);
     CompletableFuture<?> patient = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(900);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertFailed(hurried, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(patient).isNotDone();
     assertThat(fixture.queries.getFirst().call().caller().isGone()).isFalse();
@@ -121,11 +121,11 @@ class CoalescerTest {
     boolean[] gone = {false};
     CompletableFuture<?> left =
         fixture.send(CoalescerFixture.LATEST, fixture.call().with(() -> gone[0]));
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     Query query = fixture.queries.getFirst();
     assertThat(query.call().caller().isGone()).isFalse();
     gone[0] = true;
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(left).isCompletedExceptionally();
     assertThat(query.call().caller().isGone()).isTrue();
     assertThat(fixture.abandoned).isEqualTo(1);
@@ -137,7 +137,7 @@ class CoalescerTest {
     boolean[] gone = {false};
     fixture.send(CoalescerFixture.LATEST, fixture.call().with(() -> gone[0]));
     gone[0] = true;
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     CompletableFuture<Served<Page>> next = fixture.send(CoalescerFixture.LATEST);
     fixture.complete(fixture.queries.get(0), Page.EMPTY);
     assertThat(next).isNotDone();

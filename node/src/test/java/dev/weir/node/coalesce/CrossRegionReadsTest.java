@@ -13,6 +13,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
+import dev.weir.node.coalesce.CrossRegionReads.AllRegionsGate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

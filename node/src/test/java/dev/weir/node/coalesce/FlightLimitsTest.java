@@ -68,7 +68,7 @@ class FlightLimitsTest {
     }
     CoalescerTest.assertFailed(fixture.send(latest(44)), ErrorCode.OVERLOADED);
     fixture.advanceMillis(2_000);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(fixture.coalescer.waiters()).isZero();
     assertThat(fixture.send(latest(44))).isNotDone();
   }
@@ -116,10 +116,10 @@ class FlightLimitsTest {
     busy.write();
     CompletableFuture<?> waits = busy.send(CoalescerFixture.LATEST);
     busy.advanceMillis(250);
-    busy.coalescer.expireWaiters();
+    busy.coalescer.tick();
     assertThat(reads(busy)).hasSize(1);
     busy.advanceMillis(1);
-    busy.coalescer.expireWaiters();
+    busy.coalescer.tick();
     busy.complete(reads(busy).getLast(), Page.EMPTY);
     assertThat(waits).isCompleted();
   }
@@ -132,7 +132,7 @@ class FlightLimitsTest {
     busy.write();
     CompletableFuture<?> waits = busy.send(CoalescerFixture.LATEST);
     busy.advanceMillis(1_001);
-    busy.coalescer.expireWaiters();
+    busy.coalescer.tick();
     CoalescerTest.assertFailed(waits, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(reads(busy)).hasSize(1);
     assertThat(busy.coalescer.waiters()).isZero();
@@ -145,10 +145,10 @@ class FlightLimitsTest {
         new CoalescerFixture(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
     busy.send(CoalescerFixture.LATEST);
     busy.advanceMillis(1_001);
-    busy.coalescer.expireWaiters();
+    busy.coalescer.tick();
     assertThat(busy.abandoned).isEqualTo(1);
     CompletableFuture<?> next = busy.send(CoalescerFixture.LATEST);
-    busy.coalescer.expireWaiters();
+    busy.coalescer.tick();
     assertThat(reads(busy)).as("queries that run").hasSize(1);
 
     busy.fail(reads(busy).getFirst(), ErrorCode.DEADLINE_EXCEEDED);

@@ -103,7 +103,7 @@ class FlightsOfManyThreadsTest {
         case 4 -> ask(CoalescerFixture.append(), dice);
         case 5 -> {
           nowNanos.addAndGet(1_000_000L * dice.nextInt(20));
-          coalescer.expireWaiters();
+          coalescer.tick();
         }
         default -> endOne();
       }

@@ -1,5 +1,7 @@
 package dev.weir.node.coalesce;
 
+import dev.weir.node.coalesce.CrossRegionReads.AllRegionsGate;
+
 /** Never allows a read of all regions. */
 final class NoRemoteRegions implements AllRegionsGate {
 

@@ -274,7 +274,7 @@ final class RandomInterleaving {
     tell("it is %d ms", nowNanos / 1_000_000);
     ours.ifPresent(design -> {
       design.nowNanos = nowNanos;
-      design.coalescers.forEach(Coalescer::expireWaiters);
+      design.coalescers.forEach(Coalescer::tick);
     });
   }
 

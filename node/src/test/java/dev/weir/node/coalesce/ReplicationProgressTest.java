@@ -64,8 +64,8 @@ class ReplicationProgressTest {
   /** A write falls between the starts of the two reads. */
   @Test
   void readsThatOvertakeEachOther_areNotTakenForOne() {
-    ReplicationProgress.RepairRead first = progress.look(newest(), seen(7));
-    ReplicationProgress.RepairRead second = progress.look(newest(), seen(8));
+    ReplicationProgress.RepairRead first = progress.startRepair(newest(), seen(7));
+    ReplicationProgress.RepairRead second = progress.startRepair(newest(), seen(8));
     progress.recordRepair(second, newest(), pageDownTo(100));
     progress.recordRepair(first, newest(), pageDownTo(50));
     assertThat(progress.from(newest(), seen(8))).contains(id(100));
@@ -87,7 +87,7 @@ class ReplicationProgressTest {
   }
 
   private void ask(Request<?> request, Tokens seen, long lowest) {
-    progress.recordRepair(progress.look(request, seen), request, pageDownTo(lowest));
+    progress.recordRepair(progress.startRepair(request, seen), request, pageDownTo(lowest));
   }
 
   private static Answer pageDownTo(long lowest) {

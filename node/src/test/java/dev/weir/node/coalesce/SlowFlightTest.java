@@ -38,7 +38,7 @@ class SlowFlightTest {
     fixture.advanceMillis(240);
     final CompletableFuture<?> joined = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(11);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(fixture.queries).as("nobody else came, and yet there is a second").hasSize(2);
     assertThat(fixture.hedged).isEqualTo(1);
     fixture.complete(fixture.queries.get(1), Page.EMPTY);
@@ -52,7 +52,7 @@ class SlowFlightTest {
     fixture.send(CoalescerFixture.LATEST);
     for (int i = 0; i < 3; i++) {
       fixture.advanceMillis(251);
-      fixture.coalescer.expireWaiters();
+      fixture.coalescer.tick();
     }
     assertThat(fixture.queries).hasSize(2);
   }
@@ -61,9 +61,9 @@ class SlowFlightTest {
   void second_isGivenUp_onceTheFirstHasLanded() {
     fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(251);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     fixture.complete(fixture.queries.get(0), Page.EMPTY);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(fixture.queries.get(1).call().caller().isGone()).isTrue();
     assertThat(fixture.coalescer.flights()).isZero();
   }
@@ -74,7 +74,7 @@ class SlowFlightTest {
       fixture.send(new History(new ChannelId(i), Slice.newest(), 50));
     }
     fixture.advanceMillis(251);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(fixture.queries.size()).isBetween(1_001, 1_110);
   }
 
@@ -172,7 +172,7 @@ class SlowFlightTest {
     fixture.advanceMillis(600);
     fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(500);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     CoalescerTest.assertFailed(stuck, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(fixture.queries.get(0).call().caller().isGone()).isTrue();
     assertThat(fixture.queries.get(1).call().caller().isGone()).isFalse();

@@ -86,10 +86,10 @@ class TailReadsTest {
     follow(5, 50);
     CompletableFuture<?> gathered = follow(3, 50);
     fixture.advanceMillis(250);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(fixture.queries).hasSize(1);
     fixture.advanceMillis(1);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     assertThat(fixture.queries).as("theirs, and a second one of the stuck flight").hasSize(3);
     answer(fixture.queries.get(1));
     assertThat(gathered).isCompleted();
@@ -111,7 +111,7 @@ class TailReadsTest {
     follow(5, 50);
     CompletableFuture<?> gathered = follow(3, 50);
     fixture.advanceMillis(1_001);
-    fixture.coalescer.expireWaiters();
+    fixture.coalescer.tick();
     CoalescerTest.assertFailed(gathered, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(fixture.coalescer.waiters()).isZero();
     assertThat(fixture.coalescer.flights()).isZero();

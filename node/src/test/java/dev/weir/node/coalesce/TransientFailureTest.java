@@ -88,7 +88,7 @@ class TransientFailureTest {
     boolean[] gone = {false};
     coalescer.handle(CoalescerFixture.LATEST, database.call().with(() -> gone[0]));
     gone[0] = true;
-    coalescer.expireWaiters();
+    coalescer.tick();
     database.fail(database.queries.getFirst(), ErrorCode.UNAVAILABLE);
     assertThat(database.queries).hasSize(1);
   }

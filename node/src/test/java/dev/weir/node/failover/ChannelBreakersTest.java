@@ -3,6 +3,7 @@ package dev.weir.node.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.ErrorCode;
+import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -18,6 +18,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
 import java.time.Instant;

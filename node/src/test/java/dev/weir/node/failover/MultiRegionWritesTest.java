@@ -23,6 +23,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.WeirException;
+import dev.weir.node.failover.MultiRegionWrites.RemoteRegion;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,7 +50,7 @@ class MultiRegionWritesTest {
     return new MultiRegionWrites(
         regions.get(0),
         0,
-        List.of(new OtherRegion(1, regions.get(1)), new OtherRegion(2, regions.get(2))),
+        List.of(new RemoteRegion(1, regions.get(1)), new RemoteRegion(2, regions.get(2))),
         () -> lost,
         usual);
   }

@@ -2,6 +2,7 @@ package dev.weir.node.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.route.TopChannels.SpaceSavingCounter;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.SplittableRandom;

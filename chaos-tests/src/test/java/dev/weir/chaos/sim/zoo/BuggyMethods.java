@@ -78,18 +78,18 @@ public final class BuggyMethods {
   /** Expires waiters and records whether any expired. */
   public static void leave(Object flight, long nowNanos, List<?> over) {
     int before = over.size();
-    ReflectiveAccess.call(flight, "takeOver", nowNanos, over);
+    ReflectiveAccess.call(flight, "expireWaiters", nowNanos, over);
     somebodyLeft = over.size() > before;
   }
 
   /** Abandons a flight as soon as any waiter has expired. */
   public static boolean hasLost(Object flight) {
-    return somebodyLeft || (boolean) ReflectiveAccess.call(flight, "isOfNoUse");
+    return somebodyLeft || (boolean) ReflectiveAccess.call(flight, "isUnwanted");
   }
 
   /** Returns the younger flight in place of the older one. */
   public static Object younger(Object flight) {
-    return ReflectiveAccess.call(flight, "younger");
+    return ReflectiveAccess.call(flight, "newer");
   }
 
   /** Records the request of a failing flight. */

@@ -34,8 +34,14 @@ final class FenceBugs {
                 "I4",
                 "I5",
                 "I9")
-            .in(CHANNEL, "refusal", callGives("Flight.isSealed", ReplacementValue.of(false)))
-            .in(CHANNEL, "refusal", callGives("Tokens.covers", ReplacementValue.of(true))),
+            .in(
+                COALESCE + "Flight",
+                "refusal",
+                callGives("Flight.isSealed", ReplacementValue.of(false)))
+            .in(
+                COALESCE + "Flight",
+                "refusal",
+                callGives("Tokens.covers", ReplacementValue.of(true))),
         PlantedBug.of(
                 "claims-ignored",
                 "A flight takes readers who have seen more than it claims: what another node wrote"
@@ -43,7 +49,10 @@ final class FenceBugs {
                 "I4",
                 "I5",
                 "I9")
-            .in(CHANNEL, "refusal", callGives("Tokens.covers", ReplacementValue.of(true))),
+            .in(
+                COALESCE + "Flight",
+                "refusal",
+                callGives("Tokens.covers", ReplacementValue.of(true))),
         PlantedBug.of(
                 "flight-sent-without-claims",
                 "A flight that is sent on does not say what it claims, so the owner lets it join"
@@ -76,7 +85,7 @@ final class FenceBugs {
                 "I20")
             .in(COALESCER, "handle", callGives("Call.level", ReplacementValue.none()))
             .in(
-                CHANNEL,
+                COALESCE + "Flight",
                 "refusal",
                 callGoesTo("ReadLevel.compareTo", BuggyMethods.class, "strongIsSession")));
   }
@@ -125,7 +134,7 @@ final class FenceBugs {
                 "I20")
             .in(
                 OTHER_REGIONS,
-                "everywhere",
+                "readAllOrDegrade",
                 callGives("AllRegionsGate.tryAcquire", ReplacementValue.of(false))),
         PlantedBug.of(
                 "one-region-is-enough",

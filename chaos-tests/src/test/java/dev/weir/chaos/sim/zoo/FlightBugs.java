@@ -67,7 +67,10 @@ final class FlightBugs {
                     + " other (trap 10).",
                 "I12",
                 "I13")
-            .in(CHANNEL, "refusal", callGives("JoinContext.here", ReplacementValue.of(false))),
+            .in(
+                COALESCE + "Flight",
+                "refusal",
+                callGives("JoinContext.here", ReplacementValue.of(false))),
         PlantedBug.of(
                 "waiter-outlives-deadline",
                 "A node does not look at the deadlines of those who wait.",
@@ -105,13 +108,13 @@ final class FlightBugs {
                 "I5",
                 "I6")
             .in(
-                COALESCE + "TailReads",
+                COALESCE + "PageOverlap",
                 "after",
-                callGives("TailReads.isWhole", ReplacementValue.of(true)))
+                callGives("PageOverlap.isWhole", ReplacementValue.of(true)))
             .in(
-                COALESCE + "TailReads",
+                COALESCE + "PageOverlap",
                 "since",
-                callGives("TailReads.isWhole", ReplacementValue.of(true))),
+                callGives("PageOverlap.isWhole", ReplacementValue.of(true))),
         PlantedBug.of(
                 "followers-forgotten",
                 "Followers who did not find their part on a page are never told anything.",

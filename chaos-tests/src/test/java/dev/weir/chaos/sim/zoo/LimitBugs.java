@@ -12,7 +12,7 @@ final class LimitBugs {
 
   private static final String COALESCE = "dev.weir.node.coalesce.";
   private static final String AIRSPACE = COALESCE + "FlightTable";
-  private static final String CHANNEL = COALESCE + "ChannelFlights";
+
   private static final String NODE = "dev.weir.node.";
 
   private LimitBugs() {}
@@ -26,7 +26,7 @@ final class LimitBugs {
                 "I12")
             .in(AIRSPACE, "counted", callGives("AtomicInteger.addAndGet", ReplacementValue.of(0))),
         PlantedBug.of("flight-without-limit", "A flight takes as many waiters as come.", "I11")
-            .in(CHANNEL, "refusal", callGives("Flight.joined", ReplacementValue.of(0))),
+            .in(COALESCE + "Flight", "refusal", callGives("Flight.joined", ReplacementValue.of(0))),
         PlantedBug.of("node-waits-without-limit", "A node lets as many wait as come.", "I11")
             .in(
                 AIRSPACE,

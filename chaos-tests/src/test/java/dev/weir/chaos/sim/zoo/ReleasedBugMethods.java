@@ -22,7 +22,8 @@ public final class ReleasedBugMethods {
   public static CompletionStage<?> passAndFollow(Object admission, Request<?> request, Call call) {
     RequestHandler next = (RequestHandler) ReflectiveAccess.field(admission, "next");
     if (request.isRead()) {
-      return next.handle(request, (Call) ReflectiveAccess.call(admission, "withinTime", call));
+      return next.handle(
+          request, (Call) ReflectiveAccess.call(admission, "isolateFutureTokens", call));
     }
     HybridClock clock = (HybridClock) ReflectiveAccess.field(admission, "clock");
     return next.handle(request, call)

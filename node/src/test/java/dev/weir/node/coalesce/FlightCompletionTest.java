@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
-class ResultDeliveryTest {
+class FlightCompletionTest {
 
   private final CoalescerFixture fixture = new CoalescerFixture();
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** A read never joins a flight that started before something its session has seen. */
-class VersionVectorsTest {
+class JoinAfterWriteTest {
 
   private static final long OTHER_NODE = 8;
 
@@ -108,11 +108,11 @@ class VersionVectorsTest {
   void fenceWithoutRoom_forgetsTheOldest_neverWhatAReaderBrought() {
     Tokens witnessed = Tokens.NONE;
     for (int i = 0; i < Tokens.MAX + 3; i++) {
-      witnessed = VersionVectors.remember(witnessed, new Token(1, i, i));
+      witnessed = ObservedTokens.remember(witnessed, new Token(1, i, i));
     }
     assertThat(witnessed.listed()).hasSize(Tokens.MAX).doesNotContain(new Token(1, 2, 2));
     Tokens brought = Tokens.of(new Token(1, 99, 0));
-    Tokens claims = VersionVectors.claims(witnessed, brought);
+    Tokens claims = ObservedTokens.merge(witnessed, brought);
     assertThat(claims.covers(brought)).isTrue();
     assertThat(claims.more()).isFalse();
   }
@@ -121,11 +121,11 @@ class VersionVectorsTest {
   void fenceFullOfTokensFromTheFuture_makesRoomForOthers() {
     Tokens witnessed = Tokens.NONE;
     for (int i = 0; i < Tokens.MAX; i++) {
-      witnessed = VersionVectors.remember(witnessed, new Token(1, i, Long.MAX_VALUE));
+      witnessed = ObservedTokens.remember(witnessed, new Token(1, i, Long.MAX_VALUE));
     }
     Token one = new Token(1, 98, 5);
     Token other = new Token(1, 99, 5);
-    assertThat(VersionVectors.remember(VersionVectors.remember(witnessed, one), other).listed())
+    assertThat(ObservedTokens.remember(ObservedTokens.remember(witnessed, one), other).listed())
         .contains(one, other);
   }
 
