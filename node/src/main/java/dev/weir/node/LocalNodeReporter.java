@@ -5,6 +5,7 @@ import dev.weir.node.bridge.HotChannelRate;
 import dev.weir.node.bridge.LocalRegionSource;
 import dev.weir.node.bridge.NodeReport;
 import dev.weir.node.bridge.RegionDigest;
+import dev.weir.node.bridge.RequestRateMeter;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeAddress;
@@ -33,11 +34,7 @@ record LocalNodeReporter(
 
   @Override
   public NodeReport report() {
-    int owned =
-        membership.status().members().stream()
-            .filter(member -> member.member().node().equals(self))
-            .mapToInt(MemberStatus::owned)
-            .sum();
+    int owned = membership.status().member(self).map(MemberStatus::owned).orElse(0);
     return new NodeReport(
         self,
         address,

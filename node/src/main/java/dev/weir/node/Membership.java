@@ -18,7 +18,7 @@ import dev.weir.node.route.HotChannelSettings;
 import dev.weir.node.route.HotChannelSpreading;
 import dev.weir.node.route.OwnerRouting;
 import dev.weir.node.route.ReadCounting;
-import dev.weir.node.route.RouteOutcome;
+import dev.weir.node.route.RoutingMetrics;
 import dev.weir.node.route.StandbyRetry;
 import dev.weir.node.route.TopChannels;
 import dev.weir.node.server.ConnectionAcceptor;
@@ -27,17 +27,10 @@ import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -67,15 +60,14 @@ final class Membership implements AutoCloseable {
 
   private boolean clockIsWrong;
 
-  private final MeterRegistry registry;
-  private final Map<RouteOutcome, Counter> outcomes = new EnumMap<>(RouteOutcome.class);
+  private final RoutingMetrics metrics;
 
   private Membership(NodeConfig config, Ownership ownership, NodePlatform nodePlatform) {
     Ticker ticker = nodePlatform.ticker();
     this.self = config.identity().node();
     this.ownership = ownership;
     this.hot = config.hot();
-    this.registry = nodePlatform.registry();
+
     this.peers = Peers.on(PeersConfig.of(self).withCallbacks(Runnable::run), nodePlatform.ground());
     this.clientReads = new TopChannels(ticker);
     this.databaseReads = new TopChannels(ticker);
@@ -87,14 +79,7 @@ final class Membership implements AutoCloseable {
             self,
             ownership::table,
             ticker);
-    for (RouteOutcome outcome : RouteOutcome.values()) {
-      outcomes.put(
-          outcome,
-          Counter.builder("weir.route.requests")
-              .description("Requests by the way that they took at this node")
-              .tag("way", outcome.name().toLowerCase(Locale.ROOT))
-              .register(registry));
-    }
+    this.metrics = new RoutingMetrics(nodePlatform.registry(), clientReads, databaseReads);
   }
 
   /** Joins the region. */
@@ -124,32 +109,24 @@ final class Membership implements AutoCloseable {
    */
   RequestHandler route(RequestHandler here, Supplier<RequestHandler> door, RetryBudget budget) {
     OwnerRouting ownerRouting =
-        new OwnerRouting(self, here, door, this::sendToPeer, ownership::table, this::took);
+        new OwnerRouting(self, here, door, this::sendToPeer, ownership::table, metrics::routed);
     return new StandbyRetry(ownerRouting, self, this::sendToPeer, ownership::table, budget);
   }
 
   /** Returns a handler that counts the reads from clients. */
   RequestHandler countClients(RequestHandler next) {
     return new ReadCounting(
-        next, count("clients", clientReads), (read, call) -> !call.forwarded() && !isProbe(read));
+        next, clientReads::add, (read, call) -> !call.forwarded() && !isProbe(read));
   }
 
   /** Returns a handler that counts the reads sent to the database. */
   RequestHandler countDatabase(RequestHandler next) {
-    return new ReadCounting(next, count("database", databaseReads), (read, _) -> !isProbe(read));
+    return new ReadCounting(next, databaseReads::add, (read, _) -> !isProbe(read));
   }
 
   /** Probes of other nodes would otherwise count as reads of channel 0. */
   private static boolean isProbe(Request<?> read) {
     return HealthProbe.NOTHING.equals(read);
-  }
-
-  private Consumer<ChannelId> count(String at, TopChannels top) {
-    FunctionCounter.builder("weir.reads", top, TopChannels::total)
-        .description("Reads that came from clients, and those that went to the database")
-        .tag("at", at)
-        .register(registry);
-    return top::add;
   }
 
   /** Returns how far the peers' clocks are ahead of this node's. */
@@ -166,13 +143,6 @@ final class Membership implements AutoCloseable {
   <A extends Answer> CompletionStage<Served<A>> sendToPeer(
       NodeId node, Request<A> request, Call call) {
     return peers.ask(node, request, call);
-  }
-
-  private void took(RouteOutcome outcome) {
-    Counter counter = outcomes.get(outcome);
-    if (counter != null) {
-      counter.increment();
-    }
   }
 
   /** Returns the advice to spread a channel's readers; empty unless the channel is hot. */
@@ -257,9 +227,7 @@ final class Membership implements AutoCloseable {
 
   /** Whether this node is draining or drained. */
   boolean isDraining() {
-    return status().members().stream()
-        .anyMatch(member ->
-            member.member().node().equals(self) && member.phase() == MemberPhase.DRAINING);
+    return status().member(self).filter(own -> own.phase() == MemberPhase.DRAINING).isPresent();
   }
 
   /** Returns the channels that clients read most. */

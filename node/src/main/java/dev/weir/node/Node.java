@@ -7,25 +7,19 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
-import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.eventloops.EventLoops;
-import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.FailoverStatus;
-import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.operations.FailoverViewMapper;
+import dev.weir.node.operations.NodeStatusSampler;
+import dev.weir.node.operations.RegionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.SharedMap;
+import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.StoreMetrics;
 import dev.weir.topology.NodeAddress;
-import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
@@ -116,7 +110,7 @@ public final class Node implements AutoCloseable {
   }
 
   private void start(Supplier<AutoCloseable> database) {
-    measureMachine();
+    closeOnStop(NodeMetrics.registerJvm(registry));
     // The admin port comes first, so that liveness probes succeed during a long start.
     AdminServer admin =
         closeOnStop(
@@ -132,7 +126,7 @@ public final class Node implements AutoCloseable {
     closeOnStop(() -> endLease(core));
     WeirServer server =
         closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
-    server.bindTo(registry);
+    ServerMetrics.registerNetty(registry, loops);
     admin.starting("waiting for a worker's number");
     awaitLease(core);
     address = server.start();
@@ -240,7 +234,7 @@ public final class Node implements AutoCloseable {
             core.membership(),
             core.rateMeter(),
             () -> checks.get().stream().allMatch(ReadinessCheck::ok),
-            () -> health(core.failover()));
+            () -> FailoverViewMapper.health(core.failover()));
     RegionBridge bridge =
         closeOnStop(
             RegionBridge.start(
@@ -256,15 +250,8 @@ public final class Node implements AutoCloseable {
 
   private NodeStatusSampler monitor(NodeCore core, CqlStore store) {
     RecentRequests requests = new RecentRequests(registry, ground.ticker());
-    return closeOnStop(new NodeStatusSampler(store, () -> health(core.failover()), requests));
-  }
-
-  private static DatabaseHealth health(FailoverStatus failover) {
-    RegionStatus home = failover.regions().getFirst();
-    boolean well = home.state() == BreakerState.CLOSED && home.reachable();
-    return new DatabaseHealth(
-        well,
-        well ? "breaker closed" : FailoverViewMapper.word(home.state()) + ": " + home.lastReason());
+    return closeOnStop(
+        new NodeStatusSampler(store, () -> FailoverViewMapper.health(core.failover()), requests));
   }
 
   /** Opens the store. Retries transient errors for up to {@code database.wait}. */
@@ -287,21 +274,6 @@ public final class Node implements AutoCloseable {
         log.info("waiting for the database: {}", e.getMessage());
         LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
-    }
-  }
-
-  private void measureMachine() {
-    JvmGcMetrics collections = closeOnStop(new JvmGcMetrics());
-    for (MeterBinder binder :
-        List.of(
-            collections,
-            new ClassLoaderMetrics(),
-            new JvmMemoryMetrics(),
-            new JvmThreadMetrics(),
-            new FileDescriptorMetrics(),
-            new ProcessorMetrics(),
-            new UptimeMetrics())) {
-      binder.bindTo(registry);
     }
   }
 

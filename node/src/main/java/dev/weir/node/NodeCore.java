@@ -7,9 +7,15 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RequestMetrics;
+import dev.weir.node.auth.CertificateReloader;
 import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.auth.TlsMetrics;
+import dev.weir.node.bridge.RequestRateMeter;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.ids.OwnWorkerLease;
+import dev.weir.node.ids.ServerSideMessageIds;
+import dev.weir.node.ids.WorkerLeaseService;
 import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.server.ConnectionAcceptor;
@@ -97,7 +103,7 @@ public final class NodeCore implements AutoCloseable {
               numbers, scheduler, nodePlatform.ticker(), nodePlatform.registry());
       this.idGenerator =
           new ServerSideMessageIds(
-              nodePlatform,
+              nodePlatform.ground(),
               new OwnLeaseSource(numbers, regionClients, leases),
               scheduler,
               config.store().clockDrift());
@@ -115,7 +121,7 @@ public final class NodeCore implements AutoCloseable {
               serverSecurity.authenticator(),
               clock,
               nodePlatform.ticker());
-      acceptor.bindTo(nodePlatform.registry());
+      acceptor.registerMetrics(nodePlatform.registry());
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -136,7 +142,7 @@ public final class NodeCore implements AutoCloseable {
       some.tls()
           .ifPresent(tls -> {
             CertificateReloader.start(some, thread);
-            CertificateReloader.bindTo(nodePlatform.registry(), tls, nodePlatform.wall());
+            TlsMetrics.register(nodePlatform.registry(), tls, nodePlatform.wall());
           });
       database.ifPresent(encryption -> CertificateReloader.start(encryption.tls(), thread));
     }

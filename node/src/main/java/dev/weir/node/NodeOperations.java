@@ -11,6 +11,8 @@ import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RegionCommand;
 import dev.weir.node.admin.RegionsView;
+import dev.weir.node.operations.NodeStatusSampler;
+import dev.weir.node.operations.RegionOperations;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.node.route.TopChannels;

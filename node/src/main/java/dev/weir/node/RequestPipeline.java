@@ -3,6 +3,7 @@ package dev.weir.node;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.AdmissionControl;
+import dev.weir.node.admission.AdmissionMetrics;
 import dev.weir.node.admission.InFlightLimitHandler;
 import dev.weir.node.admission.RequestValidation;
 import dev.weir.node.budget.RetryBudget;
@@ -10,6 +11,7 @@ import dev.weir.node.coalesce.Coalescer;
 import dev.weir.node.coalesce.CrossRegionBypass;
 import dev.weir.node.coalesce.CrossRegionReads;
 import dev.weir.node.coalesce.FlightEvents;
+import dev.weir.node.coalesce.FlightMetrics;
 import dev.weir.node.coalesce.OwnershipView;
 import dev.weir.node.coalesce.TokenStamping;
 import dev.weir.node.failover.AllRegionsBreaker;
@@ -18,11 +20,10 @@ import dev.weir.node.failover.CatchUpRepair;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.Failover;
 import dev.weir.node.failover.Failover.FailoverTargets;
+import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.MultiRegionWrites;
 import dev.weir.node.store.Store;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -138,7 +139,7 @@ final class RequestPipeline implements AutoCloseable {
     RequestHandler door = alone ? coalescer : new CrossRegionBypass(coalescer, work);
     back.set(work.reentryAt(door));
     meter.watch(coalescer);
-    watch(work, budget, pipelineDependencies.registry());
+    new AdmissionMetrics(pipelineDependencies.registry()).watch(work);
     RequestHandler admission =
         new RequestValidation(
             pipelineDependencies.membership().countClients(door),
@@ -184,15 +185,6 @@ final class RequestPipeline implements AutoCloseable {
         new RetryBudget(0),
         ticker,
         FlightEvents.NONE);
-  }
-
-  private static void watch(InFlightLimitHandler work, RetryBudget budget, MeterRegistry registry) {
-    Gauge.builder("weir.failover.budget", budget, RetryBudget::left)
-        .description("Second attempts and hedges that may be made now")
-        .register(registry);
-    Gauge.builder("weir.requests.in.flight", work, InFlightLimitHandler::count)
-        .description("Requests sent to the database or to another node and not answered yet")
-        .register(registry);
   }
 
   /** From where a query of its own is certain, to the database. */
@@ -266,6 +258,7 @@ final class RequestPipeline implements AutoCloseable {
             new Clocks(pipelineDependencies.ticker(), pipelineDependencies.nodePlatform().wall()),
             meter);
     meter.watch(failover);
+    meter.watch(budget);
     return failover;
   }
 

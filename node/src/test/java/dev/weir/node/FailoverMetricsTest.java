@@ -12,6 +12,7 @@ import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.Clocks;
 import dev.weir.node.failover.Failover;
 import dev.weir.node.failover.Failover.FailoverTargets;
+import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -11,6 +11,8 @@ import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
+import dev.weir.node.ids.OwnWorkerLease;
+import dev.weir.node.ids.WorkerLeaseService;
 import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;

@@ -91,7 +91,7 @@ public final class RecentRequests {
     Map<String, Long> outcomes = new TreeMap<>();
     Map<Double, Double> within = new TreeMap<>();
     double maxNanos = 0;
-    for (Timer timer : registry.find(RequestMetrics.METRIC).timers()) {
+    for (Timer timer : registry.find(RequestMetrics.REQUESTS.name()).timers()) {
       HistogramSnapshot snapshot = timer.takeSnapshot();
       outcomes.merge(
           Objects.requireNonNull(timer.getId().getTag(RequestMetrics.OUTCOME)),

@@ -1,6 +1,8 @@
 package dev.weir.node.admin;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
@@ -14,16 +16,26 @@ import org.jspecify.annotations.Nullable;
 /** Metrics of answered requests: count, latency and outcome. Thread-safe. */
 public final class RequestMetrics {
 
-  static final String METRIC = "weir.requests";
   static final String OUTCOME = "outcome";
   static final String OK = "ok";
+
+  public static final MetricGroup METRICS = new MetricGroup("Requests");
+
+  static final Metric REQUESTS =
+      METRICS
+          .histogram("weir.requests")
+          .label("operation")
+          .label(OUTCOME)
+          .help(
+              "The time until a request's response is written. The outcome is ok or a"
+                  + " lower-case error code. A forwarded request counts at both nodes.");
 
   private final MeterRegistry registry;
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();
   private final LongAdder answered = new LongAdder();
 
   /** A field, because the capturing lambda would otherwise be allocated for every request. */
-  private final Function<Class<?>, Operation> beginning = Operation::new;
+  private final Function<Class<?>, Operation> newOperation = Operation::new;
 
   public RequestMetrics(MeterRegistry registry) {
     this.registry = registry;
@@ -36,7 +48,7 @@ public final class RequestMetrics {
    * @param failure null on success
    */
   public void add(Class<?> request, long nanos, @Nullable Throwable failure) {
-    operations.computeIfAbsent(request, beginning).add(nanos, failure);
+    operations.computeIfAbsent(request, newOperation).add(nanos, failure);
     answered.increment();
   }
 
@@ -61,14 +73,8 @@ public final class RequestMetrics {
     }
 
     private Timer register(String outcome) {
-      return Timer.builder(METRIC)
-          .description("Requests by operation and outcome")
-          .tag("operation", name)
-          .tag(OUTCOME, outcome)
-          .publishPercentileHistogram()
-          .minimumExpectedValue(Duration.ofNanos(100_000))
-          .maximumExpectedValue(Duration.ofSeconds(10))
-          .register(registry);
+      return REQUESTS.timer(
+          registry, Duration.ofNanos(100_000), Duration.ofSeconds(10), name, outcome);
     }
   }
 
@@ -80,6 +86,6 @@ public final class RequestMetrics {
     if (failure == null) {
       return OK;
     }
-    return WeirException.of(failure).code().name().toLowerCase(Locale.ROOT);
+    return Metric.labelValue(WeirException.of(failure).code());
   }
 }

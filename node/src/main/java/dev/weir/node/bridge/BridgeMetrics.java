@@ -1,31 +1,38 @@
 package dev.weir.node.bridge;
 
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
 
-/** Counts what the bridge receives. */
-final class BridgeMetrics {
+/** The metrics of the bridge. */
+public final class BridgeMetrics {
+
+  public static final MetricGroup METRICS = new MetricGroup("Bridge");
+
+  private static final Metric DIGESTS =
+      METRICS
+          .counter("weir.bridge.digests")
+          .help("Digests received, including the local region's.");
+  private static final Metric MALFORMED =
+      METRICS
+          .counter("weir.bridge.malformed")
+          .help("Bridge messages that were malformed or came from an unknown region.");
+  private static final Metric FRESH =
+      METRICS
+          .gauge("weir.bridge.fresh")
+          .help("Remote regions with a digest in the last three seconds.");
 
   private final Counter received;
   private final Counter malformed;
 
-  BridgeMetrics(MeterRegistry registry, Supplier<RemoteRegionStatuses> remoteRegions) {
-    this.received =
-        Counter.builder("weir.bridge.digests")
-            .description("Digests of regions that arrived, this one's with them")
-            .register(registry);
-    this.malformed =
-        Counter.builder("weir.bridge.malformed")
-            .description("Messages on the bridge that make no sense, or are of no known region")
-            .register(registry);
-    Gauge.builder(
-            "weir.bridge.fresh",
-            () -> remoteRegions.get().all().stream().filter(RemoteRegionStatus::isFresh).count())
-        .description("Other regions that were heard of in the last three seconds")
-        .strongReference(true)
-        .register(registry);
+  BridgeMetrics(MeterRegistry registry, Supplier<RemoteRegionStatuses> regions) {
+    received = DIGESTS.counter(registry);
+    malformed = MALFORMED.counter(registry);
+    FRESH.observe(
+        registry,
+        () -> (double) regions.get().all().stream().filter(RemoteRegionStatus::isFresh).count());
   }
 
   void received() {

@@ -1,16 +1,50 @@
 package dev.weir.node.ownership;
 
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 
-/** Exports what ownership does. */
-final class OwnershipMetrics {
+/** The metrics of range ownership. */
+public final class OwnershipMetrics {
+
+  public static final MetricGroup METRICS = new MetricGroup("Range ownership");
+
+  private static final Metric MEMBERS =
+      METRICS
+          .gauge("weir.ownership.members")
+          .help("The region's nodes in this node's cluster view.");
+  private static final Metric DEGRADED =
+      METRICS
+          .gauge("weir.ownership.degraded")
+          .help("1 while this node is cut off from most of its region, else 0.");
+  private static final Metric EPOCH =
+      METRICS.gauge("weir.ownership.epoch").help("The epoch of the range table in use.");
+  private static final Metric RANGES =
+      METRICS
+          .gauge("weir.ownership.ranges")
+          .label("state", "owned", "standby")
+          .help("This node's ranges.");
+  private static final Metric MOVES =
+      METRICS
+          .counter("weir.ownership.moves")
+          .label("direction", "gained", "lost")
+          .help("Ranges that moved to or from this node.");
+  private static final Metric VIEWS =
+      METRICS.counter("weir.ownership.views").help("Cluster views seen.");
+  private static final Metric TABLES =
+      METRICS.counter("weir.ownership.tables").help("Range tables adopted.");
+  private static final Metric DUPLICATED =
+      METRICS
+          .counter("weir.ownership.duplicate.range.seconds")
+          .help(
+              "Seconds that this node kept a range after the coordinator had reassigned it,"
+                  + " summed over the ranges.");
 
   private static final double MICROS_PER_SECOND = 1e6;
 
@@ -23,75 +57,29 @@ final class OwnershipMetrics {
 
   OwnershipMetrics(NodeId node, MeterRegistry registry, Supplier<OwnershipStatus> status) {
     this.node = node;
-    views = counter(registry, "weir.ownership.views", "Views of the region's cluster seen");
-    tables = counter(registry, "weir.ownership.tables", "Range tables adopted");
-    gained =
-        Counter.builder("weir.ownership.moves")
-            .description("Ranges that came to this node or went from it")
-            .tag("direction", "gained")
-            .register(registry);
-    lost = Counter.builder("weir.ownership.moves").tag("direction", "lost").register(registry);
-    duplicated =
-        counter(
-            registry,
-            "weir.ownership.duplicate.range.seconds",
-            "Time for which this node still owned what the table had given to another, times"
-                + " ranges, by the coordinator's clock");
-    gauge(registry, status, "owned", OwnershipStatus.MemberStatus::owned);
-    gauge(registry, status, "standby", OwnershipStatus.MemberStatus::standby);
-    Gauge.builder(
-            "weir.ownership.epoch",
-            status,
-            now -> now.get().table().map(table -> table.epoch().number()).orElse(0L))
-        .description("The number of the range table that this node serves by")
-        .strongReference(true)
-        .register(registry);
-    Gauge.builder(
-            "weir.ownership.members",
-            status,
-            now ->
-                now.get().members().stream().filter(OwnershipStatus.MemberStatus::present).count())
-        .description("Nodes of the region that are there")
-        .strongReference(true)
-        .register(registry);
-    Gauge.builder("weir.ownership.degraded", status, now -> now.get().degraded() ? 1 : 0)
-        .description("1 while this node is cut off from most of its region")
-        .strongReference(true)
-        .register(registry);
-  }
-
-  private static Counter counter(MeterRegistry registry, String name, String description) {
-    return Counter.builder(name).description(description).register(registry);
-  }
-
-  private void gauge(
-      MeterRegistry registry,
-      Supplier<OwnershipStatus> status,
-      String state,
-      ToIntFunction<OwnershipStatus.MemberStatus> count) {
-    Gauge.builder(
-            "weir.ownership.ranges",
-            status,
-            now ->
-                now.get().members().stream()
-                    .filter(member -> member.member().node().equals(node))
-                    .mapToInt(count)
-                    .sum())
-        .description("Ranges of this node, by what it is to them")
-        .tag("state", state)
-        .strongReference(true)
-        .register(registry);
+    views = VIEWS.counter(registry);
+    tables = TABLES.counter(registry);
+    gained = MOVES.counter(registry, "gained");
+    lost = MOVES.counter(registry, "lost");
+    duplicated = DUPLICATED.counter(registry);
+    RANGES.observe(
+        registry, () -> status.get().member(node).map(MemberStatus::owned).orElse(0), "owned");
+    RANGES.observe(
+        registry, () -> status.get().member(node).map(MemberStatus::standby).orElse(0), "standby");
+    EPOCH.observe(
+        registry,
+        () -> status.get().table().map(table -> (double) table.epoch().number()).orElse(0.0));
+    MEMBERS.observe(
+        registry,
+        () -> (double) status.get().members().stream().filter(MemberStatus::present).count());
+    DEGRADED.observe(registry, () -> status.get().degraded() ? 1 : 0);
   }
 
   void viewChanged() {
     views.increment();
   }
 
-  /**
-   * A table was adopted.
-   *
-   * @param sinceMicros since it was planned
-   */
+  /** Counts the moves of a table that was planned {@code sinceMicros} ago. */
   void adopted(Optional<RangeTable> before, RangeTable after, long sinceMicros) {
     tables.increment();
     for (int range = 0; range < after.ranges(); range++) {

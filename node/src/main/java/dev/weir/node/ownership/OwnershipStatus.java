@@ -53,4 +53,9 @@ public record OwnershipStatus(
     return new OwnershipStatus(
         machine.adopted(), members, machine.isCoordinator(), machine.isMinority());
   }
+
+  /** Returns one member, if it is known. */
+  public Optional<MemberStatus> member(NodeId node) {
+    return members.stream().filter(each -> each.member().node().equals(node)).findFirst();
+  }
 }

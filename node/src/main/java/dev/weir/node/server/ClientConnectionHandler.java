@@ -195,7 +195,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
         refuse(state == State.NEW ? request.id() : NO_REQUEST, e.code(), e.getMessage());
       } else {
         writer.refuse(request.id(), Optional.empty(), e);
-        serverContext.counters().unauthorized();
+        serverContext.metrics().unauthorized();
       }
       return false;
     }
@@ -262,7 +262,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     refused = true;
-    serverContext.counters().refused(code);
+    serverContext.metrics().refused(code);
     log.info("connection of {} closed: {}: {}", channel.remoteAddress(), code, message);
     channel.config().setAutoRead(false);
     answer(id, new Reply.Refused(code, String.valueOf(message), Duration.ZERO));

@@ -9,8 +9,6 @@ import dev.weir.messages.Ticker;
 import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.server.ServerContext.ByteBudget;
 import dev.weir.topology.RangeTable;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -128,43 +126,11 @@ public final class ConnectionAcceptor {
     connections.forEach(connection -> connection.pipeline().fireUserEventTriggered(DRAIN));
   }
 
-  /** Exports connections, answers and refusals. */
-  public void bindTo(MeterRegistry registry) {
-    Gauge.builder("weir.server.connections", connections, ChannelGroup::size)
-        .description("Connections open")
-        .register(registry);
-    Gauge.builder("weir.server.unsent", serverContext.unsentBytes(), ByteBudget::taken)
-        .description("Bytes of answers that clients have not read")
-        .baseUnit("bytes")
-        .register(registry);
-    FunctionCounter.builder(
-            "weir.server.answers", serverContext.counters(), ServerCounters::answers)
-        .description("Requests answered, or refused")
-        .register(registry);
-    FunctionCounter.builder(
-            "weir.server.shared.answers", serverContext.counters(), ServerCounters::sharedAnswers)
-        .description("Answers whose messages were encoded once for many")
-        .register(registry);
-    FunctionCounter.builder(
-            "weir.server.shared.bytes", serverContext.counters(), ServerCounters::sharedBytes)
-        .description("Bytes of messages sent from what was encoded once for many")
-        .baseUnit("bytes")
-        .register(registry);
-    FunctionCounter.builder(
-            "weir.server.requests.uncleared",
-            serverContext.counters(),
-            ServerCounters::unauthorizedRequests)
-        .description("Requests refused because of who asked: expired, revoked, or not allowed to")
-        .register(registry);
-    for (ErrorCode code : ErrorCode.values()) {
-      FunctionCounter.builder(
-              "weir.server.connections.refused",
-              serverContext.counters(),
-              counters -> counters.refusals(code))
-          .description("Connections refused or cut, by reason")
-          .tag("code", code.name())
-          .register(registry);
-    }
+  /** Registers the {@link ServerMetrics}. */
+  public void registerMetrics(MeterRegistry registry) {
+    serverContext
+        .metrics()
+        .register(registry, connections::size, serverContext.unsentBytes()::taken);
   }
 
   private final class Initializer extends ChannelInitializer<Channel> {
@@ -188,7 +154,7 @@ public final class ConnectionAcceptor {
     private void reject(Channel channel) {
       ErrorCode code =
           serverContext.isDraining() ? ErrorCode.DRAINING : ErrorCode.TOO_MANY_CONNECTIONS;
-      serverContext.counters().refused(code);
+      serverContext.metrics().refused(code);
       if (channel.pipeline().get(SslHandler.class) != null) {
         // Sending the reason would need a handshake, and the connection limit also bounds
         // handshakes.

@@ -304,7 +304,7 @@ final class ResponseWriter {
     if (flushing) {
       flushRepeated();
       flushing = false;
-      serverContext.counters().answered(answers, sharedAnswers, sharedBytes);
+      serverContext.metrics().answered(answers, sharedAnswers, sharedBytes);
       answers = 0;
       sharedAnswers = 0;
       sharedBytes = 0;

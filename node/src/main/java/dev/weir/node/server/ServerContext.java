@@ -20,7 +20,7 @@ final class ServerContext {
   private final ClientAuthenticator authenticator;
   private final HybridClock clock;
   private final Ticker ticker;
-  private final ServerCounters counters = new ServerCounters();
+  private final ServerMetrics metrics = new ServerMetrics();
   private final ByteBudget unsentBytes;
   private final ByteBudget halfReadBytes;
   private volatile Optional<EncodedTable> table = Optional.empty();
@@ -73,8 +73,8 @@ final class ServerContext {
     return ticker;
   }
 
-  ServerCounters counters() {
-    return counters;
+  ServerMetrics metrics() {
+    return metrics;
   }
 
   /** The budget for responses that clients have not read. */

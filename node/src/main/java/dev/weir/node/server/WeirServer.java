@@ -6,12 +6,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.eventloops.Transport;
 import dev.weir.topology.NodeAddress;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.netty4.NettyAllocatorMetrics;
-import io.micrometer.core.instrument.binder.netty4.NettyEventExecutorMetrics;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -131,13 +126,5 @@ public final class WeirServer implements AutoCloseable {
     drain(Duration.ZERO);
     tlsHandlers.ifPresent(TlsHandlers::close);
     loops.close();
-  }
-
-  /** Exports Netty's event loops and buffers. */
-  public void bindTo(MeterRegistry registry) {
-    new NettyEventExecutorMetrics(loops.group()).bindTo(registry);
-    if (ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider allocator) {
-      new NettyAllocatorMetrics(allocator).bindTo(registry);
-    }
   }
 }

@@ -70,7 +70,7 @@ class SharedAnswersTest {
                 FakeServices.of(messages, seenMicros -> MessageId.MIN),
                 new HybridClock(InstantSource.system()),
                 System::nanoTime));
-    made.acceptor().bindTo(registry);
+    made.acceptor().registerMetrics(registry);
     return made;
   }
 

@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.operations;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Lists the regions for operators and applies their overrides. Thread-safe. */
-final class RegionOperations {
+public final class RegionOperations {
 
   private final NodeIdentity identity;
   private final int number;
@@ -40,7 +40,7 @@ final class RegionOperations {
    * @param number the local region's number in message ids
    * @param failover the node's current failover state
    */
-  RegionOperations(
+  public RegionOperations(
       NodeIdentity identity,
       int number,
       Optional<RegionBridge> bridge,
@@ -56,7 +56,7 @@ final class RegionOperations {
   }
 
   /** Returns this node's view of all regions. */
-  RegionsView regions() {
+  public RegionsView regions() {
     Instant now = wall.instant();
     RegionViewMapper views = new RegionViewMapper(identity.region(), overrides.known(), now);
     return new RegionsView(
@@ -90,7 +90,7 @@ final class RegionOperations {
    *
    * @throws WeirException {@code INVALID_ARGUMENT}, {@code EVACUATION_REFUSED}
    */
-  OrderResultView override(String name, RegionCommand command, String by) {
+  public OrderResultView override(String name, RegionCommand command, String by) {
     List<RemoteRegionStatus> known = known();
     RemoteRegionStatus region =
         known.stream()

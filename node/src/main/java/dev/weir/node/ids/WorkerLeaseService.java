@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.ids;
 
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
@@ -9,13 +9,9 @@ import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.node.server.ServerServices.LeaseHandler;
 import dev.weir.node.store.WorkerLeases;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -24,23 +20,19 @@ import java.util.concurrent.TimeUnit;
  * Leases the local region's worker numbers to clients and nodes. Never forwards a request to a
  * remote region. Thread-safe.
  */
-final class WorkerLeaseService implements LeaseHandler {
+public final class WorkerLeaseService implements LeaseHandler {
 
   private final WorkerLeases numbers;
   private final ScheduledExecutorService scheduler;
   private final Ticker ticker;
-  private final Counter granted;
-  private final Counter refused;
-
-  /** When each worker number's latest lease expires. Bounded by the region's worker numbers. */
-  private final Map<Integer, Deadline> ends = new ConcurrentHashMap<>();
+  private final LeaseMetrics metrics;
 
   /**
    * Creates the service.
    *
    * @param scheduler single-threaded; the caller shuts it down
    */
-  WorkerLeaseService(
+  public WorkerLeaseService(
       WorkerLeases numbers,
       ScheduledExecutorService scheduler,
       Ticker ticker,
@@ -48,17 +40,7 @@ final class WorkerLeaseService implements LeaseHandler {
     this.numbers = numbers;
     this.scheduler = scheduler;
     this.ticker = ticker;
-    this.granted =
-        Counter.builder("weir.leases.granted")
-            .description("Leases of workers' numbers that this node gave or renewed")
-            .register(registry);
-    this.refused =
-        Counter.builder("weir.leases.refused")
-            .description("Leases of workers' numbers that could not be had")
-            .register(registry);
-    Gauge.builder("weir.leases.held", this, WorkerLeaseService::held)
-        .description("Workers' numbers leased through this node and not over, its own with them")
-        .register(registry);
+    this.metrics = new LeaseMetrics(registry, ticker);
   }
 
   @Override
@@ -72,7 +54,7 @@ final class WorkerLeaseService implements LeaseHandler {
           numbers
               .end(holder, rest, deadline)
               .thenApply(ended -> {
-                ends.remove(rest.worker());
+                metrics.returned(rest);
                 return new Reply.Pong();
               });
     };
@@ -84,15 +66,14 @@ final class WorkerLeaseService implements LeaseHandler {
   }
 
   /** Applies the deadline to {@code lease} and counts the outcome. */
-  CompletionStage<WorkerGrant> counted(CompletionStage<WorkerGrant> lease, Deadline deadline) {
+  public CompletionStage<WorkerGrant> counted(
+      CompletionStage<WorkerGrant> lease, Deadline deadline) {
     return byDeadline(lease, deadline)
         .whenComplete((grant, failure) -> {
           if (failure != null) {
-            refused.increment();
+            metrics.refused();
           } else {
-            granted.increment();
-            long endNanos = ticker.nanos() + grant.left().toNanos();
-            ends.put(grant.lease().worker(), new Deadline(endNanos));
+            metrics.granted(grant);
           }
         });
   }
@@ -117,10 +98,5 @@ final class WorkerLeaseService implements LeaseHandler {
       var _ = result.whenComplete((value, failure) -> end.cancel(false));
     }
     return result;
-  }
-
-  private int held() {
-    ends.values().removeIf(end -> end.hasPassed(ticker));
-    return ends.size();
   }
 }

@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.operations;
 
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.admin.RegionView;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Provides the local database's health and the recent traffic for {@code weir status}. */
-final class NodeStatusSampler implements AutoCloseable {
+public final class NodeStatusSampler implements AutoCloseable {
 
   private final CqlStore store;
   private final Supplier<DatabaseHealth> breaker;
@@ -21,7 +21,8 @@ final class NodeStatusSampler implements AutoCloseable {
           Thread.ofPlatform().daemon().name("weir-monitor").factory());
 
   /** Samples {@code requests} until {@link #close}. */
-  NodeStatusSampler(CqlStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
+  public NodeStatusSampler(
+      CqlStore store, Supplier<DatabaseHealth> breaker, RecentRequests requests) {
     this.store = store;
     this.breaker = breaker;
     this.requests = requests;
@@ -30,7 +31,7 @@ final class NodeStatusSampler implements AutoCloseable {
   }
 
   /** Unlike readiness, this ignores failover to remote regions. */
-  RegionView.Database database() {
+  public RegionView.Database database() {
     if (store.connectedNodes() == 0) {
       return new RegionView.Database(false, "no database node is connected");
     }
@@ -42,7 +43,7 @@ final class NodeStatusSampler implements AutoCloseable {
         .orElseGet(() -> new RegionView.Database(health.healthy(), health.detail()));
   }
 
-  TrafficView traffic() {
+  public TrafficView traffic() {
     return requests.view();
   }
 

@@ -1,12 +1,8 @@
-package dev.weir.node;
+package dev.weir.node.auth;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.WeirException;
-import dev.weir.node.auth.ServerSecurity;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Reloads certificates, keys and revocations when their files change. While a file is unusable, its
  * last good content stays in use. Needs its own thread, because it reads files.
  */
-final class CertificateReloader {
+public final class CertificateReloader {
 
   private static final Logger log = LoggerFactory.getLogger(CertificateReloader.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -29,23 +25,8 @@ final class CertificateReloader {
     this.refresh = refresh;
   }
 
-  /** Exports the seconds until the node's certificate expires. */
-  static void bindTo(MeterRegistry registry, Tls tls, InstantSource wall) {
-    Gauge.builder(
-            "weir.tls.certificate.left",
-            tls,
-            some ->
-                some.expiry()
-                    .map(expiry -> Duration.between(wall.instant(), expiry).toSeconds())
-                    .map(Long::doubleValue)
-                    .orElse(Double.NaN))
-        .description("Until the first certificate that the node proves itself by expires")
-        .baseUnit("seconds")
-        .register(registry);
-  }
-
   /** Reloads the server's TLS and authentication files until {@code thread} is shut down. */
-  static void start(ServerSecurity serverSecurity, ScheduledExecutorService thread) {
+  public static void start(ServerSecurity serverSecurity, ScheduledExecutorService thread) {
     serverSecurity.tls().ifPresent(tls -> start(tls, thread));
     // A separate task, so that revocations apply while a certificate is broken.
     start(
@@ -57,7 +38,7 @@ final class CertificateReloader {
   }
 
   /** Reloads the files of {@code tls} until {@code thread} is shut down. */
-  static void start(Tls tls, ScheduledExecutorService thread) {
+  public static void start(Tls tls, ScheduledExecutorService thread) {
     start(tls::refresh, thread);
   }
 

@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -6,15 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.client.tls.Tls;
 import dev.weir.messages.Payload;
-import dev.weir.node.auth.AccessConfig;
-import dev.weir.node.auth.AuthenticatedClient;
-import dev.weir.node.auth.ChannelScope;
-import dev.weir.node.auth.ClientAuthenticator;
-import dev.weir.node.auth.Permissions;
-import dev.weir.node.auth.Role;
-import dev.weir.node.auth.ServerSecurity;
-import dev.weir.node.auth.TestCertificateAuthority;
-import dev.weir.node.auth.TokenIssuer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,8 +1,7 @@
-package dev.weir.node;
+package dev.weir.node.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.bridge.NodeLoad;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.ids;
 
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the node's own worker lease, which it needs to generate ids for clients without one. All
  * other requests work without it.
  */
-final class OwnWorkerLease {
+public final class OwnWorkerLease {
 
   private static final Logger log = LoggerFactory.getLogger(OwnWorkerLease.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -35,7 +35,7 @@ final class OwnWorkerLease {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
   /** Grants the node's leases. */
-  interface Source {
+  public interface Source {
     CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline);
 
     /** Takes back the unused rest of a lease. */
@@ -61,7 +61,7 @@ final class OwnWorkerLease {
    * @param namer receives the leases
    * @param scheduler single-threaded; the caller shuts it down
    */
-  OwnWorkerLease(
+  public OwnWorkerLease(
       UUID holder,
       MessageNamer namer,
       Source source,
@@ -99,12 +99,12 @@ final class OwnWorkerLease {
    * Completes with the first lease, or fails if all numbers are taken. Requests continue in the
    * background either way.
    */
-  CompletableFuture<WorkerLease> start() {
+  public CompletableFuture<WorkerLease> start() {
     return keeper.start().applyToEither(exhausted, lease -> lease);
   }
 
   /** Stops generating ids and releases the worker number. */
-  CompletionStage<Void> end() {
+  public CompletionStage<Void> end() {
     ended = true;
     return namer
         .retire()

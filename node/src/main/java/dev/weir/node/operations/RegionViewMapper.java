@@ -1,4 +1,4 @@
-package dev.weir.node;
+package dev.weir.node.operations;
 
 import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.OrderView;

@@ -1,6 +1,7 @@
-package dev.weir.node;
+package dev.weir.node.operations;
 
 import dev.weir.node.admin.FailoverView;
+import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.BreakerTransition;
 import dev.weir.node.failover.FailoverStatus;
@@ -10,11 +11,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /** Maps the failover status to its JSON view. */
-final class FailoverViewMapper {
+public final class FailoverViewMapper {
 
   private FailoverViewMapper() {}
 
-  static FailoverView of(FailoverStatus status) {
+  public static FailoverView of(FailoverStatus status) {
     return new FailoverView(
         status.regions().stream().map(FailoverViewMapper::target).toList(),
         status.timeline().stream().map(FailoverViewMapper::change).toList());
@@ -37,11 +38,19 @@ final class FailoverViewMapper {
   }
 
   /** Returns the state as operators see it, such as {@code half-open}. */
-  static String word(BreakerState state) {
+  private static String word(BreakerState state) {
     return state.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   private static String time(long micros) {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS).toString();
+  }
+
+  /** Derives the local database's health from its circuit breaker. */
+  public static DatabaseHealth health(FailoverStatus failover) {
+    RegionStatus local = failover.regions().getFirst();
+    boolean healthy = local.state() == BreakerState.CLOSED && local.reachable();
+    return new DatabaseHealth(
+        healthy, healthy ? "breaker closed" : word(local.state()) + ": " + local.lastReason());
   }
 }

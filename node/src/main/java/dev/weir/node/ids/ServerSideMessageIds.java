@@ -1,5 +1,6 @@
-package dev.weir.node;
+package dev.weir.node.ids;
 
+import dev.weir.client.Ground;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
@@ -28,7 +29,7 @@ import java.util.function.LongFunction;
  *
  * <p>Thread-safe.
  */
-final class ServerSideMessageIds implements LongFunction<MessageId> {
+public final class ServerSideMessageIds implements LongFunction<MessageId> {
 
   /**
    * The generator and lease in use between two clock steps.
@@ -40,7 +41,7 @@ final class ServerSideMessageIds implements LongFunction<MessageId> {
   /** Clients reject ids that are further ahead, whatever drift the node allows. */
   private static final long MAX_STEP_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-  private final NodePlatform nodePlatform;
+  private final Ground ground;
   private final OwnWorkerLease.Source source;
   private final ScheduledExecutorService scheduler;
   private final Duration drift;
@@ -56,12 +57,12 @@ final class ServerSideMessageIds implements LongFunction<MessageId> {
    *
    * @param scheduler single-threaded; the caller shuts it down
    */
-  ServerSideMessageIds(
-      NodePlatform nodePlatform,
+  public ServerSideMessageIds(
+      Ground ground,
       OwnWorkerLease.Source source,
       ScheduledExecutorService scheduler,
       Duration drift) {
-    this.nodePlatform = nodePlatform;
+    this.ground = ground;
     this.source = source;
     this.scheduler = scheduler;
     this.drift = drift;
@@ -71,13 +72,12 @@ final class ServerSideMessageIds implements LongFunction<MessageId> {
   private Generation begin() {
     long basisMillis = basisMillis();
     // Separate from the clock in responses, so one client's timestamps cannot shift others' ids.
-    HybridClock clock = new HybridClock(nodePlatform.wall());
-    MessageNamer namer = new MessageNamer(clock, nodePlatform.ticker());
+    HybridClock clock = new HybridClock(ground.wall());
+    MessageNamer namer = new MessageNamer(clock, ground.ticker());
     MessageIdService idService = new MessageIdService(clock, namer, drift);
-    UUID holder = new UUID(nodePlatform.random().nextLong(), nodePlatform.random().nextLong());
+    UUID holder = new UUID(ground.random().nextLong(), ground.random().nextLong());
     OwnWorkerLease lease =
-        new OwnWorkerLease(
-            holder, namer, source, scheduler, nodePlatform.ticker(), nodePlatform.random());
+        new OwnWorkerLease(holder, namer, source, scheduler, ground.ticker(), ground.random());
     var _ =
         lease
             .start()
@@ -89,8 +89,7 @@ final class ServerSideMessageIds implements LongFunction<MessageId> {
   }
 
   private long basisMillis() {
-    return nodePlatform.wall().millis()
-        - TimeUnit.NANOSECONDS.toMillis(nodePlatform.ticker().nanos());
+    return ground.wall().millis() - TimeUnit.NANOSECONDS.toMillis(ground.ticker().nanos());
   }
 
   private boolean hasSteppedSince(Generation since) {
@@ -110,7 +109,7 @@ final class ServerSideMessageIds implements LongFunction<MessageId> {
   }
 
   /** Takes the result of a clock comparison, and starts over after a confirmed step. */
-  synchronized void clockCompared(boolean right) {
+  public synchronized void clockCompared(boolean right) {
     stepped |= hasSteppedSince(generation);
     if (stepped && right && !ended) {
       stepped = false;
@@ -120,12 +119,12 @@ final class ServerSideMessageIds implements LongFunction<MessageId> {
   }
 
   /** Fails if all worker numbers are taken; the node keeps trying. */
-  CompletionStage<WorkerLease> firstLease() {
+  public CompletionStage<WorkerLease> firstLease() {
     return firstLease;
   }
 
   /** Stops generating ids and releases the worker number. */
-  synchronized CompletionStage<Void> end() {
+  public synchronized CompletionStage<Void> end() {
     ended = true;
     return generation.lease().end();
   }

@@ -1,12 +1,11 @@
-package dev.weir.node;
+package dev.weir.node.bridge;
 
 import dev.weir.messages.Ticker;
-import dev.weir.node.bridge.NodeLoad;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Measures this node's request rate and requests in flight for the bridge. Not thread-safe. */
-final class RequestRateMeter {
+public final class RequestRateMeter {
 
   private final LongSupplier requests;
   private final LongSupplier inFlight;
@@ -23,7 +22,7 @@ final class RequestRateMeter {
    * @param inFlight requests running at the database or queued for it
    * @param limit the current concurrency limit of the database
    */
-  RequestRateMeter(
+  public RequestRateMeter(
       LongSupplier requests, LongSupplier inFlight, LongSupplier limit, Ticker ticker) {
     this.requests = requests;
     this.inFlight = inFlight;
@@ -34,7 +33,7 @@ final class RequestRateMeter {
   }
 
   /** Returns the load since the last sample. The rate is updated at most every 500 ms. */
-  NodeLoad sample() {
+  public NodeLoad sample() {
     long nowNanos = ticker.nanos();
     long passed = nowNanos - lastNanos;
     if (passed >= TimeUnit.MILLISECONDS.toNanos(500)) {

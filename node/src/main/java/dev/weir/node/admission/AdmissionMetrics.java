@@ -1,0 +1,81 @@
+package dev.weir.node.admission;
+
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** The metrics of the in-flight limit and of admission control. */
+public final class AdmissionMetrics implements AdmissionEvents {
+
+  public static final MetricGroup METRICS =
+      new MetricGroup("In-flight limit and admission control");
+
+  private static final Metric NODE_IN_FLIGHT =
+      METRICS
+          .gauge("weir.requests.in.flight")
+          .help("Unanswered requests to the database or to another node.");
+  private static final Metric LIMIT =
+      METRICS.gauge("weir.work.limit").help("The current concurrency limit at the database.");
+  private static final Metric IN_FLIGHT =
+      METRICS
+          .gauge("weir.work.in.flight")
+          .label("priority", Priority.class)
+          .help("Requests running at the database.");
+  private static final Metric WAITING =
+      METRICS
+          .gauge("weir.work.waiting")
+          .label("priority", Priority.class)
+          .help("Requests queued for the database.");
+  private static final Metric REFUSED =
+      METRICS
+          .counter("weir.work.refused")
+          .label("priority", Priority.class)
+          .label("reason", Reason.class)
+          .help(
+              "Requests shed by the concurrency limit, the priority's part of it, the ramp"
+                  + " for remote regions, or the client's share.");
+  private static final Metric PRESSURE =
+      METRICS
+          .gauge("weir.work.pressure")
+          .help("The share of recent requests that was shed, 0 to 1.");
+  private static final Metric RAMP =
+      METRICS
+          .gauge("weir.work.ramp")
+          .help("The share of the limit that remote regions may use, 0 to 1.");
+
+  private final MeterRegistry registry;
+  private final Map<Priority, Function<Reason, Counter>> refused = new EnumMap<>(Priority.class);
+
+  public AdmissionMetrics(MeterRegistry registry) {
+    this.registry = registry;
+    for (Priority priority : Priority.values()) {
+      refused.put(priority, REFUSED.counters(registry, Reason.class, Metric.labelValue(priority)));
+    }
+  }
+
+  /** Registers the gauge of the in-flight limit. */
+  public void watch(InFlightLimitHandler limit) {
+    NODE_IN_FLIGHT.observe(registry, limit::count);
+  }
+
+  /** Registers the gauges of admission control. */
+  public void watch(AdmissionControl admission) {
+    LIMIT.observe(registry, admission::limit);
+    PRESSURE.observe(registry, admission::pressure);
+    RAMP.observe(registry, admission::ramp);
+    for (Priority priority : Priority.values()) {
+      WAITING.observe(registry, () -> admission.waiting(priority), Metric.labelValue(priority));
+      IN_FLIGHT.observe(registry, () -> admission.count(priority), Metric.labelValue(priority));
+    }
+  }
+
+  @Override
+  public void refused(Priority priority, Reason reason) {
+    Objects.requireNonNull(refused.get(priority)).apply(reason).increment();
+  }
+}

@@ -1,0 +1,11 @@
+/**
+ * Leases worker numbers, and generates message ids for clients that have none.
+ *
+ * <p>{@link dev.weir.node.ids.WorkerLeaseService} connects the server's lease requests to the
+ * store. {@link dev.weir.node.ids.ServerSideMessageIds} generates ids with the node's own lease.
+ * Everything is thread-safe and nothing blocks.
+ */
+@NullMarked
+package dev.weir.node.ids;
+
+import org.jspecify.annotations.NullMarked;

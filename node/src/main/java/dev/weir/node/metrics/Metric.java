@@ -1,0 +1,98 @@
+package dev.weir.node.metrics;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The declaration of one metric. Its methods register time series, and take one value per label, in
+ * order. Registering is slow: code on the request path keeps the result.
+ *
+ * @param name with dots, as Micrometer expects
+ */
+public record Metric(String name, Type type, List<Label> labels, String help) {
+
+  /** The Prometheus type. */
+  public enum Type {
+    COUNTER,
+    GAUGE,
+    HISTOGRAM
+  }
+
+  /** A label, with its values if they are few and fixed. */
+  public record Label(String name, List<String> values) {}
+
+  /** Returns an enum constant as the value of a label. */
+  public static String labelValue(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Registers a counter, or returns the existing one. */
+  public Counter counter(MeterRegistry registry, String... values) {
+    return Counter.builder(name).description(help).tags(tags(values)).register(registry);
+  }
+
+  /** Registers one counter per constant of {@code lastLabel}, and returns a fast lookup. */
+  public <E extends Enum<E>> Function<E, Counter> counters(
+      MeterRegistry registry, Class<E> lastLabel, String... firstValues) {
+    Map<E, Counter> counters = new EnumMap<>(lastLabel);
+    String[] values = Arrays.copyOf(firstValues, firstValues.length + 1);
+    for (E constant : lastLabel.getEnumConstants()) {
+      values[firstValues.length] = labelValue(constant);
+      counters.put(constant, counter(registry, values));
+    }
+    return constant -> Objects.requireNonNull(counters.get(constant));
+  }
+
+  /** Registers a gauge or counter whose value the component keeps. Scrapes call {@code source}. */
+  public void observe(MeterRegistry registry, DoubleSupplier source, String... values) {
+    // Micrometer holds the observed object weakly. Capturing it in the function keeps it alive.
+    ToDoubleFunction<Object> read = _ -> source.getAsDouble();
+    switch (type) {
+      case GAUGE ->
+          Gauge.builder(name, source, read).description(help).tags(tags(values)).register(registry);
+      case COUNTER ->
+          FunctionCounter.builder(name, source, read)
+              .description(help)
+              .tags(tags(values))
+              .register(registry);
+      case HISTOGRAM -> throw new IllegalStateException(name + " is a histogram");
+    }
+  }
+
+  /** Registers a histogram with buckets from {@code min} to {@code max}. */
+  public Timer timer(MeterRegistry registry, Duration min, Duration max, String... values) {
+    return Timer.builder(name)
+        .description(help)
+        .tags(tags(values))
+        .publishPercentileHistogram()
+        .minimumExpectedValue(min)
+        .maximumExpectedValue(max)
+        .register(registry);
+  }
+
+  private Tags tags(String... values) {
+    if (values.length != labels.size()) {
+      throw new IllegalArgumentException(
+          "%s has %d labels, not %d".formatted(name, labels.size(), values.length));
+    }
+    Tags tags = Tags.empty();
+    for (int i = 0; i < values.length; i++) {
+      tags = tags.and(labels.get(i).name(), values[i]);
+    }
+    return tags;
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * Connects the admin API to the bridge, the overrides, failover and the store.
+ *
+ * <p>Start at {@link dev.weir.node.operations.RegionOperations}. The admin port's threads call this
+ * package; it is thread-safe and may block.
+ */
+@NullMarked
+package dev.weir.node.operations;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,43 @@
+package dev.weir.node.route;
+
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Function;
+
+/** The metrics of owner routing and of the read counts. */
+public final class RoutingMetrics {
+
+  public static final MetricGroup METRICS = new MetricGroup("Owner routing");
+
+  private static final Metric REQUESTS =
+      METRICS
+          .counter("weir.route.requests")
+          .label("way", RouteOutcome.class)
+          .help(
+              "Requests served here as owner, standby or neither (foreign); forwarded to"
+                  + " the owner (sent_on) or standby (sent_instead); served here because both were"
+                  + " unreachable (fallen_back); or without an owner (unrouted).");
+  private static final Metric READS =
+      METRICS
+          .counter("weir.reads")
+          .label("at", "clients", "database")
+          .help(
+              "Reads from clients, and reads sent to the database. Summed over a region,"
+                  + " their ratio shows what coalescing saves.");
+
+  private final Function<RouteOutcome, Counter> requests;
+
+  public RoutingMetrics(
+      MeterRegistry registry, TopChannels clientReads, TopChannels databaseReads) {
+    requests = REQUESTS.counters(registry, RouteOutcome.class);
+    READS.observe(registry, clientReads::total, "clients");
+    READS.observe(registry, databaseReads::total, "database");
+  }
+
+  /** Counts one request. */
+  public void routed(RouteOutcome outcome) {
+    requests.apply(outcome).increment();
+  }
+}
