@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Checks the dependency rules between chaos-tests and the production modules. */
 class ArchitectureTest {
 
-  private static final JavaClasses HOUSE =
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("dev.weir");
@@ -24,12 +24,12 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.weir.chaos..")
-        .check(HOUSE);
+        .check(CLASSES);
   }
 
   @Test
   void packages_haveNoCycles() {
-    slices().matching("dev.weir.(**)").should().beFreeOfCycles().check(HOUSE);
+    slices().matching("dev.weir.(**)").should().beFreeOfCycles().check(CLASSES);
   }
 
   @Test
@@ -42,6 +42,6 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("com.datastax..")
-        .check(HOUSE);
+        .check(CLASSES);
   }
 }

@@ -50,7 +50,7 @@ final class DemoMonitor implements AutoCloseable {
       changes.forEach((who, what) -> demo.events().append(new Event(clock.instant(), who, what)));
       for (Transition transition : breakers.since(begunMicros)) {
         if (logged.add(transition)) {
-          demo.events().append(happening(transition));
+          demo.events().append(event(transition));
         }
       }
     } catch (RuntimeException e) {
@@ -58,7 +58,7 @@ final class DemoMonitor implements AutoCloseable {
     }
   }
 
-  private static Event happening(Transition transition) {
+  private static Event event(Transition transition) {
     return new Event(
         Instant.EPOCH.plus(transition.atMicros(), ChronoUnit.MICROS),
         transition.node(),

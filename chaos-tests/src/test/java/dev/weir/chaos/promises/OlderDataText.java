@@ -89,9 +89,9 @@ final class OlderDataText {
     try (HttpClient http = HttpClient.newHttpClient()) {
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://%s/regions".formatted(admin))).build();
-      JsonNode told =
+      JsonNode document =
           JsonMapper.shared().readTree(http.send(request, BodyHandlers.ofString()).body());
-      for (JsonNode region : told.get("regions")) {
+      for (JsonNode region : document.get("regions")) {
         JsonNode order = region.path("order");
         if (order.isObject()) {
           List<String> values = ORDER.stream().map(key -> key + " " + order.path(key)).toList();

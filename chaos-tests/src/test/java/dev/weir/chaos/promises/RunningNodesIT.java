@@ -74,7 +74,7 @@ class RunningNodesIT {
   private static final ScheduledExecutorService reader = Executors.newScheduledThreadPool(1);
   private static Deployment deployment;
   private static WeirClient client;
-  private static WeirClient neighbour;
+  private static WeirClient remoteClient;
   private static HttpAnswers eu;
   private static Set<String> metricsAtStart;
 
@@ -82,14 +82,14 @@ class RunningNodesIT {
   static void start() throws Exception {
     deployment = Deployment.start(directory.resolve("data"));
     client = WeirClient.connect(ClientConfig.of(deployment.contact(0)));
-    neighbour = WeirClient.connect(ClientConfig.of(deployment.contact(1)));
+    remoteClient = WeirClient.connect(ClientConfig.of(deployment.contact(1)));
     eu = new HttpAnswers(deployment.admin(0));
     metricsAtStart = MetricFamilies.of(eu.get("/metrics"));
     var _ =
         reader.scheduleWithFixedDelay(
             () -> {
               var _ = client.channel(42).latestAsync(1);
-              var _ = neighbour.channel(42).latestAsync(1);
+              var _ = remoteClient.channel(42).latestAsync(1);
             },
             0,
             READ_EVERY_MILLIS,
@@ -106,7 +106,7 @@ class RunningNodesIT {
   static void stop() {
     reader.shutdownNow();
     client.close();
-    neighbour.close();
+    remoteClient.close();
     eu.close();
     deployment.close();
   }

@@ -39,7 +39,7 @@ class CommandReferenceTest {
       Every command takes these:
 
       %s
-      A command that connects to nodes names the ones of these that it takes:
+      These apply to the commands that list them below:
 
       %s
       Exit status, unless a command lists its own: %s

@@ -16,7 +16,7 @@ import picocli.CommandLine;
  */
 public final class CommandsInProcess {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
   private final Map<String, String> environment;
   private final ShutdownSignals signals = new ShutdownSignals();
@@ -58,7 +58,7 @@ public final class CommandsInProcess {
 
   /** Stops the command as Ctrl-C does, and waits for it. */
   public void interrupt() {
-    signals.stop(PATIENCE);
+    signals.stop(GRACE_PERIOD);
   }
 
   /** Standard output so far. */

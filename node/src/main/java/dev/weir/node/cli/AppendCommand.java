@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "append",
     header = "Writes a message.",
-    description = "Prints the message id once a quorum of the region has stored the message.",
+    description = "Prints its id once at least a quorum of the local replicas has stored it.",
     footer = {
       "  weir append 42 'hello'",
       "  weir append '#ubuntu' --author crimsun 'have you tried turning it off?'",

@@ -90,7 +90,7 @@ final class StartupCache {
 
   private static void train(LauncherJar jar, Path scratch, Path output) {
     String address = LoopbackAddress.random(RandomGenerator.getDefault());
-    var member = new CassandraMember("pupil", address, "school", "bench");
+    var member = new CassandraMember("training", address, "dc1", "rack1");
     var spec = new DatabaseSpec("training", List.of(member), scratch);
     var directory = new MemberDirectory(scratch.resolve(member.name()));
     PortCheck.requireFree(member);

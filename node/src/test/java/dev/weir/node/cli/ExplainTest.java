@@ -36,7 +36,7 @@ class ExplainTest {
   private static final Step ALONE = step(Role.ALONE, 1, "LOCAL_QUORUM");
   private static final Degraded DEGRADED =
       new Degraded(Degraded.Reason.OTHER_REGION, 1, 1_591_012_799_000_000L);
-  private static final String SAID =
+  private static final String NOTICE =
       "weir: degraded: the answer may miss writes of region 1 acknowledged before"
           + " 2020-06-01T11:59:59Z\n";
 
@@ -80,8 +80,8 @@ class ExplainTest {
   @Test
   void explanation_ofPrograms_isInTheDocument() {
     explained(FOLLOWED, ALONE);
-    for (String verb : List.of("get 42 " + id, "history 42")) {
-      fixture.run((verb + " --explain -o json").split(" "));
+    for (String command : List.of("get 42 " + id, "history 42")) {
+      fixture.run((command + " --explain -o json").split(" "));
       JsonNode steps = fixture.json().get("explain");
       assertThat(steps).hasSize(2);
       assertThat(steps.get(0))
@@ -114,25 +114,25 @@ class ExplainTest {
   void degradedAnswer_isAlwaysSaid() {
     fixture.node.giveReceipts(
         new Receipt(Optional.empty(), Optional.of(DEGRADED), Optional.empty()));
-    for (String verb : List.of("get 42 " + id, "history 42", "history 42 --all")) {
-      assertThat(fixture.run(verb.split(" "))).isZero();
-      assertThat(fixture.err()).isEqualTo(SAID);
+    for (String command : List.of("get 42 " + id, "history 42", "history 42 --all")) {
+      assertThat(fixture.run(command.split(" "))).isZero();
+      assertThat(fixture.err()).isEqualTo(NOTICE);
 
-      fixture.run((verb + " -o json").split(" "));
+      fixture.run((command + " -o json").split(" "));
       assertThat(fixture.json().get("degraded"))
           .hasToString(
               "[{\"reason\":\"other_region\",\"region\":1,\"before\":\"2020-06-01T11:59:59.000Z\"}]");
     }
     fixture.run("get", "42", "1");
-    assertThat(fixture.err()).as("of what was not found, too").endsWith(SAID);
+    assertThat(fixture.err()).as("of what was not found, too").endsWith(NOTICE);
   }
 
   @ParameterizedTest
   @EnumSource
   void level_isAsked(ReadLevel level) {
     String word = level.name().toLowerCase(Locale.ROOT);
-    for (String verb : List.of("get 42 " + id, "history 42", "history 42 --all")) {
-      assertThat(fixture.run((verb + " --level " + word).split(" "))).isZero();
+    for (String command : List.of("get 42 " + id, "history 42", "history 42 --all")) {
+      assertThat(fixture.run((command + " --level " + word).split(" "))).isZero();
       assertThat(fixture.node.calls().getLast().level()).isEqualTo(level);
     }
   }

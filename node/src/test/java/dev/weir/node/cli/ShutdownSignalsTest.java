@@ -17,7 +17,7 @@ final class ShutdownSignalsTest {
     signals.register(asked::countDown, Duration.ofMinutes(15));
     Thread process = Thread.ofPlatform().start(() -> signals.stop(Duration.ZERO));
     asked.await();
-    assertThat(process.join(Duration.ofMillis(200))).as("ended before the verb").isFalse();
+    assertThat(process.join(Duration.ofMillis(200))).as("ended before the command").isFalse();
     signals.ended();
     process.join();
   }
