@@ -101,9 +101,9 @@ public final class Channel {
   /** Stores a message and returns its generated id. */
   public MessageId append(long author, Body body) {
     Call call = writeCall();
-    MessageId name = client.generateId(call);
-    session.execute(new Append(id, name, author, body), call);
-    return name;
+    MessageId messageId = client.generateId(call);
+    session.execute(new Append(id, messageId, author, body), call);
+    return messageId;
   }
 
   /** As {@link #append(MessageId, long, Body)}, for a text message. */
@@ -130,10 +130,10 @@ public final class Channel {
     Call call = writeCall();
     return client
         .nameMessage(call)
-        .thenCompose(name ->
+        .thenCompose(messageId ->
             session
-                .append(new Append(id, name, author, body), call)
-                .thenApply(acknowledged -> name));
+                .append(new Append(id, messageId, author, body), call)
+                .thenApply(acknowledged -> messageId));
   }
 
   /** As {@link #append(MessageId, long, String)}, without blocking. */
@@ -330,7 +330,7 @@ public final class Channel {
   private static Optional<DeleteBulk> restOf(DeleteBulk step, BulkProgress progress) {
     if (progress.rest().filter(step::equals).isPresent()) {
       throw new WeirException(
-          ErrorCode.INTERNAL, "the node got no further with the deletion: %s".formatted(step));
+          ErrorCode.INTERNAL, "the bulk deletion made no progress: %s".formatted(step));
     }
     return progress.rest();
   }
@@ -349,7 +349,9 @@ public final class Channel {
       return MessageId.floor(time.toEpochMilli());
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new WeirException(
-          ErrorCode.INVALID_ARGUMENT, "no message can be as old or new as %s".formatted(time), e);
+          ErrorCode.INVALID_ARGUMENT,
+          "time %s is outside the range of message ids, 1970 to 2084".formatted(time),
+          e);
     }
   }
 

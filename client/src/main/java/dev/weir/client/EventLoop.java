@@ -70,12 +70,12 @@ final class EventLoop implements Ground.Turns {
   /**
    * Starts the loop.
    *
-   * @param again called after a failure
-   * @param last runs when the loop ends, for any reason
+   * @param onFailure called after a failure
+   * @param onEnd runs when the loop ends, for any reason
    */
-  void start(Recovery again, Runnable last) {
-    recovery = again;
-    atEnd = last;
+  void start(Recovery onFailure, Runnable onEnd) {
+    recovery = onFailure;
+    atEnd = onEnd;
     driver.start();
   }
 
@@ -151,7 +151,7 @@ final class EventLoop implements Ground.Turns {
     try {
       recovery.expire(inbox, cause);
     } catch (RuntimeException | Error e) {
-      // The turn's failure is already reported. The next failed turn tries again.
+      // The turn's failure is already reported. The next failed turn tries onFailure.
       failed = true;
     }
   }

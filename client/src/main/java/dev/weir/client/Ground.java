@@ -28,7 +28,7 @@ public interface Ground {
    * thread-safe secure random generator.
    */
   static Ground machine() {
-    return SystemPlatform.unique();
+    return SystemPlatform.withSecureRandom();
   }
 
   /** Returns a platform whose sockets use TLS and verify the nodes' certificates. */

@@ -27,8 +27,8 @@ final class MessageIdSource {
    */
   static final int IDS_BEFORE_LEASE = 8;
 
-  private final MessageNamer namer;
-  private final ObservedClock seen;
+  private final MessageNamer generator;
+  private final ObservedClock clock;
   private final Sender sender;
   private final Runnable lease;
   private final AtomicInteger idsFromNodes = new AtomicInteger();
@@ -38,16 +38,16 @@ final class MessageIdSource {
    *
    * @param lease starts acquiring a worker lease; called once
    */
-  MessageIdSource(MessageNamer namer, ObservedClock seen, Sender sender, Runnable lease) {
-    this.namer = namer;
-    this.seen = seen;
+  MessageIdSource(MessageNamer generator, ObservedClock clock, Sender sender, Runnable lease) {
+    this.generator = generator;
+    this.clock = clock;
     this.sender = sender;
     this.lease = lease;
   }
 
   /** Empty if the client holds no valid lease. */
   Optional<MessageId> generateLocally() {
-    return namer.next();
+    return generator.next();
   }
 
   /** Completes on {@code callbacks}. */
@@ -56,9 +56,9 @@ final class MessageIdSource {
       lease.run();
     }
     CompletableFuture<MessageId> result = new CompletableFuture<>();
-    long read = seen.readId();
+    long read = clock.readId();
     requestId(
-        seen.seenMicros(),
+        clock.seenMicros(),
         deadline,
         callbacks,
         result,
@@ -90,11 +90,12 @@ final class MessageIdSource {
                 return;
               }
               MessageId id = ((Reply.Named) reply).id();
-              if (seen.isFarAhead(id.unixMicros())) {
+              if (clock.isFarAhead(id.unixMicros())) {
                 result.completeExceptionally(
                     new WeirException(
                         ErrorCode.UNAVAILABLE,
-                        "a node dated the message %s: its clock is ahead".formatted(id.time())));
+                        "a node generated a message id for %s: its clock is ahead"
+                            .formatted(id.time())));
               } else {
                 next.accept(id);
               }

@@ -180,10 +180,10 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   /** Stops accepting requests, and closes after the last response. */
   void retire() {
     if (state == State.READY) {
-      startDraining(failure(ErrorCode.CONNECTION_LOST, "is not needed any more"));
+      startDraining(failure(ErrorCode.CONNECTION_LOST, "was removed from the pool"));
       closeIfDrained();
     } else if (state != State.DRAINING) {
-      abort("is not needed any more");
+      abort("was removed from the pool");
     }
   }
 
@@ -303,7 +303,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
     } else if (welcome.version() != Codec.VERSION) {
       abort(ErrorCode.UNSUPPORTED_VERSION, "chose version " + welcome.version());
     } else if (expected.isPresent() && !expected.get().equals(welcome.region())) {
-      abort("is of region %s, not of %s".formatted(welcome.region(), expected.get()));
+      abort("is in region %s, not in %s".formatted(welcome.region(), expected.get()));
     } else {
       connectTimer.ifPresent(timers::cancel);
       window.open(welcome.maxInFlight());
@@ -322,7 +322,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
     PendingRequest request = sent.get();
     Reply reply = frame.reply();
     if (!request.isAnsweredBy(reply)) {
-      abort(ErrorCode.MALFORMED_FRAME, "answered a request with what it did not ask: " + reply);
+      abort(ErrorCode.MALFORMED_FRAME, "sent a response of the wrong type: " + reply);
       return;
     }
     window.remove(request.id());
@@ -345,7 +345,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   }
 
   private WeirException drainingError(Reply.Refused refused) {
-    return failure(ErrorCode.DRAINING, "drains: " + refused.message());
+    return failure(ErrorCode.DRAINING, "is draining: " + refused.message());
   }
 
   private void startDraining(WeirException cause) {
@@ -364,7 +364,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   @Override
   public void onError(Exception e) {
     if (e instanceof CodecException invalid) {
-      abort(invalid.code(), "sent what is no frame: " + invalid.getMessage());
+      abort(invalid.code(), "sent an invalid frame: " + invalid.getMessage());
     } else {
       String message = e.getMessage();
       abort("failed: " + (message == null ? e.getClass().getSimpleName() : message));

@@ -107,9 +107,9 @@ final class ObservedClock {
    *
    * @throws WeirException {@code UNAVAILABLE} if the granting node's clock is wrong
    */
-  WorkerGrant near(WorkerGrant grant) {
+  WorkerGrant requireNotFarAhead(WorkerGrant grant) {
     if (isFarAhead(grant.lease().fromMicros())) {
-      throw new WeirException(ErrorCode.UNAVAILABLE, "a lease that begins in the future");
+      throw new WeirException(ErrorCode.UNAVAILABLE, "the worker lease starts in the future");
     }
     return grant;
   }

@@ -40,7 +40,7 @@ public final class Peers implements AutoCloseable {
 
   /** Starts a client, which connects once it is given a range table. Does not block. */
   public static Peers start(PeersConfig config) {
-    return on(config, SystemPlatform.usual());
+    return on(config, SystemPlatform.withFastRandom());
   }
 
   /** As {@link #start}, on the given platform. */

@@ -224,11 +224,11 @@ final class PendingRequest {
     if (tries == 0 && !anyReady) {
       return lost;
     }
-    String why = "after it was sent, " + lost.getMessage();
+    String why = "after the request was sent, " + lost.getMessage();
     if (tries > 0 && !connections.isEmpty()) {
       why = "node %s did not answer in time".formatted(connections.get(0).address());
     } else if (anyReady) {
-      why = "all that a node takes at once was under way until the deadline";
+      why = "the node was at its in-flight limit until the deadline";
     }
     return new WeirException(ErrorCode.DEADLINE_EXCEEDED, why);
   }

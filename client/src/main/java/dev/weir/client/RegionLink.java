@@ -67,7 +67,7 @@ public final class RegionLink implements Room, AutoCloseable {
    * @throws WeirException CONFIG_INVALID
    */
   public static RegionLink start(Region region, List<NodeAddress> contacts, Executor callbacks) {
-    return on(region, contacts, callbacks, SystemPlatform.usual());
+    return on(region, contacts, callbacks, SystemPlatform.withFastRandom());
   }
 
   /**

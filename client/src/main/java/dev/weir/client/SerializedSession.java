@@ -63,14 +63,14 @@ record SerializedSession(Tokens tokens, long clockMicros, long moreMicros) {
     }
     byte version = bytes.get();
     if (version != VERSION) {
-      throw invalid(text, "it is of version %d, this client knows %d".formatted(version, VERSION));
+      throw invalid(text, "it has version %d, this client supports %d".formatted(version, VERSION));
     }
     byte more = bytes.get();
     long clockMicros = bytes.getLong();
     int count = bytes.remaining() / TOKEN;
     boolean isWhole = count <= Tokens.MAX && bytes.remaining() % TOKEN == 0;
     if (!isWhole || more < 0 || more > 1 || clockMicros < 0) {
-      throw invalid(text, "it was cut or changed");
+      throw invalid(text, "it is truncated or corrupt");
     }
     List<Token> listed = new ArrayList<>(count);
     while (bytes.hasRemaining()) {
@@ -96,7 +96,7 @@ record SerializedSession(Tokens tokens, long clockMicros, long moreMicros) {
   private static WeirException invalid(String text, String why) {
     String shown = text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
     return WeirException.invalid(
-        "'%s' is no session's token: %s; pass on what Session.token() gave, as it is"
+        "'%s' is not a session token: %s; pass the result of Session.token() unchanged"
             .formatted(shown, why));
   }
 }

@@ -79,7 +79,7 @@ public final class Session implements Room {
    * drift.
    */
   public String token() {
-    return seen.carried(client.clock()).toString();
+    return seen.serialize(client.clock()).toString();
   }
 
   /**
@@ -97,7 +97,7 @@ public final class Session implements Room {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    SentRequest sent = asked(request, call);
+    SentRequest sent = attachTokens(request, call);
     return client.send(request, sent.call(), receipt -> received(sent, receipt));
   }
 
@@ -115,7 +115,7 @@ public final class Session implements Room {
 
   /** Sends a request and blocks for the answer. */
   <A extends Answer> A execute(Request<A> request, Call call) {
-    SentRequest sent = asked(request, call);
+    SentRequest sent = attachTokens(request, call);
     return client.submitAndWait(request, sent.call(), receipt -> received(sent, receipt));
   }
 
@@ -126,7 +126,7 @@ public final class Session implements Room {
    */
   private record SentRequest(Optional<ChannelId> channel, Tokens known, Call call) {}
 
-  private SentRequest asked(Request<?> request, Call call) {
+  private SentRequest attachTokens(Request<?> request, Call call) {
     Optional<ChannelId> channel = request.routingKey();
     boolean isRead = request.isRead();
     if (channel.isEmpty() || (isRead && call.level() == ReadLevel.EVENTUAL)) {

@@ -48,7 +48,7 @@ final class SessionTokenStore {
   /** Tokens of evicted channels, by range index. */
   private final Map<Integer, TimedTokens> ranges = new HashMap<>();
 
-  private TimedTokens carried;
+  private TimedTokens resumed;
 
   /** Starts with tokens that count as just received. */
   SessionTokenStore(Ticker ticker, Tokens seen) {
@@ -62,19 +62,19 @@ final class SessionTokenStore {
   /**
    * Starts with the tokens of a resumed session.
    *
-   * @param carried applies to all channels
+   * @param resumed applies to all channels
    */
-  SessionTokenStore(Ticker ticker, TimedTokens carried, int maxChannels) {
+  SessionTokenStore(Ticker ticker, TimedTokens resumed, int maxChannels) {
     this.ticker = ticker;
     this.maxChannels = maxChannels;
-    this.carried = carried;
+    this.resumed = resumed;
   }
 
   /** The tokens to send with a read of the channel. */
   Tokens of(ChannelId channel) {
     long nowNanos = ticker.nanos();
     synchronized (lock) {
-      carried = carried.recent(nowNanos);
+      resumed = resumed.recent(nowNanos);
       TimedTokens seen = channels.getOrDefault(channel, TimedTokens.NONE).recent(nowNanos);
       if (seen.isEmpty()) {
         channels.remove(channel);
@@ -82,7 +82,7 @@ final class SessionTokenStore {
         channels.put(channel, seen);
       }
       TimedTokens ofRange = ranges.getOrDefault(rangeOf(channel), TimedTokens.NONE);
-      return seen.and(ofRange.recent(nowNanos)).and(carried).tokens();
+      return seen.and(ofRange.recent(nowNanos)).and(resumed).tokens();
     }
   }
 
@@ -124,7 +124,7 @@ final class SessionTokenStore {
   }
 
   /** Exports all tokens, to resume the session in another process. */
-  SerializedSession carried(HybridClock clock) {
+  SerializedSession serialize(HybridClock clock) {
     long nowNanos = ticker.nanos();
     TimedTokens all = all(nowNanos);
     // Round up, so that ids generated there sort after the messages read here.
@@ -140,7 +140,7 @@ final class SessionTokenStore {
   private TimedTokens all(long nowNanos) {
     List<TimedTokens> each = new ArrayList<>();
     synchronized (lock) {
-      each.add(carried);
+      each.add(resumed);
       each.addAll(ranges.values());
       each.addAll(channels.values());
     }

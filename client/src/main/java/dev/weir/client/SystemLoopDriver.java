@@ -48,7 +48,7 @@ final class SystemLoopDriver implements Ground.Driver {
     try {
       selector = Selector.open();
     } catch (IOException e) {
-      throw new UncheckedIOException("no selector to be had", e);
+      throw new UncheckedIOException("cannot open a selector", e);
     }
     thread = new Thread(this::run, "weir-client-io");
     thread.setDaemon(true);
@@ -178,7 +178,7 @@ final class SystemLoopDriver implements Ground.Driver {
       turns.end();
       selector.close();
     } catch (IOException e) {
-      throw new UncheckedIOException("the selector does not close", e);
+      throw new UncheckedIOException("cannot close the selector", e);
     } finally {
       turn.unlock();
     }

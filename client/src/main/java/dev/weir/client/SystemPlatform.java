@@ -21,12 +21,12 @@ import java.util.random.RandomGenerator;
 record SystemPlatform(Ticker ticker, InstantSource wall, RandomGenerator random) implements Ground {
 
   /** Uses secure randomness, as needed for unique lease holder ids. */
-  static SystemPlatform unique() {
+  static SystemPlatform withSecureRandom() {
     return new SystemPlatform(System::nanoTime, InstantSource.system(), new SecureRandom());
   }
 
   /** Uses cheap randomness, sufficient for jitter. */
-  static SystemPlatform usual() {
+  static SystemPlatform withFastRandom() {
     return new SystemPlatform(System::nanoTime, InstantSource.system(), new SplittableRandom());
   }
 

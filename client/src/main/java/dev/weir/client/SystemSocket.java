@@ -123,7 +123,7 @@ final class SystemSocket implements Ground.Socket {
 
   /** A lack of direct memory is temporary, so it breaks only this connection. */
   private static IOException outOfMemory(OutOfMemoryError e) {
-    return new IOException("no memory for its buffers: " + e.getMessage(), e);
+    return new IOException("no memory for socket buffers: " + e.getMessage(), e);
   }
 
   @Override

@@ -90,7 +90,7 @@ final class TlsRecordLayer {
       } else if (!decrypt()) {
         flush();
         if (ended) {
-          throw new EOFException("closed during the handshake of TLS: does it speak TLS?");
+          throw new EOFException("closed during the TLS handshake; check that the node uses TLS");
         }
         return Need.SOCKET;
       }
@@ -171,7 +171,7 @@ final class TlsRecordLayer {
   private void encrypt(ByteBuffer source) throws IOException {
     SSLEngineResult result = engine.wrap(source, encrypted);
     if (result.getStatus() != Status.OK && source.hasRemaining()) {
-      throw new SSLException("nothing can be written any more: " + result.getStatus());
+      throw new SSLException("cannot encrypt more data: " + result.getStatus());
     }
   }
 

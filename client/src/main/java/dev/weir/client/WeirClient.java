@@ -80,7 +80,7 @@ public final class WeirClient implements Room, AutoCloseable {
   private final Ticker ticker;
   private final HybridClock clock;
   private final ObservedClock seen;
-  private final MessageNamer namer;
+  private final MessageNamer idGenerator;
   private final MessageIdSource ids;
   private final RequestDispatcher dispatcher;
   private final HistoryReader historyReader;
@@ -94,7 +94,7 @@ public final class WeirClient implements Room, AutoCloseable {
     CorrectedWallClock wall = new CorrectedWallClock(platform.wall(), ticker);
     this.clock = new HybridClock(wall);
     this.seen = new ObservedClock(clock, wall, ticker);
-    this.namer = new MessageNamer(clock, ticker);
+    this.idGenerator = new MessageNamer(clock, ticker);
     Ground secured = config.security().tls().map(platform::withTls).orElse(platform);
     this.dispatcher =
         new RequestDispatcher(
@@ -109,10 +109,10 @@ public final class WeirClient implements Room, AutoCloseable {
     EventLoop loop = dispatcher.loop();
     LeaseKeeper keeper =
         new LeaseKeeper(
-            holder, namer, this::lease, loop.timers()::afterPersistently, ticker, random);
+            holder, idGenerator, this::lease, loop.timers()::afterPersistently, ticker, random);
     this.ids =
         new MessageIdSource(
-            namer, seen, dispatcher::submit, () -> loop.execute(() -> begin(keeper)));
+            idGenerator, seen, dispatcher::submit, () -> loop.execute(() -> startLeasing(keeper)));
     this.defaultSession = session(TimedTokens.NONE);
   }
 
@@ -125,7 +125,7 @@ public final class WeirClient implements Room, AutoCloseable {
    *     UNSUPPORTED_VERSION or UNAUTHENTICATED as soon as a home node reports it
    */
   public static WeirClient connect(ClientConfig config) {
-    WeirClient client = on(config, SystemPlatform.unique());
+    WeirClient client = on(config, SystemPlatform.withSecureRandom());
     client.awaitFirstWelcome();
     return client;
   }
@@ -236,7 +236,7 @@ public final class WeirClient implements Room, AutoCloseable {
    */
   @Override
   public void close() {
-    namer.retire().ifPresent(this::releaseLease);
+    idGenerator.retire().ifPresent(this::releaseLease);
     dispatcher.close();
   }
 
@@ -273,7 +273,7 @@ public final class WeirClient implements Room, AutoCloseable {
 
   /** The worker lease; empty while nodes generate the ids. */
   Optional<WorkerLease> lease() {
-    return namer.lease();
+    return idGenerator.lease();
   }
 
   int inFlight() {
@@ -309,7 +309,7 @@ public final class WeirClient implements Room, AutoCloseable {
     Query.AboutWorker query = new Query.LeaseWorker(holder, kept);
     Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
     return mapped(dispatcher.submitInternal(query, deadline, Runnable::run), RegionLink::grantOf)
-        .thenApply(seen::near);
+        .thenApply(seen::requireNotFarAhead);
   }
 
   private void releaseLease(WorkerLease rest) {
@@ -322,15 +322,15 @@ public final class WeirClient implements Room, AutoCloseable {
     return new Session(this, new SessionTokenStore(ticker, seen, SessionTokenStore.MAX_CHANNELS));
   }
 
-  private static void begin(LeaseKeeper keeper) {
+  private static void startLeasing(LeaseKeeper keeper) {
     CompletableFuture<WorkerLease> unused = keeper.start();
   }
 
   private <T> T await(CompletableFuture<T> outcome) {
     if (dispatcher.loop().mustNotWait()) {
       throw new IllegalStateException(
-          "a blocking call from within the client would wait for itself: give the client a"
-              + " callbacks executor with threads of its own");
+          "a blocking call on the client's event loop would deadlock: configure a"
+              + " callbacks executor with its own threads");
     }
     try {
       return outcome.get();
@@ -339,7 +339,9 @@ public final class WeirClient implements Room, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new WeirException(
-          ErrorCode.DEADLINE_EXCEEDED, "interrupted while waiting; a write may have been kept", e);
+          ErrorCode.DEADLINE_EXCEEDED,
+          "interrupted while waiting; a write may have been applied",
+          e);
     }
   }
 

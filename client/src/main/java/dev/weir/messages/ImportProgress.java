@@ -21,7 +21,7 @@ public record ImportProgress(UUID importId, Optional<UUID> previous, long done, 
 
   public ImportProgress {
     if (done < 0) {
-      throw WeirException.invalid("%d lines: an import has done 0 or more".formatted(done));
+      throw WeirException.invalid("import progress of %d lines: use 0 or more".formatted(done));
     }
   }
 

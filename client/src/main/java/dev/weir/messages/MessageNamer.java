@@ -57,7 +57,7 @@ public final class MessageNamer {
   public MessageNamer split(HybridClock othersClock) {
     synchronized (lock) {
       if (other != null || held != null || countedBits != SEQUENCE_BITS) {
-        throw new IllegalStateException("a namer is split once, before its first lease");
+        throw new IllegalStateException("call split() only once, before the first lease");
       }
       countedBits = HALF_BITS;
       other = new MessageNamer(othersClock, ticker);

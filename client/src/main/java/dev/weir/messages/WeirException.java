@@ -76,7 +76,7 @@ public class WeirException extends RuntimeException {
     return code.isUndone()
         ? new WeirException(
             ErrorCode.OUTCOME_UNKNOWN,
-            "an earlier try may have been kept; the latest one: " + getMessage(),
+            "an earlier try may have been applied; the last try failed: " + getMessage(),
             retryAfter)
         : this;
   }

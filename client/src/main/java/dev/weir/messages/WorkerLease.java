@@ -12,7 +12,7 @@ public record WorkerLease(int region, int worker, long fromMicros, long untilMic
 
   public WorkerLease {
     if (worker == MessageId.IMPORT_WORKER) {
-      throw WeirException.invalid("worker %d names imports only".formatted(worker));
+      throw WeirException.invalid("worker %d is reserved for imports".formatted(worker));
     }
     if (region < 0
         || region > MessageId.MAX_REGION
@@ -21,7 +21,7 @@ public record WorkerLease(int region, int worker, long fromMicros, long untilMic
         || fromMicros < 0
         || untilMicros <= fromMicros) {
       throw WeirException.invalid(
-          "a lease of worker %d of region %d for %d to %d µs"
+          "invalid lease: worker %d, region %d, %d to %d µs"
               .formatted(worker, region, fromMicros, untilMicros));
     }
   }

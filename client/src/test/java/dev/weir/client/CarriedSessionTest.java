@@ -84,7 +84,7 @@ class CarriedSessionTest {
     SessionTokenStore session = session();
     session.update(channel, token(node), session.of(channel));
     clock.observe(nowMicros());
-    cookie = session.carried(clock).toString();
+    cookie = session.serialize(clock).toString();
   }
 
   private SessionTokenStore session() {

@@ -47,6 +47,6 @@ class ClockLeftBehindTest {
   private static WeirClient client(Duration ahead) {
     VirtualTime time = new VirtualTime();
     time.advance(ahead);
-    return WeirClient.on(ClientConfig.of("nowhere:1"), new FakeGround(time, 1));
+    return WeirClient.on(ClientConfig.of("nowhere:1"), new FakePlatform(time, 1));
   }
 }

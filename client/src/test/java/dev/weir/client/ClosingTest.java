@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class ClosingTest extends ClientFixture {
 
   @Test
-  void close_failsWhatIsUnderWay_andWhatComesAfter() {
+  void close_failsPendingRequests_andWhatComesAfter() {
     FakeNode node = node(FakeNode.SILENCE);
     WeirClient client = connect(node);
     List<CompletableFuture<Acknowledged>> answers = new ArrayList<>();

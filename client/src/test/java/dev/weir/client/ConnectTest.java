@@ -95,7 +95,7 @@ class ConnectTest extends ClientFixture {
   }
 
   @Test
-  void nobodyThere_connectSaysWhere_andWhy() throws Exception {
+  void noNodeListens_connectSaysWhere_andWhy() throws Exception {
     NodeAddress nobody = unusedAddress();
     ClientConfig config =
         ClientConfig.of(List.of(nobody))

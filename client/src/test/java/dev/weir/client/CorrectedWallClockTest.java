@@ -65,7 +65,7 @@ class CorrectedWallClockTest {
   }
 
   @Test
-  void clockThatIsSet_isJudgedAnew() {
+  void clockThatIsSet_isMeasuredAgain() {
     hear(0);
     passedMillis += 1_000;
     aheadMillis = 30_000;

@@ -17,7 +17,7 @@ class EventLoopTest {
   @Test
   void taskThatFails_isHandedOver_alsoIfTheLoopEndsAtOnce() throws Exception {
     List<String> story = new CopyOnWriteArrayList<>();
-    EventLoop loop = new EventLoop(SystemPlatform.usual());
+    EventLoop loop = new EventLoop(SystemPlatform.withFastRandom());
     loop.start(failed -> story.add(failed.toString()), () -> story.add("end"));
     Thread caller =
         new Thread(() -> {

@@ -61,7 +61,7 @@ class FailedTurnTest extends ClientFixture {
 
   /** The credentials supplier fails on the event loop. */
   @Test
-  void whatWasUnderWay_isSentAgain_overNewConnections() throws Exception {
+  void pendingRequest_isSentAgain_overNewConnections() throws Exception {
     AtomicBoolean fails = new AtomicBoolean();
     FakeNode node = node(FakeNode.SILENCE);
     WeirClient client =
@@ -87,22 +87,22 @@ class FailedTurnTest extends ClientFixture {
 
   /** Every restart fails too, for example for lack of memory. */
   @Test
-  void requests_endByTheirDeadlines_whileTheClientCannotBeginAnew() throws Exception {
+  void requests_endByTheirDeadlines_whileTheClientCannotRestart() throws Exception {
     FakeNode node = node(FakeNode.SILENCE);
-    Exhausted ground = new Exhausted(SystemPlatform.unique());
+    Exhausted platform = new Exhausted(SystemPlatform.withSecureRandom());
     WeirClient client =
         closing(
             WeirClient.on(
                 config(node)
                     .withCredentials(() -> {
-                      ground.requireMemory();
+                      platform.requireMemory();
                       return Payload.of((byte) 1);
                     }),
-                ground));
+                platform));
     CompletableFuture<Acknowledged> underWay = send(client, append(1), Duration.ofSeconds(2));
     await().until(() -> node.requests().size() == 1);
-    ground.exhausted = true;
-    await().dontCatchUncaughtExceptions().until(() -> ground.refused.get() > 1);
+    platform.exhausted = true;
+    await().dontCatchUncaughtExceptions().until(() -> platform.refused.get() > 1);
 
     CompletableFuture<Acknowledged> later = send(client, append(2), Duration.ofMillis(100));
 
@@ -113,16 +113,16 @@ class FailedTurnTest extends ClientFixture {
     assertThat(failure(underWay).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     assertThat(client.inFlight()).isZero();
 
-    ground.exhausted = false;
+    platform.exhausted = false;
     node.script(FakeNode.ACKNOWLEDGE);
     assertThat(answer(send(client, 3))).isNotNull();
   }
 
   /** Notifying the caller can also run out of memory. */
   @Test
-  void callerWhoCannotBeTold_isToldLater() throws Exception {
+  void failedNotification_isRepeated() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
-    Exhausted ground = new Exhausted(SystemPlatform.unique());
+    Exhausted platform = new Exhausted(SystemPlatform.withSecureRandom());
     WeirClient client =
         closing(
             WeirClient.on(
@@ -131,17 +131,17 @@ class FailedTurnTest extends ClientFixture {
                       throw new RejectedExecutionException("the callbacks were shut down");
                     })
                     .withCredentials(() -> {
-                      ground.requireMemory();
+                      platform.requireMemory();
                       return Payload.of((byte) 1);
                     }),
-                ground));
+                platform));
     answer(send(client, 1));
-    ground.exhausted = true;
-    await().dontCatchUncaughtExceptions().until(() -> ground.refused.get() > 1);
-    ground.untold.set(2);
+    platform.exhausted = true;
+    await().dontCatchUncaughtExceptions().until(() -> platform.refused.get() > 1);
+    platform.untold.set(2);
     CompletableFuture<Acknowledged> late = send(client, append(2), Duration.ofMillis(100));
     assertThat(failure(late).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
-    assertThat(ground.untold).hasNegativeValue();
+    assertThat(platform.untold).hasNegativeValue();
   }
 
   /** The token file is missing, so new connections fail. */

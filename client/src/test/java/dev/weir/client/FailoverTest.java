@@ -57,7 +57,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void reset_everyRequestUnderWayIsSentAgain() throws Exception {
+  void reset_everyPendingRequestIsSentAgain() throws Exception {
     int count = 50;
     AtomicInteger received = new AtomicInteger();
     FakeNode node =
@@ -325,7 +325,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void names_areSafeToAskAgain() throws Exception {
+  void ids_areSafeToAskAgain() throws Exception {
     FakeNode first = node(FakeNode.ACKNOWLEDGE);
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(first, second);

@@ -57,7 +57,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void answer_beginsTheCountAnew() {
+  void answer_resetsTheCount() {
     detector.start();
     passSeconds(25);
     detector.onReceived(false);
@@ -109,7 +109,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void silenceWhereSomethingIsOwed_isAskedAtHalfTheTime_andSuspectAfterTheOther() {
+  void silenceWithPendingRequests_isPingedAtHalfTheTime_andSuspectAfterTheOther() {
     detector.start();
     passSeconds(1);
     detector.onSent();
@@ -144,7 +144,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void nothingOwed_isNoSuspicion() {
+  void nothingPending_isNoSuspicion() {
     detector.start();
     detector.onSent();
     passSeconds(1);
@@ -154,7 +154,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void requestsThatPassTheirDeadlines_areStillOwed() {
+  void requestsThatPassTheirDeadlines_stillCountAsPending() {
     detector.start();
     detector.onSent();
     passSeconds(1);
@@ -164,7 +164,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void stallOfOurOwn_suspectsNobody() {
+  void localPause_causesNoSuspicion() {
     detector.start();
     detector.onSent();
     passSeconds(2);

@@ -17,7 +17,7 @@ final class FakeSocket implements Ground.Socket {
   /** A small send buffer, so that writes are sometimes partial. */
   private static final int MAX_UNDER_WAY = 100;
 
-  private final FakeGround.FakeDriver driver;
+  private final FakePlatform.FakeDriver driver;
   private final Ground.Watcher watcher;
   private ByteBuffer unread = ByteBuffer.allocate(0);
   private int underWay;
@@ -28,7 +28,7 @@ final class FakeSocket implements Ground.Socket {
   private boolean refused;
   private ScriptedNode.Peer peer;
 
-  FakeSocket(FakeGround.FakeDriver driver, Ground.Watcher watcher) {
+  FakeSocket(FakePlatform.FakeDriver driver, Ground.Watcher watcher) {
     this.driver = driver;
     this.watcher = watcher;
   }
@@ -145,7 +145,7 @@ final class FakeSocket implements Ground.Socket {
   }
 
   private void later(Runnable task) {
-    driver.time().after(FakeGround.LATENCY_NANOS, task);
+    driver.time().after(FakePlatform.LATENCY_NANOS, task);
   }
 
   private void requireOpen() throws ClosedChannelException {

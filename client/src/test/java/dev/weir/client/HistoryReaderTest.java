@@ -34,15 +34,15 @@ class HistoryReaderTest {
   private static final ChannelId CHANNEL = new ChannelId(42);
 
   private final TreeSet<MessageId> kept = new TreeSet<>();
-  private final List<History> sweeps = new ArrayList<>();
+  private final List<History> rescans = new ArrayList<>();
   private long nowMillis = START;
-  private boolean sweepsFail;
-  private boolean sweepsHang;
+  private boolean rescansFail;
+  private boolean rescansHang;
   private boolean pagesFail;
 
   private final HistoryReader late =
       new HistoryReader(
-          this::first, this::sweep, () -> nowMillis * 1_000_000, nanos -> nanos / 1_000_000);
+          this::first, this::rescan, () -> nowMillis * 1_000_000, nanos -> nanos / 1_000_000);
 
   private CompletableFuture<Reply> first(Query query, Deadline deadline, Executor callbacks) {
     return pagesFail
@@ -50,12 +50,12 @@ class HistoryReaderTest {
         : page(query, deadline, callbacks);
   }
 
-  private CompletableFuture<Reply> sweep(Query query, Deadline deadline, Executor callbacks) {
-    sweeps.add((History) ((Query.Ask) query).request());
-    if (sweepsHang) {
+  private CompletableFuture<Reply> rescan(Query query, Deadline deadline, Executor callbacks) {
+    rescans.add((History) ((Query.Ask) query).request());
+    if (rescansHang) {
       return new CompletableFuture<>();
     }
-    return sweepsFail
+    return rescansFail
         ? CompletableFuture.failedFuture(new WeirException(ErrorCode.OVERLOADED, "not now"))
         : page(query, deadline, callbacks);
   }
@@ -185,7 +185,7 @@ class HistoryReaderTest {
     keep(Duration.ofMillis(600));
     pass(Duration.ofSeconds(1));
     assertThat(ids(readPage(Slice.after(page.newer().orElseThrow().id()), 10))).isEmpty();
-    assertThat(sweeps).isEmpty();
+    assertThat(rescans).isEmpty();
   }
 
   @Test
@@ -208,29 +208,29 @@ class HistoryReaderTest {
   }
 
   @Test
-  void failedSweep_holdsNothingUp_andIsRepeated() {
+  void failedRescan_holdsNothingUp_andIsRepeated() {
     keep(Duration.ofMillis(500));
     Page page = readPage(Slice.after(MessageId.MIN), 10);
     MessageId late = keep(Duration.ofMillis(600));
     pass(Duration.ofSeconds(1));
     MessageId news = keep(Duration.ZERO);
-    sweepsFail = true;
+    rescansFail = true;
     page = next(page);
     assertThat(ids(page)).containsExactly(news);
-    int tried = sweeps.size();
+    int tried = rescans.size();
     page = next(page);
-    assertThat(sweeps).as("soon after").hasSize(tried);
-    sweepsFail = false;
+    assertThat(rescans).as("soon after").hasSize(tried);
+    rescansFail = false;
     pass(Duration.ofSeconds(1));
     assertThat(ids(next(page))).containsExactly(late);
   }
 
   @Test
-  void failedPage_doesNotWaitForSweeps() {
+  void failedPage_doesNotWaitForRescans() {
     keep(Duration.ofMillis(500));
     Page page = readPage(Slice.after(MessageId.MIN), 10);
     pass(Duration.ofSeconds(1));
-    sweepsHang = true;
+    rescansHang = true;
     pagesFail = true;
     Call call = Call.by(new Deadline(nowMillis * 1_000_000 + 1_000_000_000));
     History next = new History(CHANNEL, page.newer().orElseThrow(), 10);
@@ -245,10 +245,10 @@ class HistoryReaderTest {
       pass(Duration.ofSeconds(1));
       page = next(page);
     }
-    assertThat(sweeps).hasSizeLessThan(15);
-    sweeps.clear();
+    assertThat(rescans).hasSizeLessThan(15);
+    rescans.clear();
     assertNothingMore(page, Duration.ofMinutes(5));
-    assertThat(sweeps).isEmpty();
+    assertThat(rescans).isEmpty();
   }
 
   /** More messages in two minutes than one read returns. */

@@ -55,7 +55,7 @@ class MessageIdSourceTest {
 
   /** The second node has the lower number, so the request is repeated for the next millisecond. */
   @Test
-  void names_sortInTheOrderInWhichTheyWereGiven() {
+  void ids_sortInTheOrderInWhichTheyWereGiven() {
     assertThat(List.of(name(), name())).isSorted();
     assertThat(asked).hasSize(3);
     assertThat(asked.get(2)).isEqualTo(NOW * 1_000 + 999);
@@ -63,7 +63,7 @@ class MessageIdSourceTest {
 
   /** A time at the end of a millisecond would make the node skip to the next one. */
   @Test
-  void ownNames_areNoReasonForTheNextMillisecond() {
+  void ownIds_areNoReasonForTheNextMillisecond() {
     name();
     assertThat(seen.seenMicros()).isEqualTo(NOW * 1_000 + 1);
   }

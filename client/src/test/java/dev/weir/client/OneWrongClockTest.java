@@ -71,8 +71,8 @@ class OneWrongClockTest {
   void leaseThatItGave_isNotTaken() {
     hear(Duration.ZERO, new Reply.Pong());
     hear(AHEAD, new Reply.Pong());
-    assertThatThrownBy(() -> seen.near(lease(AHEAD))).hasMessageContaining("future");
-    assertThat(seen.near(lease(Duration.ofSeconds(5)))).isNotNull();
+    assertThatThrownBy(() -> seen.requireNotFarAhead(lease(AHEAD))).hasMessageContaining("future");
+    assertThat(seen.requireNotFarAhead(lease(Duration.ofSeconds(5)))).isNotNull();
   }
 
   private WorkerGrant lease(Duration ahead) {

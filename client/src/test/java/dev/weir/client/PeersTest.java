@@ -104,7 +104,7 @@ class PeersTest extends RegionFixture {
   }
 
   @Test
-  void close_failsWhatIsUnderWay() throws Exception {
+  void close_failsPendingRequests() throws Exception {
     Peers peers = connected(PATIENT);
     second.script(FakeNode.SILENCE);
     CompletableFuture<Served<Acknowledged>> underWay = send(peers, second, 7);

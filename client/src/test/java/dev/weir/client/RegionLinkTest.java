@@ -58,7 +58,7 @@ class RegionLinkTest extends RegionFixture {
   }
 
   @Test
-  void nobodyThere_isSaidAtOnce() throws Exception {
+  void noNodeListens_isSaidAtOnce() throws Exception {
     RegionLink link = link("eu", unusedAddress());
     await().until(() -> link.lastFailure().isPresent());
     assertThat(link.isReachable()).isFalse();
@@ -72,7 +72,7 @@ class RegionLinkTest extends RegionFixture {
     RegionLink link = link("us", owner);
     await().until(() -> owner.hellos().size() > 1);
     assertThat(link.isReachable()).isFalse();
-    assertThat(link.lastFailure().orElseThrow()).contains("is of region eu, not of us");
+    assertThat(link.lastFailure().orElseThrow()).contains("is in region eu, not in us");
     assertFails(send(link, 1), ErrorCode.NOT_CONNECTED);
     assertThat(owner.requests()).isEmpty();
     assertThat(owner.follows()).isEmpty();
@@ -181,7 +181,7 @@ class RegionLinkTest extends RegionFixture {
   }
 
   @Test
-  void closedLink_failsWhatIsUnderWay() {
+  void closedLink_failsPendingRequests() {
     owner.script(FakeNode.SILENCE);
     RegionLink link = connected(link("eu", owner));
     CompletableFuture<Acknowledged> asked = send(link, 1);

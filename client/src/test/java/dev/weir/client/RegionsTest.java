@@ -62,7 +62,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeDies_whatWasUnderWayIsAnsweredByTheNextRegion() throws Exception {
+  void homeDies_pendingRequestIsAnsweredByTheNextRegion() throws Exception {
     FakeNode far = node("ap-1", FakeNode.ACKNOWLEDGE);
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     home.script((peer, frame) -> held.add(frame));

@@ -19,7 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node on a {@link FakeGround}. By default it acknowledges every request. */
+/** A node on a {@link FakePlatform}. By default it acknowledges every request. */
 final class ScriptedNode {
 
   private static final int PORT = 1;

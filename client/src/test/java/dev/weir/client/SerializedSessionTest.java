@@ -86,12 +86,13 @@ class SerializedSessionTest {
   @Test
   void refusal_saysWhatToDo_andRepeatsNoMoreThanItsBeginning() {
     assertThatThrownBy(() -> SerializedSession.parse("?".repeat(1_000)))
-        .hasMessageContaining("no session's token")
+        .hasMessageContaining("not a session token")
         .hasMessageContaining("Session.token()")
         .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(200));
     byte[] oneTooMany = new byte[10 + (Tokens.MAX + 1) * 17];
     oneTooMany[0] = 2;
     String text = Base64.getUrlEncoder().withoutPadding().encodeToString(oneTooMany);
-    assertThatThrownBy(() -> SerializedSession.parse(text)).hasMessageContaining("cut or changed");
+    assertThatThrownBy(() -> SerializedSession.parse(text))
+        .hasMessageContaining("truncated or corrupt");
   }
 }

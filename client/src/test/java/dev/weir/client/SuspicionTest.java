@@ -180,7 +180,7 @@ class SuspicionTest extends RegionFixture {
 
   /** The frozen node's window is two requests, so eight are queued. */
   @Test
-  void whatWaitsForRoomAtASilentNode_goesToTheNodeThatComes() throws Exception {
+  void backlogOfAStalledNode_movesToANewNode() throws Exception {
     owner.onHello(owner.welcoming(2));
     int port = portOfNobody();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));

@@ -198,7 +198,7 @@ class TlsSocketTest extends ClientFixture {
           @Override
           public void writable() {}
         };
-    Ground.Driver driver = SystemPlatform.usual().driver(new IdleTurns());
+    Ground.Driver driver = SystemPlatform.withFastRandom().driver(new IdleTurns());
     try (TlsSocket socket =
         new TlsSocket(
             Tls.trusting(authority),

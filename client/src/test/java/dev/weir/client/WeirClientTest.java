@@ -285,7 +285,7 @@ class WeirClientTest extends ClientFixture {
   }
 
   @Test
-  void names_areElseAskedOfTheNode_whichIsToldWhatWasSeen() throws Exception {
+  void ids_areElseAskedOfTheNode_whichIsToldWhatWasSeen() throws Exception {
     long seen = Instant.now().plusSeconds(50).toEpochMilli() * 1_000;
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     node.clockMicros(seen);

@@ -86,7 +86,7 @@ class WorkerLeaseTest extends ClientFixture {
   }
 
   @Test
-  void client_namesByItself_withItsLease() throws Exception {
+  void client_generatesIds_withItsLease() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE).leasing(3, 17, LONG);
     node.clockMicros(3_000_000_000_000_000L);
     WeirClient client = leased(connect(node));

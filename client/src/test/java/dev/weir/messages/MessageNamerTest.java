@@ -49,7 +49,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void names_beyondAMillisecondsWorth_pushTheClockOn() {
+  void ids_beyondAMillisecondsWorth_pushTheClockOn() {
     MessageId last = name();
     for (int i = 1; i < 10_000; i++) {
       MessageId next = name();
@@ -81,7 +81,7 @@ class MessageNamerTest {
 
   /** Skipping a millisecond for each own message read would push ids into the future. */
   @Test
-  void ownMessagesThatAreRead_doNotPushTheNamesOn() {
+  void ownMessagesThatAreRead_doNotPushTheIdsOn() {
     for (int i = 0; i < 500; i++) {
       clock.observeRead(name());
     }
@@ -140,7 +140,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void names_areUniqueUnderThreads() throws Exception {
+  void ids_areUniqueUnderThreads() throws Exception {
     int threads = 4;
     int each = 25_000;
     ExecutorService executor = Executors.newFixedThreadPool(threads);
@@ -166,7 +166,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void withoutALease_nothingIsNamed() {
+  void withoutALease_noIdIsGenerated() {
     assertThat(new MessageNamer(clock, () -> ticks).next()).isEmpty();
   }
 
@@ -189,7 +189,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void rushOfNames_doesNotRunBeyondTheLease() {
+  void rushOfIds_doesNotRunBeyondTheLease() {
     hold(17, NOW_MICROS - 1_000, NOW_MICROS + 2_000);
     int count = 0;
     Optional<MessageId> name = namer.next();
@@ -209,7 +209,7 @@ class MessageNamerTest {
 
   /** Even if the wall clock stopped during a suspension, or was set back. */
   @Test
-  void leaseThatIsOverOnTheTicker_namesNothing() {
+  void leaseThatIsOverOnTheTicker_generatesNoId() {
     namer.hold(
         new WorkerLease(3, 17, NOW_MICROS, NOW_MICROS + 60_000_000), new Deadline(ticks + 100));
     ticks += 99;
@@ -221,7 +221,7 @@ class MessageNamerTest {
 
   /** Even if the ticker stopped while the machine slept. */
   @Test
-  void leaseThatIsOverOnTheWallClock_namesNothing() {
+  void leaseThatIsOverOnTheWallClock_generatesNoId() {
     wallMillis = NOW + 60_000;
     assertThat(namer.next()).isEmpty();
   }

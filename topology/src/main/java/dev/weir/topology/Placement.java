@@ -46,7 +46,7 @@ public final class Placement {
   public RangeTable next(
       Optional<RangeTable> previous, Epoch epoch, List<Candidate> candidates, int maxMoves) {
     if (candidates.isEmpty()) {
-      throw new IllegalArgumentException("nobody to own the ranges of " + region);
+      throw new IllegalArgumentException("no candidate to own the ranges of " + region);
     }
     List<Candidate> sorted = candidates.stream().sorted(BY_NAME).toList();
     Optional<RangeTable> base = previous.filter(table -> table.ranges() == ranges);

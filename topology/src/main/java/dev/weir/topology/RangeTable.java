@@ -48,7 +48,7 @@ public final class RangeTable {
     List<Member> copy = List.copyOf(members);
     if (copy.size() > MAX_MEMBERS) {
       throw new IllegalArgumentException(
-          "%d members: a region takes %d".formatted(copy.size(), MAX_MEMBERS));
+          "%d members: a region has at most %d".formatted(copy.size(), MAX_MEMBERS));
     }
     Set<NodeId> nodes = new HashSet<>();
     for (Member member : copy) {
@@ -69,7 +69,8 @@ public final class RangeTable {
         requireMember(range, standbys[range], copy, "standby");
       }
       if (owners[range] == standbys[range]) {
-        throw new IllegalArgumentException("range %d stands by for itself".formatted(range));
+        throw new IllegalArgumentException(
+            "range %d: owner and standby are the same".formatted(range));
       }
     }
     return new RangeTable(region, epoch, copy, owners.clone(), standbys.clone());

@@ -89,7 +89,7 @@ class PlacementTest {
   }
 
   @Test
-  void anotherNumberOfRanges_beginsAnew() {
+  void anotherNumberOfRanges_startsFromScratch() {
     RangeTable fine = first(takers(3));
     RangeTable coarse =
         new Placement(EU, 12).next(Optional.of(fine), epoch(2), takers(3), NO_LIMIT);

@@ -34,7 +34,8 @@ class RangeTableTest {
   void refuses_whatNoRegionCanMean() {
     assertThatThrownBy(() -> table(new int[] {2}, new int[] {0})).hasMessageContaining("owner 2");
     assertThatThrownBy(() -> table(new int[] {-1}, new int[] {0})).hasMessageContaining("owner -1");
-    assertThatThrownBy(() -> table(new int[] {0}, new int[] {0})).hasMessageContaining("itself");
+    assertThatThrownBy(() -> table(new int[] {0}, new int[] {0}))
+        .hasMessageContaining("owner and standby");
     assertThatThrownBy(() -> table(new int[] {0}, new int[] {})).hasMessageContaining("as many");
     assertThatThrownBy(() -> RangeTable.of(EU, FIRST, List.of(A, A), new int[] {0}, new int[] {1}))
         .hasMessageContaining("repeat");

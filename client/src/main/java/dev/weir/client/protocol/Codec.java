@@ -209,7 +209,7 @@ public final class Codec {
     FieldSource source = new FieldSource(frame);
     int type = readPreamble(source);
     if (type >= FIRST_REPLY_TYPE) {
-      throw source.malformed("type %d is one of replies".formatted(type));
+      throw source.malformed("type %d is a reply, expected a request".formatted(type));
     }
     if (type == RequestLayouts.HELLO) {
       requireLength(frame.remaining(), MAX_HELLO);
@@ -243,7 +243,7 @@ public final class Codec {
     FieldSource source = new FieldSource(frame);
     int type = readPreamble(source);
     if (type < FIRST_REPLY_TYPE) {
-      throw source.malformed("type %d is one of requests".formatted(type));
+      throw source.malformed("type %d is a request, expected a reply".formatted(type));
     }
     long clockMicros = source.i64();
     ResponseExtensions extensions;

@@ -47,7 +47,8 @@ final class HeaderExtensions {
         }
       }
       if (source.remaining() != entryEnd) {
-        throw source.malformed("extension %d is not of %d bytes".formatted(tag, length));
+        throw source.malformed(
+            "extension %d does not have its declared %d bytes".formatted(tag, length));
       }
     }
     if (source.remaining() != end) {

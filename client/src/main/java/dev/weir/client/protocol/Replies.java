@@ -55,7 +55,7 @@ public final class Replies {
             .orElseThrow(() ->
                 new CodecException(
                     ErrorCode.MALFORMED_FRAME,
-                    "a ditto of what was not answered",
+                    "DITTO does not refer to the previous answer",
                     OptionalLong.of(answered),
                     true));
     return ditto.ids().stream().map(answer::to).toList();

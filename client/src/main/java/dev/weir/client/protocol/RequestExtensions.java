@@ -95,7 +95,7 @@ final class RequestExtensions implements HeaderExtensions.Reader {
 
   private static Durability readDurability(int length, FieldSource source) {
     if (length != 1) {
-      throw source.malformed("%d bytes are no durability".formatted(length));
+      throw source.malformed("durability has %d bytes, expected 1".formatted(length));
     }
     int number = source.u8();
     return Durability.of(number)

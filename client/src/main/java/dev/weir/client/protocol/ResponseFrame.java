@@ -22,7 +22,7 @@ public record ResponseFrame(
   public ResponseFrame {
     if (away.isPresent() && (away.getAsInt() < 1 || away.getAsInt() > MAX_AWAY)) {
       throw WeirException.invalid(
-          "%d %% of channels away: 1 to %d, or nothing".formatted(away.getAsInt(), MAX_AWAY));
+          "evacuated share is %d %%: use 1 to %d, or omit it".formatted(away.getAsInt(), MAX_AWAY));
     }
   }
 

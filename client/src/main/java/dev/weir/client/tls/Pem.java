@@ -62,7 +62,7 @@ public final class Pem {
       }
       return certificates;
     } catch (GeneralSecurityException e) {
-      throw unreadable(file, "holds what is no certificate", e);
+      throw unreadable(file, "holds an invalid certificate", e);
     }
   }
 
@@ -112,7 +112,7 @@ public final class Pem {
         // Try the next algorithm.
       }
     }
-    throw unreadable(file, "holds a key that is none of Ed25519, EC and RSA");
+    throw unreadable(file, "holds an unsupported key; use Ed25519, EC or RSA");
   }
 
   /** The label and decoded content of one PEM block. */

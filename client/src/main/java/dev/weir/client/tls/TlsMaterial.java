@@ -70,7 +70,7 @@ record TlsMaterial(
       context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new WeirException(ErrorCode.INTERNAL, "this Java speaks no TLS 1.3", e);
+      throw new WeirException(ErrorCode.INTERNAL, "this JVM does not support TLS 1.3", e);
     }
   }
 

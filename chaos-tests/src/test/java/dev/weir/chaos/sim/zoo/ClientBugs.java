@@ -33,7 +33,7 @@ final class ClientBugs {
                 "I20")
             .in(
                 CLIENT + "Session",
-                "asked",
+                "attachTokens",
                 callGoesTo("Call.after", BuggyMethods.class, "withoutTokens")),
         PlantedBug.of(
                 "tokens-forgotten",

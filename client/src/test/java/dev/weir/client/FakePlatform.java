@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * A single-threaded platform with virtual time, seeded randomness and a lossless in-memory network.
  * The one-way delay is {@link #LATENCY_NANOS}.
  */
-final class FakeGround implements Ground {
+final class FakePlatform implements Ground {
 
   static final long LATENCY_NANOS = 500_000;
 
@@ -31,7 +31,7 @@ final class FakeGround implements Ground {
   private final Map<String, ScriptedNode> nodes = new LinkedHashMap<>();
   private boolean busy;
 
-  FakeGround(VirtualTime time, long seed) {
+  FakePlatform(VirtualTime time, long seed) {
     this.time = time;
     this.random = new SplittableRandom(seed);
   }
@@ -176,7 +176,7 @@ final class FakeGround implements Ground {
     }
 
     ScriptedNode nodeAt(InetSocketAddress target) throws IOException {
-      return FakeGround.this.nodeAt(target);
+      return FakePlatform.this.nodeAt(target);
     }
 
     /** Delivers an event, then runs a turn. */

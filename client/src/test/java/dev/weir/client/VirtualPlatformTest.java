@@ -28,17 +28,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Timeouts, failure detection and backoff on a deterministic platform in virtual time. */
-class GroundTest {
+class VirtualPlatformTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
   private static final MessageId ID = MessageId.of(1_767_225_600_000L, 0, 1, 0);
   private static final int[] NOBODY = {-1};
-  private static final long ONE_WAY = FakeGround.LATENCY_NANOS;
+  private static final long ONE_WAY = FakePlatform.LATENCY_NANOS;
 
   private final VirtualTime time = new VirtualTime();
-  private final FakeGround ground = new FakeGround(time, 1);
-  private final ScriptedNode first = ground.node("eu-1");
-  private final ScriptedNode second = ground.node("eu-2");
+  private final FakePlatform platform = new FakePlatform(time, 1);
+  private final ScriptedNode first = platform.node("eu-1");
+  private final ScriptedNode second = platform.node("eu-2");
 
   @Test
   void request_isAnswered_onOneThread() {
@@ -70,13 +70,13 @@ class GroundTest {
   @Test
   void busyProcess_whoseCallersGoOnAsking_takesNoNodeForSilent() {
     WeirClient client = connected();
-    ground.busy(true);
+    platform.busy(true);
     List<TimedOutcome> outcomes = new ArrayList<>();
     for (int i = 0; i < 35; i++) {
       outcomes.add(send(client, i));
       time.passMillis(10);
     }
-    ground.busy(false);
+    platform.busy(false);
     time.advance(Duration.ofSeconds(1));
     assertThat(outcomes).allMatch(TimedOutcome::isGood);
     assertThat(first.arrivalNanos()).hasSize(35);
@@ -86,7 +86,7 @@ class GroundTest {
   @Test
   void answerThatCameInTime_countsAtTheDeadline() {
     WeirClient client = connected();
-    ground.busy(true);
+    platform.busy(true);
     TimedOutcome outcome = send(client, 1);
     time.advance(Duration.ofSeconds(6));
     assertThat(outcome.isGood()).isTrue();
@@ -107,7 +107,7 @@ class GroundTest {
   @Test
   void nodeThatIsDown_isLeftAloneForEverLonger_thenFound() {
     first.mood(Health.DOWN);
-    WeirClient client = on(ground, first);
+    WeirClient client = on(platform, first);
     TimedOutcome late = send(client, 1);
     time.advance(Duration.ofSeconds(60));
     assertThat(late.failure()).contains(ErrorCode.NOT_CONNECTED);
@@ -128,7 +128,7 @@ class GroundTest {
   /** The second contact point does not resolve, and the third is not connected yet. */
   @Test
   void nodeWithoutAWorkersNumber_isPassedOver_forTheNextContactWithAnAddress() {
-    ScriptedNode third = ground.node("eu-3").naming();
+    ScriptedNode third = platform.node("eu-3").naming();
     TimedOutcome name = nameAt(first.contact(), new NodeAddress("lost", 1), third.contact());
     assertThat(name.isGood()).isTrue();
   }
@@ -142,7 +142,7 @@ class GroundTest {
   /** Requests an id and waits 10 ms. */
   private TimedOutcome nameAt(NodeAddress... contacts) {
     WeirClient client =
-        WeirClient.on(ClientConfig.of(List.of(contacts)).withCallbacks(Runnable::run), ground);
+        WeirClient.on(ClientConfig.of(List.of(contacts)).withCallbacks(Runnable::run), platform);
     time.advance(Duration.ofSeconds(1));
     TimedOutcome name = new TimedOutcome(time, client.nameMessage());
     time.passMillis(10);
@@ -206,15 +206,15 @@ class GroundTest {
   }
 
   @Test
-  void peers_andLinksToAnotherRegion_standOnTheSameGround() {
-    ScriptedNode away = ground.node("us-1");
-    Peers peers = Peers.on(PeersConfig.of(new NodeId("eu-1")), ground);
+  void peers_andLinksToAnotherRegion_shareAPlatform() {
+    ScriptedNode away = platform.node("us-1");
+    Peers peers = Peers.on(PeersConfig.of(new NodeId("eu-1")), platform);
     RegionLink link =
-        RegionLink.on(new Region("us"), List.of(away.contact()), Runnable::run, ground);
+        RegionLink.on(new Region("us"), List.of(away.contact()), Runnable::run, platform);
     peers.learn(table(first, second));
     time.passMillis(10);
     assertThat(link.isReachable()).isTrue();
-    Call call = Call.by(Deadline.in(Duration.ofSeconds(1), ground.ticker()));
+    Call call = Call.by(Deadline.in(Duration.ofSeconds(1), platform.ticker()));
     TimedOutcome ofPeer = new TimedOutcome(time, peers.ask(new NodeId("eu-2"), append(1), call));
     TimedOutcome ofLink = new TimedOutcome(time, link.handle(append(2), call));
     time.passMillis(10);
@@ -236,15 +236,15 @@ class GroundTest {
   /** Runs a client of two regions whose nodes fail and recover at random. */
   private static List<String> badDay(long seed) {
     VirtualTime time = new VirtualTime();
-    FakeGround ground = new FakeGround(time, seed);
+    FakePlatform platform = new FakePlatform(time, seed);
     SplittableRandom random = new SplittableRandom(seed);
-    ScriptedNode[] home = {ground.node("eu-1"), ground.node("eu-2"), ground.node("eu-3")};
-    ScriptedNode[] away = {ground.node("us-1"), ground.node("us-2")};
+    ScriptedNode[] home = {platform.node("eu-1"), platform.node("eu-2"), platform.node("eu-3")};
+    ScriptedNode[] away = {platform.node("us-1"), platform.node("us-2")};
     ScriptedNode[] all = {home[0], home[1], home[2], away[0], away[1]};
     WeirClient client =
         WeirClient.on(
             config(home).withRegion("us", "us-1:1", "us-2:1").withTimeout(Duration.ofSeconds(2)),
-            ground);
+            platform);
     for (int i = 0; i < 1_000; i++) {
       if (random.nextInt(20) == 0) {
         all[random.nextInt(all.length)].mood(
@@ -261,13 +261,13 @@ class GroundTest {
   }
 
   private WeirClient connected() {
-    WeirClient client = on(ground, first, second);
+    WeirClient client = on(platform, first, second);
     time.advance(Duration.ofSeconds(1));
     return client;
   }
 
-  private static WeirClient on(FakeGround ground, ScriptedNode... nodes) {
-    return WeirClient.on(config(nodes), ground);
+  private static WeirClient on(FakePlatform platform, ScriptedNode... nodes) {
+    return WeirClient.on(config(nodes), platform);
   }
 
   private static ClientConfig config(ScriptedNode... nodes) {
