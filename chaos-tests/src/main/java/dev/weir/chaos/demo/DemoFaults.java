@@ -164,7 +164,7 @@ final class DemoFaults implements AutoCloseable {
     frozen.forEach(name -> status.add(name + " is frozen"));
     spoilt.forEach(region -> status.add(describeErrors(region)));
     if (throttled > 0) {
-      status.add("%d in slow motion".formatted(throttled));
+      status.add("%d throttled".formatted(throttled));
     }
     if (cut != null) {
       status.add(describeCut(cut));
