@@ -4,7 +4,7 @@ import dev.weir.node.coalesce.CrossRegionReads.AllRegionsGate;
 import dev.weir.node.failover.AllRegionsBreaker;
 import dev.weir.node.store.Store;
 
-/** The replicas of every region: asked if there are any elsewhere, and while they answer. */
+/** Allows reads of all regions if the keyspace has remote replicas and their breaker permits it. */
 record AllRegionsAvailability(Store store, AllRegionsBreaker breaker) implements AllRegionsGate {
 
   @Override

@@ -27,6 +27,7 @@ record LocalNodeReporter(
     NodeId self,
     NodeAddress address,
     Membership membership,
+    HotChannelTracker hotChannels,
     RequestRateMeter rateMeter,
     BooleanSupplier ready,
     Supplier<DatabaseHealth> database)
@@ -47,7 +48,7 @@ record LocalNodeReporter(
 
   @Override
   public List<HotChannelRate> hot() {
-    return membership.clientReads().top(RegionDigest.MAX_HOT).stream()
+    return hotChannels.clientReads().top(RegionDigest.MAX_HOT).stream()
         .map(rate -> new HotChannelRate(rate.channel(), rate.perSecond()))
         .toList();
   }

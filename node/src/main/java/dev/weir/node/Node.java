@@ -145,6 +145,7 @@ public final class Node implements AutoCloseable {
         new NodeOperations(
             config.identity(),
             core.membership(),
+            core.hotChannels(),
             regions,
             checks,
             monitor(core, store),
@@ -232,6 +233,7 @@ public final class Node implements AutoCloseable {
             config.identity().node(),
             config.advertise().orElse(address),
             core.membership(),
+            core.hotChannels(),
             core.rateMeter(),
             () -> checks.get().stream().allMatch(ReadinessCheck::ok),
             () -> FailoverViewMapper.health(core.failover()));

@@ -65,7 +65,7 @@ public final class NodeCore implements AutoCloseable {
   private final Membership membership;
   private final RegionClients regionClients;
   private final RegionOverrides overrides;
-  private final RequestPipeline requestPipeline;
+  private final RequestPipeline pipeline;
   private final RequestMetrics times;
   private final ServerSecurity serverSecurity;
   private final ConnectionAcceptor acceptor;
@@ -87,12 +87,10 @@ public final class NodeCore implements AutoCloseable {
                   nodePlatform.orders(),
                   nodePlatform.wall(),
                   nodePlatform.thread("weir-orders")));
-      this.requestPipeline =
+      this.pipeline =
           closeOnStop(
-              RequestPipeline.of(
-                  config,
-                  new PipelineDependencies(
-                      nodePlatform, membership, regionClients, overrides, clock)));
+              new RequestPipeline(
+                  config, nodePlatform, membership, regionClients, overrides, clock));
       this.times = new RequestMetrics(nodePlatform.registry());
       this.serverSecurity = serverSecurity();
       ScheduledExecutorService scheduler = nodePlatform.thread("weir-lease");
@@ -112,10 +110,10 @@ public final class NodeCore implements AutoCloseable {
               config.server(),
               config.identity(),
               new ServerServices(
-                  requestPipeline.door(),
+                  pipeline,
                   clocks.guardIds(idGenerator),
                   clocks.guardLeases(leases),
-                  membership::spread,
+                  pipeline.hotChannels()::spread,
                   overrides::awayShare,
                   times::add),
               serverSecurity.authenticator(),
@@ -194,7 +192,7 @@ public final class NodeCore implements AutoCloseable {
 
   /** Returns the first handler of the pipeline. */
   RequestHandler room() {
-    return requestPipeline.door();
+    return pipeline;
   }
 
   /** Returns the TLS and authentication of the node's ports. */
@@ -241,7 +239,7 @@ public final class NodeCore implements AutoCloseable {
    * @param perSecond a channel's expected reads per second; called for every answer
    */
   public void expectReads(ToLongFunction<ChannelId> perSecond) {
-    membership.expectReads(perSecond);
+    pipeline.hotChannels().expectReads(perSecond);
   }
 
   /**
@@ -281,26 +279,27 @@ public final class NodeCore implements AutoCloseable {
 
   /** Returns which regions serve, and why. */
   public FailoverStatus failover() {
-    return requestPipeline.failover();
+    return pipeline.failoverStatus();
   }
 
   /** Returns the budget of retries and hedges. */
   public RetryBudget budget() {
-    return requestPipeline.budget();
+    return pipeline.budget();
   }
 
   /** Returns a new meter of this node's load. */
   RequestRateMeter rateMeter() {
     return new RequestRateMeter(
-        times::answered,
-        requestPipeline::atDatabase,
-        requestPipeline::databaseLimit,
-        nodePlatform.ticker());
+        times::answered, pipeline::atDatabase, pipeline::databaseLimit, nodePlatform.ticker());
   }
 
   /** Returns the current counts of work in flight. */
   public InFlightSnapshot inFlightSnapshot() {
-    return requestPipeline.underWay(acceptor.connections());
+    return pipeline.inFlight(acceptor.connections());
+  }
+
+  HotChannelTracker hotChannels() {
+    return pipeline.hotChannels();
   }
 
   Membership membership() {

@@ -43,6 +43,7 @@ final class NodeOperations implements AdminOperations {
 
   private final NodeIdentity identity;
   private final Membership membership;
+  private final HotChannelTracker hotChannels;
   private final RegionOperations regions;
   private final Supplier<List<ReadinessCheck>> checks;
   private final NodeStatusSampler monitor;
@@ -51,12 +52,14 @@ final class NodeOperations implements AdminOperations {
   NodeOperations(
       NodeIdentity identity,
       Membership membership,
+      HotChannelTracker hotChannels,
       RegionOperations regions,
       Supplier<List<ReadinessCheck>> checks,
       NodeStatusSampler monitor,
       Ticker ticker) {
     this.identity = identity;
     this.membership = membership;
+    this.hotChannels = hotChannels;
     this.regions = regions;
     this.checks = checks;
     this.monitor = monitor;
@@ -148,8 +151,8 @@ final class NodeOperations implements AdminOperations {
 
   @Override
   public List<HotChannel> top(int limit) {
-    TopChannels clients = membership.clientReads();
-    TopChannels database = membership.databaseReads();
+    TopChannels clients = hotChannels.clientReads();
+    TopChannels database = hotChannels.databaseReads();
     return Stream.concat(clients.top(limit).stream(), database.top(limit).stream())
         .map(TopChannels.Rate::channel)
         .distinct()
@@ -168,7 +171,7 @@ final class NodeOperations implements AdminOperations {
   }
 
   private int nodes(ChannelId channel) {
-    return membership.spread(channel).map(spread -> spread.nodes()).orElse(1);
+    return hotChannels.spread(channel).map(spread -> spread.nodes()).orElse(1);
   }
 
   @Override

@@ -1,6 +1,11 @@
 package dev.weir.node;
 
+import dev.weir.messages.Answer;
+import dev.weir.messages.Call;
+import dev.weir.messages.HybridClock;
+import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
+import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.node.admission.AdmissionControl;
 import dev.weir.node.admission.AdmissionMetrics;
@@ -8,7 +13,6 @@ import dev.weir.node.admission.InFlightLimitHandler;
 import dev.weir.node.admission.RequestValidation;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.coalesce.Coalescer;
-import dev.weir.node.coalesce.CrossRegionBypass;
 import dev.weir.node.coalesce.CrossRegionReads;
 import dev.weir.node.coalesce.FlightEvents;
 import dev.weir.node.coalesce.FlightMetrics;
@@ -23,295 +27,316 @@ import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.failover.MultiRegionWrites;
+import dev.weir.node.failover.RegionTarget;
+import dev.weir.node.overrides.RegionOverrides;
+import dev.weir.node.route.OwnerRouting;
+import dev.weir.node.route.RoutingMetrics;
 import dev.weir.node.store.Store;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rooms that a request passes, from the door to the database.
+ * Everything that a node does with a request, from the connection to the database. Start reading
+ * here: {@link #buildStages} lists the stages in the order of travel.
  *
- * <pre>
- *   admitted ─► counted ─► coalesced ─► bounded ─► routed ─► durable ─► failover
- *   (too       (clients)  (waits for   (work in     │      (all regions?)  │  │
- *   large?)                others?)    flight)      └─► another node       │  └─► another
- *                                                                          ▼      region
- *   store ◄─ origin ◄─ counted ◄─ coalesced, also with those ◄─ other ◄─ limited
- *           (tokens)  (database)  whom another region sent     regions   (waits for its turn at
- *                                                   (what was seen there) the database?)
- * </pre>
+ * <p>Each stage is a {@link RequestHandler} that answers a request or calls the next stage.
+ * Responses travel back the same way. A request sent to a peer or a remote region enters that
+ * node's pipeline at the top.
  *
- * <p>Reads are gathered twice: at the door those of this region, however they will be answered; and
- * before the database those and the ones that other regions sent. One room would not do: here a
- * read may wait for another region, and one that came from there would then wait for itself. A node
- * that knows no other region sends nobody there, and gathers all at the door.
+ * <p>No stage blocks or owns a thread. Any thread may call {@link #handle}; one timer thread drives
+ * all timeouts.
  */
-final class RequestPipeline implements AutoCloseable {
+final class RequestPipeline implements RequestHandler, AutoCloseable {
+
+  /** Each comment says what the stage does, then why it stands before the next one. */
+  private List<RequestHandler> buildStages() {
+    return link(
+        List.of(
+            // Refuses oversized messages, before any later stage spends work on them.
+            this::validation,
+            // Lets concurrent reads share a flight; its waiters then do not count as in flight.
+            this::coalescing,
+            // Bounds unanswered requests, including those that routing forwards to peers.
+            this::inFlightLimit,
+            // Forwards to the channel's owner, so the stages below run on one node only.
+            this::ownerRouting,
+            // Fixes a write's durability, before it can reach a region with another default.
+            this::multiRegionWrites,
+            // Notes channels to repair after an outage, before failover sends their requests away.
+            this::catchUpRepair,
+            // Picks the region, so only requests served locally queue for the local database.
+            this::failover,
+            // Queues or sheds load; a cross-region read and its fallback then take one slot.
+            this::admissionControl,
+            // Resolves tokens of remote regions, which would keep a read out of local flights.
+            this::crossRegionReads,
+            // Lets local reads share flights with those of remote regions, and so one query.
+            this::databaseCoalescing),
+        // Calls the store. Last, because the session token must be drawn when the query ends.
+        tokenStamping());
+  }
 
   private static final Logger log = LoggerFactory.getLogger(RequestPipeline.class);
 
-  /** How late a waiter may hear that its time is over. */
-  private static final long SWEEP_MILLIS = 20;
+  /** The precision of all timeouts in the pipeline. */
+  private static final long TICK_MILLIS = 20;
 
-  /** What a read for somebody who was in another region may take longer than others. */
-  private static final Duration EVERYWHERE_LIMIT = Duration.ofMillis(500);
+  /** The longest wait of a cross-region read for all replicas. */
+  private static final Duration ALL_REPLICAS_LIMIT = Duration.ofMillis(500);
 
-  private final RequestHandler door;
-  private final Coalescer coalescer;
-  private final InFlightLimitHandler work;
-  private final Failover failover;
-  private final AdmissionControl database;
+  private final NodeConfig config;
+  private final NodePlatform platform;
+  private final Membership membership;
+  private final RegionClients remotes;
+  private final RegionOverrides overrides;
+  private final HybridClock clock;
+  private final Store store;
+  private final Ticker ticker;
+  private final int region;
+  private final boolean singleRegion;
+  private final OwnershipView ownership;
+  private final HotChannelTracker hotChannels;
+  private final AdmissionMetrics admissionMetrics;
 
-  /** Of second attempts: of flights, regions and hedges together. */
+  /** Shared by the retries and hedges of all stages, so that they cannot multiply. */
   private final RetryBudget budget;
 
-  private final ScheduledExecutorService sweeper;
+  private final List<RequestHandler> stages;
+  private final ScheduledExecutorService timer;
 
-  private RequestPipeline(
-      RequestHandler door,
-      Coalescer coalescer,
-      InFlightLimitHandler work,
-      Failover failover,
-      AdmissionControl database,
-      RetryBudget budget,
-      ScheduledExecutorService sweeper) {
-    this.door = door;
-    this.coalescer = coalescer;
-    this.work = work;
-    this.failover = failover;
-    this.database = database;
-    this.budget = budget;
-    this.sweeper = sweeper;
+  RequestPipeline(
+      NodeConfig config,
+      NodePlatform platform,
+      Membership membership,
+      RegionClients remotes,
+      RegionOverrides overrides,
+      HybridClock clock) {
+    this.config = config;
+    this.platform = platform;
+    this.membership = membership;
+    this.remotes = remotes;
+    this.overrides = overrides;
+    this.clock = clock;
+    this.store = platform.store();
+    this.ticker = platform.ticker();
+    this.region = config.workerRegion();
+    this.singleRegion = remotes.targets().isEmpty();
+    this.ownership = new OwnershipView(config.identity().node(), membership::table);
+    this.hotChannels = new HotChannelTracker(config, membership, ticker);
+    this.admissionMetrics = new AdmissionMetrics(platform.registry());
+    this.budget = new RetryBudget(config.failover().retryCredit());
+    this.stages = buildStages();
+    this.timer = platform.thread("weir-flights");
+    startTimer();
   }
 
-  private void tick(List<Runnable> timed) {
+  @Override
+  public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    hotChannels.countClientRead(request, call);
+    return stages.getFirst().handle(request, call);
+  }
+
+  private RequestHandler validation(RequestHandler next) {
+    return new RequestValidation(next, config.limits(), clock, config.store().clockDrift());
+  }
+
+  private RequestHandler coalescing(RequestHandler next) {
+    var metrics = new FlightMetrics(platform.registry());
+    var stage =
+        new Coalescer(
+            next, region, ownership, config.flights(), budget, ticker, metrics, !singleRegion);
+    metrics.watch(stage);
+    return stage;
+  }
+
+  private RequestHandler inFlightLimit(RequestHandler next) {
+    var stage = new InFlightLimitHandler(next, config.limits().inFlight());
+    admissionMetrics.watch(stage);
+    return stage;
+  }
+
+  private RequestHandler ownerRouting(RequestHandler next) {
+    var metrics =
+        new RoutingMetrics(
+            platform.registry(), hotChannels.clientReads(), hotChannels.databaseReads());
+    return new OwnerRouting(
+        ownership.self(),
+        next,
+        () -> stage(InFlightLimitHandler.class).reentryAt(stage(Coalescer.class)),
+        membership::sendToPeer,
+        membership::table,
+        metrics::routed,
+        budget);
+  }
+
+  private RequestHandler multiRegionWrites(RequestHandler next) {
+    return new MultiRegionWrites(
+        next, region, remotes.others(), overrides::lost, config.store().durability());
+  }
+
+  private RequestHandler catchUpRepair(RequestHandler next) {
+    var database =
+        new CatchUpRepair.LocalDatabase(
+            store, () -> localBreaker() == BreakerState.CLOSED, store::spansRegions);
+    return new CatchUpRepair(next, database, new Clocks(ticker, platform.wall()));
+  }
+
+  private RequestHandler failover(RequestHandler next) {
+    var metrics = new FailoverMetrics(platform.registry(), singleRegion);
+    var local =
+        new RegionTarget.Local(config.identity().region(), next, () -> store.connectedNodes() > 0);
+    var targets = new FailoverTargets(local, region, store::probe, remotes.targets());
+    var clocks = new Clocks(ticker, platform.wall());
+    var stage =
+        new Failover(targets, config.failover(), overrides::awayShare, budget, clocks, metrics);
+    metrics.watch(stage);
+    metrics.watch(budget);
+    return stage;
+  }
+
+  private RequestHandler admissionControl(RequestHandler next) {
+    var random = new Random(platform.random().nextLong());
+    var dependencies = new AdmissionControl.Dependencies(ticker, random, admissionMetrics);
+    Duration timeout = config.store().connection().requestTimeout();
+    var stage = new AdmissionControl(next, region, config.limits(), timeout, dependencies);
+    admissionMetrics.watch(stage);
+    return stage;
+  }
+
+  private RequestHandler crossRegionReads(RequestHandler next) {
+    var gate = new AllRegionsAvailability(store, new AllRegionsBreaker(ALL_REPLICAS_LIMIT, ticker));
+    return new CrossRegionReads(
+        next, region, gate, config.flights().channels(), ALL_REPLICAS_LIMIT, ticker);
+  }
+
+  /**
+   * Reads sent by remote regions skip the first coalescing stage, whose flights may fail over to
+   * those regions. The flights of this stage stay local, so any read may join them.
+   */
+  private RequestHandler databaseCoalescing(RequestHandler next) {
+    if (singleRegion) {
+      return next;
+    }
+    var noHedges = new RetryBudget(0);
+    return new Coalescer(
+        next, region, ownership, config.flights(), noHedges, ticker, FlightEvents.NONE);
+  }
+
+  private RequestHandler tokenStamping() {
+    long incarnation = platform.random().nextLong();
+    return new TokenStamping(
+        store,
+        region,
+        incarnation,
+        clock::nextMicros,
+        store::consistency,
+        ownership,
+        hotChannels::countDatabaseRead);
+  }
+
+  /** Creates the stages back to front, because each needs its successor. */
+  private static List<RequestHandler> link(
+      List<UnaryOperator<RequestHandler>> factories, RequestHandler last) {
+    List<RequestHandler> linked = new ArrayList<>(List.of(last));
+    for (UnaryOperator<RequestHandler> factory : factories.reversed()) {
+      linked.addFirst(factory.apply(linked.getFirst()));
+    }
+    return List.copyOf(linked);
+  }
+
+  /** The first stage of this type. */
+  private <T extends RequestHandler> T stage(Class<T> type) {
+    for (RequestHandler stage : stages) {
+      if (type.isInstance(stage)) {
+        return type.cast(stage);
+      }
+    }
+    throw new IllegalStateException("the pipeline has no " + type.getSimpleName());
+  }
+
+  private void startTimer() {
+    Duration slowCall = config.failover().slowCall();
+    List<Runnable> ticks = new ArrayList<>();
+    ticks.add(stage(AdmissionControl.class)::tick);
+    ticks.add(stage(Failover.class)::tick);
+    ticks.add(stage(CatchUpRepair.class)::tick);
+    ticks.add(remotes::tick);
+    ticks.add(hotChannels::tick);
+    ticks.add(
+        new DatabaseIsolationDetector(this::localBreaker, membership, slowCall, ticker)::tick);
+    for (RequestHandler stage : stages) {
+      if (stage instanceof Coalescer coalescer) {
+        ticks.add(coalescer::tick);
+      }
+    }
+    ticks.add(stage(CrossRegionReads.class)::tick);
     var _ =
-        sweeper.scheduleWithFixedDelay(
-            () -> timed.forEach(RequestPipeline::sweep),
-            SWEEP_MILLIS,
-            SWEEP_MILLIS,
-            TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(
+            () -> runAll(ticks), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** A defect that is met once must not end the sweeping for ever. */
-  private static void sweep(Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException e) {
-      log.error("waiters could not be looked after", e);
+  /** Catches exceptions, because one would cancel the timer. */
+  private static void runAll(List<Runnable> ticks) {
+    for (Runnable tick : ticks) {
+      try {
+        tick.run();
+      } catch (RuntimeException e) {
+        log.error("a timer task of the request pipeline failed", e);
+      }
     }
   }
 
-  /** Puts the rooms of a node in a row. */
-  static RequestPipeline of(NodeConfig config, PipelineDependencies pipelineDependencies) {
-    Ticker ticker = pipelineDependencies.ticker();
-    FlightMetrics meter = new FlightMetrics(pipelineDependencies.registry());
-    OwnershipView ownership =
-        new OwnershipView(config.identity().node(), pipelineDependencies.membership()::table);
-    RetryBudget budget = new RetryBudget(config.failover().retryCredit());
-    int region = config.workerRegion();
-    RequestHandler database = database(config, pipelineDependencies, ownership);
-    boolean alone = pipelineDependencies.regionClients().targets().isEmpty();
-    Coalescer home = shared(database, config, ownership, ticker);
-    CrossRegionReads everywhere = everywhere(alone ? database : home, config, pipelineDependencies);
-    AdmissionControl limited = limited(everywhere, config, pipelineDependencies);
-    Failover failover = failover(config, pipelineDependencies, limited, budget);
-    CatchUpRepair repair = repair(failover, pipelineDependencies);
-    RequestHandler durable =
-        new MultiRegionWrites(
-            repair,
-            region,
-            pipelineDependencies.regionClients().others(),
-            pipelineDependencies.orders()::lost,
-            config.store().durability());
-    AtomicReference<RequestHandler> back = new AtomicReference<>(durable);
-    InFlightLimitHandler work =
-        new InFlightLimitHandler(
-            pipelineDependencies.membership().route(durable, back::get, budget),
-            config.limits().inFlight());
-    Coalescer coalescer =
-        new Coalescer(work, region, ownership, config.flights(), budget, ticker, meter);
-    RequestHandler door = alone ? coalescer : new CrossRegionBypass(coalescer, work);
-    back.set(work.reentryAt(door));
-    meter.watch(coalescer);
-    new AdmissionMetrics(pipelineDependencies.registry()).watch(work);
-    RequestHandler admission =
-        new RequestValidation(
-            pipelineDependencies.membership().countClients(door),
-            config.limits(),
-            pipelineDependencies.clock(),
-            config.store().clockDrift());
-    RequestPipeline requestPipeline =
-        new RequestPipeline(
-            admission,
-            coalescer,
-            work,
-            failover,
-            limited,
-            budget,
-            pipelineDependencies.nodePlatform().thread("weir-flights"));
-    requestPipeline.tick(
-        List.of(
-            limited::tick,
-            failover::tick,
-            repair::tick,
-            pipelineDependencies.regionClients()::tick,
-            pipelineDependencies.membership()::tick,
-            new DatabaseIsolationDetector(
-                    failover::localState,
-                    pipelineDependencies.membership(),
-                    config.failover().slowCall(),
-                    ticker)
-                ::tick,
-            coalescer::tick,
-            home::tick,
-            everywhere::tick));
-    return requestPipeline;
+  private BreakerState localBreaker() {
+    return stage(Failover.class).localState();
   }
 
-  /** Where reads of this region meet those that other regions sent. */
-  private static Coalescer shared(
-      RequestHandler database, NodeConfig config, OwnershipView ownership, Ticker ticker) {
-    return new Coalescer(
-        database,
-        config.workerRegion(),
-        ownership,
-        config.flights(),
-        new RetryBudget(0),
-        ticker,
-        FlightEvents.NONE);
+  FailoverStatus failoverStatus() {
+    return stage(Failover.class).status();
   }
 
-  /** From where a query of its own is certain, to the database. */
-  private static RequestHandler database(
-      NodeConfig config, PipelineDependencies pipelineDependencies, OwnershipView ownership) {
-    Store store = pipelineDependencies.store();
-    TokenStamping tokenStamping =
-        new TokenStamping(
-            store,
-            config.workerRegion(),
-            pipelineDependencies.nodePlatform().random().nextLong(),
-            pipelineDependencies.clock()::nextMicros,
-            store::consistency,
-            ownership);
-    return pipelineDependencies.membership().countDatabase(tokenStamping);
-  }
-
-  /** Gives the database what it can take; the others wait. */
-  private static AdmissionControl limited(
-      RequestHandler database, NodeConfig config, PipelineDependencies pipelineDependencies) {
-    AdmissionMetrics meter = new AdmissionMetrics(pipelineDependencies.registry());
-    AdmissionControl limited =
-        new AdmissionControl(
-            database,
-            config.workerRegion(),
-            config.limits(),
-            config.store().connection().requestTimeout(),
-            new AdmissionControl.Dependencies(
-                pipelineDependencies.ticker(),
-                new Random(pipelineDependencies.nodePlatform().random().nextLong()),
-                meter));
-    meter.watch(limited);
-    return limited;
-  }
-
-  /** For those who have seen another region. */
-  private static CrossRegionReads everywhere(
-      RequestHandler here, NodeConfig config, PipelineDependencies pipelineDependencies) {
-    Ticker ticker = pipelineDependencies.ticker();
-    return new CrossRegionReads(
-        here,
-        config.workerRegion(),
-        new AllRegionsAvailability(
-            pipelineDependencies.store(), new AllRegionsBreaker(EVERYWHERE_LIMIT, ticker)),
-        config.flights().channels(),
-        EVERYWHERE_LIMIT,
-        ticker);
-  }
-
-  private static Failover failover(
-      NodeConfig config,
-      PipelineDependencies pipelineDependencies,
-      RequestHandler home,
-      RetryBudget budget) {
-    Store store = pipelineDependencies.store();
-    FailoverMetrics meter =
-        new FailoverMetrics(
-            pipelineDependencies.registry(),
-            pipelineDependencies.regionClients().targets().isEmpty());
-    Failover failover =
-        new Failover(
-            new FailoverTargets(
-                new LocalRegionHandler(
-                    config.identity().region(), home, () -> store.connectedNodes() > 0),
-                config.workerRegion(),
-                store::probe,
-                pipelineDependencies.regionClients().targets()),
-            config.failover(),
-            pipelineDependencies.orders()::awayShare,
-            budget,
-            new Clocks(pipelineDependencies.ticker(), pipelineDependencies.nodePlatform().wall()),
-            meter);
-    meter.watch(failover);
-    meter.watch(budget);
-    return failover;
-  }
-
-  private static CatchUpRepair repair(
-      Failover failover, PipelineDependencies pipelineDependencies) {
-    Store store = pipelineDependencies.store();
-    return new CatchUpRepair(
-        failover,
-        new CatchUpRepair.LocalDatabase(
-            store, () -> failover.localState() == BreakerState.CLOSED, store::spansRegions),
-        new Clocks(pipelineDependencies.ticker(), pipelineDependencies.nodePlatform().wall()));
-  }
-
-  /** Which region serves, and why. */
-  FailoverStatus failover() {
-    return failover.status();
-  }
-
-  /** What is tried again, and may be. */
   RetryBudget budget() {
     return budget;
   }
 
-  /** How much is under way, with so many connections. */
-  InFlightSnapshot underWay(int connections) {
+  HotChannelTracker hotChannels() {
+    return hotChannels;
+  }
+
+  InFlightSnapshot inFlight(int connections) {
+    Coalescer coalescer = stage(Coalescer.class);
+    AdmissionControl admission = stage(AdmissionControl.class);
     return new InFlightSnapshot(
         connections,
         coalescer.waiters(),
         coalescer.flights(),
         coalescer.fullest(),
-        work.count(),
-        failover.inFlight(),
-        database.count(),
-        database.limit());
+        stage(InFlightLimitHandler.class).count(),
+        stage(Failover.class).inFlight(),
+        admission.count(),
+        admission.limit());
   }
 
-  /** Requests at the database, and those that wait for it. */
+  /** Requests in flight at the database or queued for it. */
   long atDatabase() {
-    return (long) database.count() + database.waiting();
+    AdmissionControl admission = stage(AdmissionControl.class);
+    return (long) admission.count() + admission.waiting();
   }
 
-  /** Requests that the database is given at once, as the node has learned. */
+  /** The database's current concurrency limit. */
   long databaseLimit() {
-    return database.limit();
-  }
-
-  /** The first one. */
-  RequestHandler door() {
-    return door;
+    return stage(AdmissionControl.class).limit();
   }
 
   @Override
   public void close() {
-    sweeper.shutdownNow();
+    timer.shutdownNow();
   }
 }

@@ -1,8 +1,9 @@
 /**
  * Assembles a node from the other packages, and starts and stops its parts in order.
  *
- * <p>Start at {@link dev.weir.node.NodeCore}, the node's logic. {@link dev.weir.node.Node} runs it
- * on a real machine. Only this package depends on all others. Code on the request path gets its
+ * <p>Start at {@link dev.weir.node.RequestPipeline}, which lists the stages of a request. {@link
+ * dev.weir.node.NodeCore} holds all of the node's logic, and {@link dev.weir.node.Node} runs it on
+ * a real machine. Only this package depends on all others. Code on the request path gets its
  * clocks, randomness and threads from a {@link dev.weir.node.NodePlatform}.
  */
 @NullMarked

@@ -17,7 +17,6 @@ import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.coalesce.Coalescer;
-import dev.weir.node.coalesce.CrossRegionBypass;
 import dev.weir.node.coalesce.FlightEvents;
 import dev.weir.node.coalesce.FlightSettings;
 import dev.weir.node.coalesce.OwnershipView;
@@ -112,7 +111,7 @@ class CrossRegionDeadlockTest {
     private final Region region;
     private final int number;
     private final Database database = new Database();
-    private Optional<RequestHandler> door = Optional.empty();
+    private Optional<RequestHandler> entry = Optional.empty();
 
     Site(String name, int number) {
       this.region = new Region(name);
@@ -120,11 +119,11 @@ class CrossRegionDeadlockTest {
     }
 
     void open(Site other) {
-      Coalescer home = coalescer(database);
+      Coalescer home = coalescer(database, false);
       Failover failover =
           new Failover(
               new FailoverTargets(
-                  new LocalRegionHandler(region, home, () -> true),
+                  new RegionTarget.Local(region, home, () -> true),
                   number,
                   deadline -> new CompletableFuture<>(),
                   List.of(other)),
@@ -133,10 +132,10 @@ class CrossRegionDeadlockTest {
               new RetryBudget(100),
               new Clocks(TICKER, InstantSource.system()),
               FailoverEvents.NONE);
-      door = Optional.of(new CrossRegionBypass(coalescer(failover), failover));
+      entry = Optional.of(coalescer(failover, true));
     }
 
-    private Coalescer coalescer(RequestHandler next) {
+    private Coalescer coalescer(RequestHandler next, boolean mayFailOver) {
       return new Coalescer(
           next,
           number,
@@ -144,12 +143,13 @@ class CrossRegionDeadlockTest {
           FlightSettings.DEFAULT,
           new RetryBudget(0),
           TICKER,
-          FlightEvents.NONE);
+          FlightEvents.NONE,
+          mayFailOver);
     }
 
     CompletableFuture<Served<Page>> read() {
       Call call = Call.by(new Deadline(TICKER.nanos() + 1_000_000_000));
-      return door.orElseThrow().handle(LATEST, call).toCompletableFuture();
+      return entry.orElseThrow().handle(LATEST, call).toCompletableFuture();
     }
 
     @Override
@@ -163,7 +163,7 @@ class CrossRegionDeadlockTest {
       return new RequestHandler() {
         @Override
         public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-          return door.orElseThrow().handle(request, call.stay());
+          return entry.orElseThrow().handle(request, call.stay());
         }
       };
     }

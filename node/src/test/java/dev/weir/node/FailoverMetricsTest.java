@@ -14,6 +14,7 @@ import dev.weir.node.failover.Failover;
 import dev.weir.node.failover.Failover.FailoverTargets;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.failover.FailoverSettings;
+import dev.weir.node.failover.RegionTarget;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.InstantSource;
@@ -53,7 +54,7 @@ class FailoverMetricsTest {
     Failover failover =
         new Failover(
             new FailoverTargets(
-                new LocalRegionHandler(EU, NOBODY, () -> true),
+                new RegionTarget.Local(EU, NOBODY, () -> true),
                 0,
                 deadline -> CompletableFuture.completedStage(true),
                 List.of()),

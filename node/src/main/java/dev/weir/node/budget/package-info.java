@@ -1,9 +1,9 @@
 /**
- * What the rooms of a node share of its means: {@link dev.weir.node.budget.RetryBudget}, what may
- * be tried again in all, whichever room tries; {@link dev.weir.node.budget.QueuedCaller}, whose
- * turn it is at the database.
+ * State that several stages share: the {@link dev.weir.node.budget.RetryBudget} for all retries and
+ * hedges, and the {@link dev.weir.node.budget.QueuedCaller} that follows a request through
+ * admission control.
  *
- * <p>No locks; any thread.
+ * <p>Lock-free; any thread may call.
  */
 @NullMarked
 package dev.weir.node.budget;

@@ -57,14 +57,9 @@ public final class Coalescer implements RequestHandler {
   private final Ticker ticker;
   private final FlightEvents events;
   private final RetryBudget hedgeBudget;
+  private final boolean mayFailOver;
 
-  /**
-   * Creates the stage.
-   *
-   * @param region the local region's number
-   * @param hedgeBudget pays for hedges. Only forwarded flights deposit here; local ones deposit in
-   *     the failover stage
-   */
+  /** Creates a stage whose flights stay in the local region. */
   public Coalescer(
       RequestHandler next,
       int region,
@@ -73,6 +68,27 @@ public final class Coalescer implements RequestHandler {
       RetryBudget hedgeBudget,
       Ticker ticker,
       FlightEvents events) {
+    this(next, region, ownership, settings, hedgeBudget, ticker, events, false);
+  }
+
+  /**
+   * Creates the stage.
+   *
+   * @param region the local region's number
+   * @param hedgeBudget pays for hedges. Only forwarded flights deposit here; local ones deposit in
+   *     the failover stage
+   * @param mayFailOver whether flights may go to a remote region. Reads sent by remote regions then
+   *     skip this stage, because two regions' flights could wait for each other
+   */
+  public Coalescer(
+      RequestHandler next,
+      int region,
+      OwnershipView ownership,
+      FlightSettings settings,
+      RetryBudget hedgeBudget,
+      Ticker ticker,
+      FlightEvents events,
+      boolean mayFailOver) {
     this.next = next;
     this.region = region;
     this.ownership = ownership;
@@ -80,6 +96,7 @@ public final class Coalescer implements RequestHandler {
     this.hedgeBudget = hedgeBudget;
     this.ticker = ticker;
     this.events = events;
+    this.mayFailOver = mayFailOver;
   }
 
   @Override
@@ -91,6 +108,9 @@ public final class Coalescer implements RequestHandler {
     if (!request.isRead()) {
       return next.handle(request, call)
           .whenComplete((served, failure) -> sealAfterWrite(channel.get(), served));
+    }
+    if (mayFailOver && call.regional()) {
+      return next.handle(request, call);
     }
     if (call.level() == ReadLevel.STRONG) {
       return readAlone(request, channel.get(), call);

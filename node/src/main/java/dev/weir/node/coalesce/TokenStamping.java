@@ -12,6 +12,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Token;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -28,6 +29,7 @@ public final class TokenStamping implements RequestHandler {
   private final LongSupplier sequence;
   private final Function<ReadLevel, String> consistency;
   private final OwnershipView ownership;
+  private final Consumer<Request<?>> onQuery;
 
   /**
    * Creates the stage.
@@ -37,6 +39,7 @@ public final class TokenStamping implements RequestHandler {
    * @param sequence strictly increasing and close to Unix microseconds, so it also gives a token's
    *     age
    * @param consistency names the database consistency level for a read level
+   * @param onQuery sees each request that reaches the store; must be fast
    */
   public TokenStamping(
       Messages store,
@@ -44,17 +47,20 @@ public final class TokenStamping implements RequestHandler {
       long incarnation,
       LongSupplier sequence,
       Function<ReadLevel, String> consistency,
-      OwnershipView ownership) {
+      OwnershipView ownership,
+      Consumer<Request<?>> onQuery) {
     this.store = store;
     this.region = region;
     this.incarnation = incarnation;
     this.sequence = sequence;
     this.consistency = consistency;
     this.ownership = ownership;
+    this.onQuery = onQuery;
   }
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    onQuery.accept(request);
     return request.ask(store, call).thenApply(answer -> Served.of(answer, receipt(request, call)));
   }
 

@@ -5,6 +5,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.RequestHandler;
 import dev.weir.topology.Region;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * A local or remote region that can serve requests. Its handler must complete every call by the
@@ -23,4 +24,13 @@ public interface RegionTarget {
 
   /** Whether a connection is up. Fast, thread-safe and non-blocking. */
   boolean isReachable();
+
+  /** The local region, which is reachable while the node is connected to its database. */
+  record Local(Region region, RequestHandler handler, BooleanSupplier connected)
+      implements RegionTarget {
+    @Override
+    public boolean isReachable() {
+      return connected.getAsBoolean();
+    }
+  }
 }

@@ -7,6 +7,8 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.budget.QueuedCaller;
+import dev.weir.node.budget.RetryBudget;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeId;
@@ -27,6 +29,8 @@ import java.util.function.Supplier;
  *   <li>Any other request goes to the owner, or to the standby if the owner is unreachable. If both
  *       are unreachable it is served here: ownership saves queries, but correctness does not depend
  *       on it.
+ *   <li>If the owner reports a database failure, the request is retried on the standby. The owner
+ *       may be the only node that has lost the database.
  * </ol>
  */
 public final class OwnerRouting implements RequestHandler {
@@ -37,6 +41,7 @@ public final class OwnerRouting implements RequestHandler {
   private final PeerCalls peers;
   private final Supplier<Optional<RangeTable>> table;
   private final Consumer<RouteOutcome> outcomes;
+  private final RetryBudget budget;
 
   /**
    * Creates the stage.
@@ -44,6 +49,8 @@ public final class OwnerRouting implements RequestHandler {
    * @param reentry leads back to coalescing, for requests whose owner and standby are unreachable
    * @param table the node's current range table
    * @param outcomes notified of each request's route
+   * @param budget limits retries on the standby, because a dead database would fail every request
+   *     twice
    */
   public OwnerRouting(
       NodeId self,
@@ -51,17 +58,27 @@ public final class OwnerRouting implements RequestHandler {
       Supplier<RequestHandler> reentry,
       PeerCalls peers,
       Supplier<Optional<RangeTable>> table,
-      Consumer<RouteOutcome> outcomes) {
+      Consumer<RouteOutcome> outcomes,
+      RetryBudget budget) {
     this.self = self;
     this.next = next;
     this.reentry = reentry;
     this.peers = peers;
     this.table = table;
     this.outcomes = outcomes;
+    this.budget = budget;
   }
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
+    CompletionStage<Served<A>> answer = route(request, call);
+    return request.routingKey().isEmpty()
+        ? answer
+        : answer.exceptionallyCompose(
+            failure -> retryOnStandby(request, call, WeirException.of(failure)));
+  }
+
+  private <A extends Answer> CompletionStage<Served<A>> route(Request<A> request, Call call) {
     Optional<ChannelId> channel = request.routingKey();
     Optional<RangeTable> now = table.get();
     if (channel.isEmpty() || now.isEmpty()) {
@@ -123,13 +140,15 @@ public final class OwnerRouting implements RequestHandler {
           if (!isUnreached(code)) {
             return CompletableFuture.<Served<A>>failedStage(failure);
           }
-          return code.isUndone() || !request.isWrite() ? otherwise.get() : again(otherwise.get());
+          return code.isUndone() || !request.isWrite()
+              ? otherwise.get()
+              : afterUnknown(otherwise.get());
         })
         .thenCompose(stage -> stage);
   }
 
   /** Adjusts a retry's error, because the unreachable node may have stored the write. */
-  private static <A extends Answer> CompletionStage<Served<A>> again(
+  private static <A extends Answer> CompletionStage<Served<A>> afterUnknown(
       CompletionStage<Served<A>> otherwise) {
     return otherwise.exceptionallyCompose(
         failure -> CompletableFuture.failedStage(WeirException.of(failure).afterUnknown()));
@@ -143,5 +162,62 @@ public final class OwnerRouting implements RequestHandler {
       case UNAUTHENTICATED, FORBIDDEN -> true;
       default -> false;
     };
+  }
+
+  /** If the standby fails too, reports the owner's error, adjusted if the write may be stored. */
+  private <A extends Answer> CompletionStage<Served<A>> retryOnStandby(
+      Request<A> request, Call call, WeirException failure) {
+    ChannelId channel = request.routingKey().orElseThrow();
+    Optional<NodeId> standby =
+        failure.code() == ErrorCode.OUTCOME_UNKNOWN || failure.code() == ErrorCode.UNAVAILABLE
+            ? table.get().flatMap(now -> now.standbyOf(channel)).map(Member::node)
+            : Optional.empty();
+    if (standby.isEmpty()
+        || QueuedCaller.wasForwarded(call)
+        || call.caller().isGone()
+        || !budget.tryWithdraw()) {
+      return CompletableFuture.failedStage(failure);
+    }
+    CompletionStage<Served<A>> retry =
+        standby.get().equals(self)
+            ? route(request, call.forward())
+            : peers.forward(standby.get(), request, call.forward());
+    return retry.exceptionallyCompose(second ->
+        CompletableFuture.failedStage(
+            request.isWrite() && !WeirException.of(second).code().isUndone()
+                ? failure.afterUnknown()
+                : failure));
+  }
+
+  /** Sends requests to the other nodes of the local region. */
+  public interface PeerCalls {
+
+    /**
+     * Sends a request to a peer, which serves it itself. Does not block; fails at once if the peer
+     * is unreachable.
+     */
+    <A extends Answer> CompletionStage<Served<A>> forward(
+        NodeId node, Request<A> request, Call call);
+  }
+
+  /** How this node routed a request. */
+  public enum RouteOutcome {
+    /** This node owns the channel. */
+    OWNED,
+    /** The request was marked as forwarded, and this node served it as the standby. */
+    STANDBY,
+    /**
+     * The request was marked as forwarded, and this node is neither owner nor standby in its own
+     * table. This may cost an extra query.
+     */
+    FOREIGN,
+    /** Forwarded to the owner, which answered. */
+    SENT_ON,
+    /** Forwarded to the standby, which answered, because the owner was unreachable. */
+    SENT_INSTEAD,
+    /** Served here because owner and standby were unreachable. This may cost an extra query. */
+    FALLEN_BACK,
+    /** The request has no channel, or the node has no range table yet. */
+    UNROUTED
   }
 }

@@ -2,6 +2,7 @@ package dev.weir.node.route;
 
 import dev.weir.node.metrics.Metric;
 import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.route.OwnerRouting.RouteOutcome;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Function;

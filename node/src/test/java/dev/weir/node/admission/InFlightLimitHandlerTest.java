@@ -15,8 +15,9 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.route.OwnerRouting;
-import dev.weir.node.route.PeerCalls;
+import dev.weir.node.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
@@ -92,7 +93,8 @@ class InFlightLimitHandlerTest {
             back::get,
             new Lost(),
             () -> Optional.of(table),
-            outcome -> {});
+            outcome -> {},
+            new RetryBudget(0));
     InFlightLimitHandler limit = new InFlightLimitHandler(ownerRouting, 10);
     back.set(limit.reentryAt(limit));
     List<CompletableFuture<?>> taken = new ArrayList<>();

@@ -33,7 +33,8 @@ final class ProductionDesign implements TwoRegionFixture.Design {
             incarnation,
             sequence,
             level -> level.name(),
-            new OwnershipView(TwoRegionFixture.A.node(), Optional::empty));
+            new OwnershipView(TwoRegionFixture.A.node(), Optional::empty),
+            _ -> {});
     Coalescer home =
         new Coalescer(
             tokenStamping,

@@ -7,8 +7,9 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.route.OwnerRouting;
-import dev.weir.node.route.PeerCalls;
+import dev.weir.node.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
@@ -52,7 +53,8 @@ final class ThreeNodeFixture {
               () -> nodes.get(self),
               new Others(),
               () -> Optional.of(tables.get(self)),
-              outcome -> {});
+              outcome -> {},
+              new RetryBudget(0));
       OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
       nodes.put(self, design.sharing(ownerRouting, TwoRegionFixture.HOME, ownership));
     }

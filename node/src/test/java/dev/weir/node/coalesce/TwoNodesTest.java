@@ -13,7 +13,7 @@ import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.route.OwnerRouting;
-import dev.weir.node.route.PeerCalls;
+import dev.weir.node.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -51,7 +51,8 @@ class TwoNodesTest {
               () -> nodes.get(self),
               new OtherNode(),
               () -> table(self),
-              outcome -> {});
+              outcome -> {},
+              new RetryBudget(0));
       nodes.put(
           self,
           new Coalescer(

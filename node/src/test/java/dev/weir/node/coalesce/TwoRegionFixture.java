@@ -8,7 +8,7 @@ import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.route.OwnerRouting;
-import dev.weir.node.route.PeerCalls;
+import dev.weir.node.route.OwnerRouting.PeerCalls;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
@@ -80,7 +80,8 @@ final class TwoRegionFixture {
             () -> nodes.get(self),
             new Others(),
             () -> Optional.of(tables.get(self)),
-            outcome -> {});
+            outcome -> {},
+            new RetryBudget(0));
     nodes.put(self, design.sharing(ownerRouting, region, ownership));
   }
 

@@ -16,6 +16,9 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
+import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.route.OwnerRouting.PeerCalls;
+import dev.weir.node.route.OwnerRouting.RouteOutcome;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.Member;
@@ -42,6 +45,7 @@ class OwnerRoutingTest {
 
   private final List<String> served = new ArrayList<>();
   private final List<RouteOutcome> outcomes = new ArrayList<>();
+  private final RetryBudget budget = new RetryBudget(1);
   private Optional<ErrorCode> peersFail = Optional.empty();
   private List<NodeId> lost = List.of(A.node(), B.node());
 
@@ -128,6 +132,15 @@ class OwnerRoutingTest {
     assertThat(writeRefusedBy(ErrorCode.DRAINING, refusal)).isEqualTo(refusal);
   }
 
+  @Test
+  void databaseFailureAtOwner_isRetriedOnStandby_withinTheBudget() {
+    peersFail = Optional.of(ErrorCode.UNAVAILABLE);
+    lost = List.of(A.node());
+    ask(C, table(A, B), CALL);
+    assertThatThrownBy(() -> ask(C, table(A, B), CALL)).hasMessageContaining("UNAVAILABLE");
+    assertThat(served).containsExactly("a forwarded", "b forwarded", "a forwarded");
+  }
+
   /** The final error of a write that fails with these codes at owner and standby. */
   private static ErrorCode writeRefusedBy(ErrorCode owner, ErrorCode standby) {
     Asking asking =
@@ -150,7 +163,8 @@ class OwnerRoutingTest {
             () -> nowhere,
             asking.peers(),
             () -> Optional.of(table(A, B)),
-            outcome -> {});
+            outcome -> {},
+            new RetryBudget(0));
     Delete delete = new Delete(new ChannelId(42), MessageId.MIN, 1);
     return ownerRouting
         .handle(delete, CALL)
@@ -163,7 +177,8 @@ class OwnerRoutingTest {
   void withoutTable_orChannel_theNodeServes() {
     PeerCalls nobody = ((Asking) this::refuse).peers();
     OwnerRouting ownerRouting =
-        new OwnerRouting(A.node(), here(), this::here, nobody, Optional::empty, outcomes::add);
+        new OwnerRouting(
+            A.node(), here(), this::here, nobody, Optional::empty, outcomes::add, budget);
     ownerRouting.get(GET, CALL).toCompletableFuture().join();
     OwnerRouting routed = route(A, table(B, C), this::refuse);
     routed.channels(new Channels(Optional.empty(), 1), CALL).toCompletableFuture().join();
@@ -176,7 +191,13 @@ class OwnerRoutingTest {
 
   private OwnerRouting route(Member self, RangeTable table, Asking asking) {
     return new OwnerRouting(
-        self.node(), here(), this::here, asking.peers(), () -> Optional.of(table), outcomes::add);
+        self.node(),
+        here(),
+        this::here,
+        asking.peers(),
+        () -> Optional.of(table),
+        outcomes::add,
+        budget);
   }
 
   /** Allows a lambda, which cannot implement a generic method. */

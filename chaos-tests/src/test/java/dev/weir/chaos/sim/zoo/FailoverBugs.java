@@ -31,7 +31,7 @@ final class FailoverBugs {
                 "I17")
             .in(
                 NODE + "route.OwnerRouting",
-                "handle",
+                "route",
                 callGives("Call.forwarded", ReplacementValue.of(false))),
         PlantedBug.of(
                 "region-asks-back",
