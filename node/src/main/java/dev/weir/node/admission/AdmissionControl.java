@@ -340,7 +340,7 @@ public final class AdmissionControl implements RequestHandler {
     queued.completeExceptionally(
         new WeirException(
             ErrorCode.OVERLOADED,
-            "the database takes %d requests at once now, and too many wait for their turn"
+            "admission control: the database's concurrency limit is %d, and the queue is too long"
                 .formatted(limit.now()),
             retryAfterHint.hint()));
   }

@@ -49,7 +49,7 @@ public final class InFlightLimitHandler implements RequestHandler {
     return CompletableFuture.failedFuture(
         new WeirException(
             ErrorCode.OVERLOADED,
-            "%d requests are in flight, as many as this node takes".formatted(max),
+            "this node has reached its in-flight limit of %d requests".formatted(max),
             BACK_OFF));
   }
 

@@ -71,6 +71,6 @@ public final class MessageIdService implements LongFunction<MessageId> {
         .orElseThrow(() ->
             new WeirException(
                 ErrorCode.UNAVAILABLE,
-                "this node has no worker's number to name messages with; another may"));
+                "this node has no worker number to generate ids with; try another node"));
   }
 }

@@ -45,11 +45,11 @@ record AccessToken(
   static AccessToken read(String text, List<PublicKey> keys, String audience) {
     String[] parts = text.split("\\.", -1);
     if (text.length() > MAX_CHARS || parts.length != PARTS) {
-      throw refused("is no JSON Web Token");
+      throw refused("is not a JSON Web Token");
     }
     JsonNode header = json(parts[0]);
     if (header.has("crit")) {
-      throw refused("must not be taken by those who do not know its extensions");
+      throw refused("has unsupported critical extensions (crit)");
     }
     requireSigned(parts, textOf(header, "alg"), keys);
     JsonNode claims = json(parts[1]);
@@ -74,7 +74,7 @@ record AccessToken(
         return;
       }
     }
-    throw refused("is signed by no issuer that this node knows");
+    throw refused("is not signed by a known issuer (auth.keys)");
   }
 
   private static Set<Role> roles(JsonNode claims) {
@@ -88,7 +88,7 @@ record AccessToken(
     try {
       return ChannelScope.parse(String.join(",", textsOf(claims, "channels")));
     } catch (IllegalArgumentException e) {
-      throw refused("has channels that cannot be read: " + e.getMessage());
+      throw refused("has invalid channels: " + e.getMessage());
     }
   }
 
@@ -114,7 +114,7 @@ record AccessToken(
       all.add(value);
     }
     if (!all.stream().allMatch(JsonNode::isString)) {
-      throw refused("has a %s that is no text".formatted(name));
+      throw refused("has a %s that is not a string".formatted(name));
     }
     return all.stream().map(JsonNode::stringValue).toList();
   }
@@ -128,14 +128,14 @@ record AccessToken(
     } catch (JacksonException e) {
       // The parser's message would not help the client.
     }
-    throw refused("is no JSON Web Token");
+    throw refused("is not a JSON Web Token");
   }
 
   private static byte[] decoded(String part) {
     try {
       return Base64.getUrlDecoder().decode(part);
     } catch (IllegalArgumentException e) {
-      throw refused("is no JSON Web Token");
+      throw refused("is not a JSON Web Token");
     }
   }
 

@@ -44,7 +44,7 @@ record AuthPolicy(AccessConfig config, List<PublicKey> keys, Revocations revoked
     }
     if (now.plus(config.leeway()).isBefore(Instant.ofEpochSecond(token.fromSeconds()))) {
       throw AccessToken.refused(
-          "does not count before " + Instant.ofEpochSecond(token.fromSeconds()));
+          "is not valid before " + Instant.ofEpochSecond(token.fromSeconds()));
     }
     if (now.plus(config.longestLife()).plus(config.leeway()).isBefore(until)) {
       throw AccessToken.refused(

@@ -47,7 +47,7 @@ public record ChannelScope(List<Interval> intervals) {
     intervals = List.copyOf(intervals);
     if (intervals.size() > MAX) {
       throw new IllegalArgumentException(
-          "%d stretches of channels, at most %d".formatted(intervals.size(), MAX));
+          "%d channel intervals; the limit is %d".formatted(intervals.size(), MAX));
     }
   }
 
@@ -72,7 +72,7 @@ public record ChannelScope(List<Interval> intervals) {
     Matcher matcher = INTERVAL.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException(
-          "'%s' is not channels: say 42, 1000..1999 or *".formatted(text));
+          "'%s' is not a channel or an interval: use 42, 1000..1999 or *".formatted(text));
     }
     long first = Long.parseLong(matcher.group(1));
     String last = matcher.group(2);

@@ -91,7 +91,7 @@ public final class ClientAuthenticator {
     log.info("{} entries of {} revoke tokens or certificates", revoked.count(), file);
     revoked
         .unrecognized()
-        .forEach(line -> log.warn("'{}' in {} is no id, serial number or subject", line, file));
+        .forEach(line -> log.warn("'{}' in {} is not an id, serial number or subject", line, file));
   }
 
   private static <T> T latest(Supplier<T> file, Optional<T> before, List<WeirException> problems) {
@@ -119,7 +119,8 @@ public final class ClientAuthenticator {
     return certificate
         .map(shown -> current.authenticate(shown, wall.millis()))
         .orElseThrow(() ->
-            new WeirException(ErrorCode.UNAUTHENTICATED, "show an access token, or a certificate"));
+            new WeirException(
+                ErrorCode.UNAUTHENTICATED, "an access token or a client certificate is required"));
   }
 
   /**

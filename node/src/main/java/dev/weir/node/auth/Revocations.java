@@ -51,7 +51,7 @@ record Revocations(int count, Set<String> entries, List<String> unrecognized) {
       if (Files.size(file) > MAX_BYTES) {
         throw new WeirException(
             ErrorCode.FILE_UNREADABLE,
-            "%s is longer than %d bytes: what has expired may go".formatted(file, MAX_BYTES));
+            "%s is longer than %d bytes: remove expired entries".formatted(file, MAX_BYTES));
       }
       return of(Files.readAllLines(file));
     } catch (IOException e) {

@@ -39,16 +39,20 @@ final class ExplanationFormatter {
   private static String action(Explanation.Step step) {
     String source =
         step.consistency().isEmpty()
-            ? "asked another node"
-            : "asked the database, " + TerminalEscaping.text(step.consistency());
+            ? "forwarded by owner routing or failover"
+            : "queried the database, " + TerminalEscaping.text(step.consistency());
     return switch (step.role()) {
       case ALONE -> source;
       case LED ->
           step.waiters() > 1
-              ? String.format(Locale.ROOT, "%s, for %,d waiters", source, step.waiters())
+              ? String.format(
+                  Locale.ROOT,
+                  "led a flight that coalesced %,d waiters; %s",
+                  step.waiters(),
+                  source)
               : source;
-      case FOLLOWED -> joined("the same", step);
-      case SHARED -> joined("more", step);
+      case FOLLOWED -> joined("the same read", step);
+      case SHARED -> joined("a larger read", step);
     };
   }
 
@@ -56,7 +60,7 @@ final class ExplanationFormatter {
     String flight =
         String.format(
             Locale.ROOT,
-            "joined a flight of %s, %,d µs old, with %,d waiters",
+            "coalesced into a flight for %s, %,d µs old, with %,d waiters",
             what,
             step.ageMicros(),
             step.waiters());

@@ -102,7 +102,7 @@ final class ChannelFlights {
       Waiter<A> waiter, Request<A> request, Call call, JoinContext context) {
     if (waiters >= settings.waitersPerChannel()) {
       return new JoinResult.Refused<>(
-          "%d reads of the channel wait, as many as this node lets wait".formatted(waiters));
+          "coalescing: the channel has reached its limit of %d waiters".formatted(waiters));
     }
     if (join(waiter, request, call, context)
         || batchBehindTailReads(waiter, request, call, context)) {

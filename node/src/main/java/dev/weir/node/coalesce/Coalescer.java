@@ -158,7 +158,7 @@ public final class Coalescer implements RequestHandler {
       waiter.completeExceptionally(
           new WeirException(
               ErrorCode.DEADLINE_EXCEEDED,
-              "the deadline passed, or the caller left, before the database had answered"));
+              "the deadline passed or the client disconnected before the database answered"));
     }
   }
 

@@ -171,8 +171,7 @@ public final class CrossRegionReads implements RequestHandler {
       end(
           pending,
           null,
-          new WeirException(
-              ErrorCode.DEADLINE_EXCEEDED, "not every region answered as soon as they had to"));
+          new WeirException(ErrorCode.DEADLINE_EXCEEDED, "not every region answered in time"));
     }
   }
 

@@ -88,7 +88,8 @@ final class FlightTable {
     if (waiters.incrementAndGet() > settings.waiters()) {
       waiters.decrementAndGet();
       return new JoinResult.Refused<>(
-          "%d reads wait, as many as this node lets wait".formatted(settings.waiters()));
+          "coalescing: this node has reached its limit of %d waiters"
+              .formatted(settings.waiters()));
     }
     JoinResult<A> result =
         stripe(channel)

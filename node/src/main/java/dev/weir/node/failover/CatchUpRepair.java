@@ -220,7 +220,7 @@ public final class CatchUpRepair implements RequestHandler {
     reading = false;
     failures = answer == null ? failures + 1 : 0;
     if (failures == WARN_AFTER) {
-      log.warn("the repair after the outage waits: reads of all replicas fail; is a replica down?");
+      log.warn("catch-up repair is delayed: reads of all replicas fail; is a replica down?");
     }
     if (answer == null) {
       waiting.add(read);

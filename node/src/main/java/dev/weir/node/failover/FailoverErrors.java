@@ -54,7 +54,7 @@ final class FailoverErrors {
         attempts.stream().map(RegionAttempt::describe).collect(Collectors.joining("; "));
     return kept
         ? new WeirException(
-            ErrorCode.OUTCOME_UNKNOWN, "the write may have been kept: " + details, hint(attempts))
+            ErrorCode.OUTCOME_UNKNOWN, "the write may have been stored: " + details, hint(attempts))
         : new WeirException(
             ErrorCode.UNAVAILABLE, "no region could serve this: " + details, hint(attempts));
   }
@@ -88,7 +88,7 @@ final class FailoverErrors {
   static WeirException late(List<RegionAttempt> attempts) {
     return new WeirException(
         ErrorCode.DEADLINE_EXCEEDED,
-        "the deadline passed before an answer was there"
+        "the deadline passed before any region answered"
             + (attempts.isEmpty()
                 ? ""
                 : ": "
@@ -100,7 +100,7 @@ final class FailoverErrors {
   static WeirException full() {
     return new WeirException(
         ErrorCode.OVERLOADED,
-        "every region that could be asked has as much to do as it may",
+        "failover: every usable region has reached its limit of concurrent requests",
         BACK_OFF);
   }
 
@@ -108,7 +108,7 @@ final class FailoverErrors {
   static WeirException breakerOpen(GuardedRegion target) {
     return new WeirException(
         ErrorCode.UNAVAILABLE,
-        "region %s does not ask its database now: %s"
+        "the circuit breaker of region %s is open: %s"
             .formatted(target.region(), target.status().lastReason()),
         BACK_OFF);
   }
@@ -116,7 +116,7 @@ final class FailoverErrors {
   static WeirException channelBreakerOpen() {
     return new WeirException(
         ErrorCode.UNAVAILABLE,
-        "the channel failed again and again, and no other region is there; it is tried once a"
+        "the channel's circuit breaker is open and no other region is usable; it is tried once a"
             + " second",
         ChannelBreakers.RETRY);
   }

@@ -29,6 +29,7 @@ final class FailoverRequest<A extends Answer> extends CompletableFuture<Served<A
   /** No retry with less than 10 ms left. */
   private static final long MIN_RETRY_NANOS = 10_000_000;
 
+  @SuppressWarnings("UnnecessaryLambda") // Names the step that does nothing.
   private static final Runnable WAIT = () -> {};
 
   private final int number;

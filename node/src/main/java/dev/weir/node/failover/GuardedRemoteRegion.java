@@ -169,7 +169,7 @@ final class GuardedRemoteRegion extends GuardedRegion {
       why =
           switch (now) {
             case OPEN -> "half of the calls failed or were slow, the last failure: " + lastFailure;
-            case HALF_OPEN -> "some requests try it";
+            case HALF_OPEN -> "trial requests are allowed";
             case CLOSED, RETURNING -> "it answers";
           };
       sinceMicros = timeline.moved(region(), state, now, why).atMicros();

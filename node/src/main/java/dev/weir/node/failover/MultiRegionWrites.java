@@ -119,7 +119,7 @@ public final class MultiRegionWrites implements RequestHandler {
         ? first
         : new WeirException(
             ErrorCode.OUTCOME_UNKNOWN,
-            "some regions keep the write, not all that must: " + first.getMessage(),
+            "not every required region acknowledged the write: " + first.getMessage(),
             first);
   }
 

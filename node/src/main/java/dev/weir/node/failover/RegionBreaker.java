@@ -240,7 +240,7 @@ final class RegionBreaker {
     share = 0;
     move(
         BreakerState.OPEN,
-        "%s; not before %d ms are over".formatted(reason, gradualReturn.holdDown().toMillis()));
+        "%s; the hold-down is %d ms".formatted(reason, gradualReturn.holdDown().toMillis()));
   }
 
   private void move(BreakerState to, String reason) {

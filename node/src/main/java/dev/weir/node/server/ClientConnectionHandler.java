@@ -130,7 +130,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
   private static WeirException tooMuchHalfRead() {
     return new WeirException(
         ErrorCode.OVERLOADED,
-        "this node keeps no more of requests that come in pieces",
+        "this node has no memory left for partially received requests",
         ResponseWriter.BACK_OFF);
   }
 
@@ -145,7 +145,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private void onFrame(RequestFrame request) {
     if (state == State.NEW && !(request.query() instanceof Query.Hello)) {
-      refuse(request.id(), ErrorCode.HELLO_REQUIRED, "say HELLO before anything else");
+      refuse(request.id(), ErrorCode.HELLO_REQUIRED, "the first frame must be HELLO");
       return;
     }
     if (!isAuthorized(request)) {
@@ -203,14 +203,14 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private void welcome(long id, Query.Hello hello) {
     if (state != State.NEW) {
-      refuse(id, ErrorCode.MALFORMED_FRAME, "HELLO was said before");
+      refuse(id, ErrorCode.MALFORMED_FRAME, "HELLO was already sent");
       return;
     }
     if (hello.minVersion() > Codec.VERSION || hello.maxVersion() < Codec.VERSION) {
       refuse(
           id,
           ErrorCode.UNSUPPORTED_VERSION,
-          "the client speaks versions %d to %d, this node %d"
+          "the client supports versions %d to %d, this node %d"
               .formatted(hello.minVersion(), hello.maxVersion(), Codec.VERSION));
       return;
     }
@@ -238,7 +238,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
 
   private static Reply draining() {
     return new Reply.Refused(
-        ErrorCode.DRAINING, "this node is about to stop; ask another", Duration.ZERO);
+        ErrorCode.DRAINING, "this node is draining; use another node", Duration.ZERO);
   }
 
   /** Refuses new requests and closes after the last response. Event loop only. */
@@ -300,7 +300,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
         closeAfterWriting();
       }
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.error("{} cannot be told what waits for it", channel.remoteAddress(), e);
+      log.error("cannot write the queued responses of {}", channel.remoteAddress(), e);
       var _ = channel.close();
     }
   }

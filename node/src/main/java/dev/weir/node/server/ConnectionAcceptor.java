@@ -7,7 +7,6 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
 import dev.weir.node.auth.ClientAuthenticator;
-import dev.weir.node.server.ServerContext.ByteBudget;
 import dev.weir.topology.RangeTable;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.buffer.ByteBuf;
@@ -163,7 +162,8 @@ public final class ConnectionAcceptor {
       }
       channel
           .writeAndFlush(
-              refusal(channel.alloc(), code, "this node takes no more connections; ask another"))
+              refusal(
+                  channel.alloc(), code, "this node accepts no more connections; use another node"))
           .addListener(ChannelFutureListener.CLOSE);
     }
   }

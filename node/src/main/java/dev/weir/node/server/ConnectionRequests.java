@@ -183,7 +183,7 @@ final class ConnectionRequests implements Caller {
       }
     } catch (RuntimeException | OutOfMemoryError e) {
       // Closing tells the client that no response will come, so it retries.
-      log.error("request {} cannot even be refused", id, e);
+      log.error("cannot write the error response to request {}", id, e);
       var _ = channel.close();
     }
     changed.run();

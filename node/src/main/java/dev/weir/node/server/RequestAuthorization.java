@@ -76,15 +76,15 @@ final class RequestAuthorization {
       credentials = shown;
       audited = false;
     } catch (WeirException e) {
-      audit.info("{} is not let in: {}", channel.remoteAddress(), e.getMessage());
+      audit.info("{} failed to authenticate: {}", channel.remoteAddress(), e.getMessage());
       throw e;
     }
   }
 
   private AuthenticatedClient current() {
     AuthenticatedClient last =
-        principal.orElseThrow(
-            () -> new WeirException(ErrorCode.UNAUTHENTICATED, "bring new credentials"));
+        principal.orElseThrow(() ->
+            new WeirException(ErrorCode.UNAUTHENTICATED, "authenticate with new credentials"));
     try {
       AuthenticatedClient now = authenticator.revalidate(last, credentials, certificate);
       principal = Optional.of(now);
@@ -93,7 +93,7 @@ final class RequestAuthorization {
       // Avoids verifying the refused credentials again for each request.
       principal = Optional.empty();
       audit.info(
-          "{} ({}) may stay no longer: {}",
+          "{} ({}) is no longer authenticated: {}",
           channel.remoteAddress(),
           last.subject(),
           e.getMessage());
@@ -107,7 +107,7 @@ final class RequestAuthorization {
     // Read-only clients also request a worker lease automatically.
     if (!audited && !(query instanceof Query.LeaseWorker)) {
       audited = true;
-      audit.info("{} was refused something: {}", channel.remoteAddress(), message);
+      audit.info("{} was denied a request: {}", channel.remoteAddress(), message);
     }
     return new WeirException(ErrorCode.FORBIDDEN, message);
   }

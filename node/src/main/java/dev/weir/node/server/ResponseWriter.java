@@ -41,7 +41,7 @@ final class ResponseWriter {
       new Reply.Refused(ErrorCode.INTERNAL, "the answer cannot be encoded", Duration.ZERO);
 
   private static final String UNREAD =
-      "the client has not read its answers, and this node keeps no more of them";
+      "the client's unread responses exceed this node's memory limit";
 
   /** The retry-after time of refusals for lack of memory. */
   static final Duration BACK_OFF = Duration.ofMillis(100);
@@ -218,7 +218,7 @@ final class ResponseWriter {
     try {
       bytes = encoded(frame(id, read, reply));
     } catch (WeirException e) {
-      log.error("an answer cannot be said in the protocol", e);
+      log.error("cannot encode an answer", e);
       bytes = encoded(frame(id, read, NOT_ENCODABLE));
       wrote = false;
     }
@@ -231,7 +231,7 @@ final class ResponseWriter {
   void refuse(long id, Optional<ChannelId> read, Throwable failure) {
     WeirException known = WeirException.of(failure);
     if (known.code() == ErrorCode.INTERNAL) {
-      log.error("a request met a defect", failure);
+      log.error("a request failed with an internal error", failure);
     }
     respond(id, read, new Reply.Refused(known.code(), known.getMessage(), known.retryAfter()));
   }
@@ -245,7 +245,7 @@ final class ResponseWriter {
               answer -> EncodedMessages.of(answer, channel.alloc()),
               encoded -> encoded.frame(shared, id, () -> frame(id, read, headOf(shared))));
     } catch (WeirException e) {
-      log.error("an answer for many cannot be encoded: each reader gets its own", e);
+      log.error("cannot encode a shared answer; each response is encoded separately", e);
       return Optional.empty();
     }
   }
@@ -295,7 +295,7 @@ final class ResponseWriter {
     try {
       write(encoded(frame(answered, Optional.empty(), new Reply.Ditto(others))));
     } catch (RuntimeException | OutOfMemoryError e) {
-      log.error("{} requests cannot be told that they are answered", others.size(), e);
+      log.error("cannot write the repeated answer of {} requests", others.size(), e);
       var _ = channel.close();
     }
   }

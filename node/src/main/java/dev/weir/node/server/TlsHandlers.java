@@ -50,10 +50,10 @@ final class TlsHandlers implements AutoCloseable {
   private void auditFailure(Channel channel, @Nullable Throwable failure) {
     if (failure instanceof NotSslRecordException) {
       // The exception's message contains the received bytes, which may be credentials.
-      audit.info("{} speaks no TLS", channel.remoteAddress());
+      audit.info("{} connected without TLS", channel.remoteAddress());
       refuseInPlaintext(channel);
     } else if (failure != null && !(failure instanceof ClosedChannelException)) {
-      audit.info("{} failed at TLS: {}", channel.remoteAddress(), failure.getMessage());
+      audit.info("{} failed the TLS handshake: {}", channel.remoteAddress(), failure.getMessage());
     }
   }
 
@@ -66,7 +66,7 @@ final class TlsHandlers implements AutoCloseable {
               acceptor.refusal(
                   channel.alloc(),
                   ErrorCode.UNAUTHENTICATED,
-                  "this node speaks TLS alone: let the client do so, too"));
+                  "this node requires TLS: enable it in the client"));
     }
   }
 

@@ -107,7 +107,7 @@ public record SharedAnswer<A extends Answer>(
         try {
           made.close();
         } catch (Exception e) {
-          throw new IllegalStateException("what was made of an answer cannot be closed", e);
+          throw new IllegalStateException("cannot release an encoded answer", e);
         }
         made = null;
       }

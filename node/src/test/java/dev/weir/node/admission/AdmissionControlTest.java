@@ -67,9 +67,9 @@ class AdmissionControlTest {
   private final List<String> refusals = new ArrayList<>();
   private long nowNanos = -7;
   private boolean failsAtOnce;
-  private AdmissionControl work = room(new AdmissionLimits(LIMIT, false, 1, 1, 0));
+  private AdmissionControl work = handler(new AdmissionLimits(LIMIT, false, 1, 1, 0));
 
-  private AdmissionControl room(AdmissionLimits limits) {
+  private AdmissionControl handler(AdmissionLimits limits) {
     return new AdmissionControl(
         new Waiting(),
         0,
@@ -187,7 +187,7 @@ class AdmissionControlTest {
   /** A slot becomes free every 2 ms. */
   @Test
   void queueThatStands_takesFewerAndFewer() {
-    work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
+    work = handler(new AdmissionLimits(8_192, true, 1, 1, 0));
     Call unmeasured = CALL.at(ReadLevel.STRONG);
     meet();
     assertThat(begun(unmeasured, 64 + 4_000)).isEqualTo(64);
@@ -212,7 +212,7 @@ class AdmissionControlTest {
   /** Bulk deletes may take many seconds each, and some are always queued. */
   @Test
   void slowBulkWork_saysNothingOfTheTimeThatAReadNeeds() {
-    work = room(new AdmissionLimits(200, false, 1, 1, 0));
+    work = handler(new AdmissionLimits(200, false, 1, 1, 0));
     Call bulk = CALL.with(new Named());
     DeleteBulk delete = new DeleteBulk(CHANNEL, new DeleteBulk.Before(ID), 1L << 60);
     meet();
@@ -232,7 +232,7 @@ class AdmissionControlTest {
   /** Thousands of them would not fit into the node's memory. */
   @Test
   void largeWrites_waitWhileThereIsMemory_andSmallOnesInAnyCase() {
-    work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
+    work = handler(new AdmissionLimits(4_096, true, 1, 1, 0));
     meet();
     begun(CALL, 64);
     Append large = new Append(CHANNEL, ID, 1, Body.of("x".repeat(1_000_000)));
@@ -251,7 +251,7 @@ class AdmissionControlTest {
   /** Immediate retries must not recurse either. */
   @Test
   void databaseThatFailsAtOnce_isAskedAgainByThousands() {
-    work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
+    work = handler(new AdmissionLimits(8_192, true, 1, 1, 0));
     meet();
     List<CompletableFuture<?>> all = new ArrayList<>();
     int[] deepest = new int[1];
@@ -274,7 +274,7 @@ class AdmissionControlTest {
   /** Each answer starts the next request iteratively, without recursion. */
   @Test
   void databaseThatFailsAtOnce_endsAQueueOfThousands() {
-    work = room(new AdmissionLimits(8_192, true, 1, 1, 0));
+    work = handler(new AdmissionLimits(8_192, true, 1, 1, 0));
     meet();
     List<CompletableFuture<?>> all = new ArrayList<>();
     for (int i = 0; i < 4_000; i++) {
@@ -290,7 +290,7 @@ class AdmissionControlTest {
   /** A large answer counts as several requests. */
   @Test
   void clientOfLargePages_hasFewUnderWay_andLeavesRoomForOthers() {
-    work = room(new AdmissionLimits(256, false, 1, 1, 0));
+    work = handler(new AdmissionLimits(256, false, 1, 1, 0));
     Call greedy = CALL.with(new Named());
     Call other = CALL.with(new Named());
     assertThat(begun(greedy, 1)).isEqualTo(1);
@@ -304,7 +304,7 @@ class AdmissionControlTest {
 
   @Test
   void clientsThatFillTheQueue_leaveRoomForAnother() {
-    work = room(new AdmissionLimits(4_096, true, 1, 1, 0));
+    work = handler(new AdmissionLimits(4_096, true, 1, 1, 0));
     RequestHandler node = new InFlightLimitHandler(work, 4_096);
     List<Call> greedy = Stream.generate(() -> CALL.with(new Named())).limit(8).toList();
     for (int i = 0; i < 1_024; i++) {
@@ -336,7 +336,7 @@ class AdmissionControlTest {
 
   @Test
   void answersThatTakeTooLong_lowerTheLimit() {
-    work = room(new AdmissionLimits(4_096, true, 16, 1, 0));
+    work = handler(new AdmissionLimits(4_096, true, 16, 1, 0));
     answerAll(CALL, 10, null);
     assertThat(work.limit()).isGreaterThanOrEqualTo(64);
     answerAll(CALL, 2_000, null);
@@ -345,7 +345,7 @@ class AdmissionControlTest {
 
   @Test
   void timeouts_lowerTheLimit() {
-    work = room(new AdmissionLimits(4_096, true, 16, 1, 0));
+    work = handler(new AdmissionLimits(4_096, true, 16, 1, 0));
     answerAll(CALL, 10, null);
     answerAll(CALL, 2_000, ErrorCode.UNAVAILABLE);
     assertThat(work.limit()).isLessThan(30);
@@ -353,7 +353,7 @@ class AdmissionControlTest {
 
   @Test
   void whatSaysNothingOfTheDatabasesLoad_isNotMeasured() {
-    work = room(new AdmissionLimits(4_096, true, 16, 1, 0));
+    work = handler(new AdmissionLimits(4_096, true, 16, 1, 0));
     answerAll(CALL, 10, null);
     answerAll(CALL, 2_000, ErrorCode.OVERLOADED);
     answerAll(CALL, 2_000, ErrorCode.INVALID_ARGUMENT);

@@ -103,7 +103,7 @@ class AccessTokenTest {
   void time_isKept_withSomeLeeway() {
     assertRefused(issue(key, "weir", NOW - 60, NOW - 11), "expired at 2025-12-31T23:59:49Z");
     admit(issue(key, "weir", NOW - 60, NOW - 9));
-    assertRefused(issue(key, "weir", NOW + 11, NOW + 60), "does not count before");
+    assertRefused(issue(key, "weir", NOW + 11, NOW + 60), "is not valid before");
     admit(issue(key, "weir", NOW + 9, NOW + 60));
     assertRefused(issue(key, "weir", NOW, NOW + 86_411), "auth.longest-life");
   }
@@ -112,19 +112,21 @@ class AccessTokenTest {
   void others_areRefused() {
     PrivateKey stranger =
         TestCertificateAuthority.issuer(directory.resolve("stranger.pem"), "Ed25519");
-    assertRefused(issue(stranger, "weir", NOW, NOW + 60), "signed by no issuer");
+    assertRefused(issue(stranger, "weir", NOW, NOW + 60), "not signed by a known issuer");
     assertRefused(issue(key, "billing", NOW, NOW + 60), "not issued for 'weir'");
-    assertRefused("", "show an access token");
-    assertRefused("a.b", "no JSON Web Token");
-    assertRefused("x".repeat(3_073), "no JSON Web Token");
+    assertRefused("", "is required");
+    assertRefused("a.b", "not a JSON Web Token");
+    assertRefused("x".repeat(3_073), "not a JSON Web Token");
   }
 
   @Test
   void whatItSaysOfItsSignature_isNotBelieved() {
     String[] parts = good().split("\\.");
-    assertRefused(encoded("{\"alg\":\"none\"}") + "." + parts[1] + ".", "signed by no issuer");
     assertRefused(
-        encoded("{\"alg\":\"HS256\"}") + "." + parts[1] + "." + parts[2], "signed by no issuer");
+        encoded("{\"alg\":\"none\"}") + "." + parts[1] + ".", "not signed by a known issuer");
+    assertRefused(
+        encoded("{\"alg\":\"HS256\"}") + "." + parts[1] + "." + parts[2],
+        "not signed by a known issuer");
     assertRefused(
         encoded("{\"alg\":\"EdDSA\",\"crit\":[\"x\"]}") + "." + parts[1] + "." + parts[2],
         "extensions");
@@ -179,7 +181,7 @@ class AccessTokenTest {
     TestCertificateAuthority.issuer(keys, "EC");
     authenticator.refresh();
     assertThatThrownBy(() -> authenticator.revalidate(renewed, old, Optional.empty()))
-        .hasMessageContaining("signed by no issuer");
+        .hasMessageContaining("not signed by a known issuer");
   }
 
   @Test

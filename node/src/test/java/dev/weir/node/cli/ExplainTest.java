@@ -53,8 +53,8 @@ class ExplainTest {
     assertThat(fixture.err())
         .isEqualTo(
             """
-            eu-2 (owner eu-1, epoch 9@eu-1): joined a flight of the same, 250 µs old, with 1,000 waiters
-            eu-1: asked the database, LOCAL_QUORUM
+            eu-2 (owner eu-1, epoch 9@eu-1): coalesced into a flight for the same read, 250 µs old, with 1,000 waiters
+            eu-1: queried the database, LOCAL_QUORUM
             """);
     assertThat(fixture.run("history", "42", "--explain")).isZero();
     assertThat(fixture.err()).hasLineCount(2).startsWith("eu-2 (owner");
@@ -68,13 +68,14 @@ class ExplainTest {
     assertThat(fixture.err())
         .isEqualTo(
             """
-            eu-1: asked the database, LOCAL_ONE, for 3,000 waiters
-            eu-1: joined a flight of more, 0 µs old, with 2 waiters: QUORUM
+            eu-1: led a flight that coalesced 3,000 waiters; queried the database, LOCAL_ONE
+            eu-1: coalesced into a flight for a larger read, 0 µs old, with 2 waiters: QUORUM
             """);
     explained(step(Role.LED, 1, ""), step(Role.LED, 1, "QUORUM"));
     fixture.run("history", "42", "--explain");
     assertThat(fixture.err())
-        .isEqualTo("eu-1: asked another node\neu-1: asked the database, QUORUM\n");
+        .isEqualTo(
+            "eu-1: forwarded by owner routing or failover\neu-1: queried the database, QUORUM\n");
   }
 
   @Test

@@ -69,7 +69,7 @@ class CoalescerLincheckTest {
   /** Every read joins the running one, as in Guava and Caffeine. */
   static final class Unfenced implements RequestHandler {
     private final RequestHandler next;
-    private final ConcurrentMap<Request<?>, CompletableFuture<Served<Answer>>> underWay =
+    private final ConcurrentMap<Request<?>, CompletableFuture<Served<Answer>>> inFlight =
         new ConcurrentHashMap<>();
 
     Unfenced(RequestHandler next) {
@@ -84,35 +84,35 @@ class CoalescerLincheckTest {
       }
       CompletableFuture<Served<A>> own = new CompletableFuture<>();
       CompletableFuture<?> before =
-          underWay.putIfAbsent(
+          inFlight.putIfAbsent(
               request, (CompletableFuture<Served<Answer>>) (CompletableFuture<?>) own);
       if (before != null) {
         return (CompletionStage<Served<A>>) (CompletionStage<?>) before;
       }
       own.complete(next.handle(request, call).toCompletableFuture().join());
-      underWay.remove(request);
+      inFlight.remove(request);
       return own;
     }
   }
 
   /** The operations under test. */
   abstract static class Register {
-    private final RequestHandler room;
+    private final RequestHandler handler;
 
-    Register(RequestHandler room) {
-      this.room = room;
+    Register(RequestHandler handler) {
+      this.handler = handler;
     }
 
     @Operation
     public long read() {
       Get get = new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(1));
-      Served<Found> served = room.handle(get, call()).toCompletableFuture().join();
+      Served<Found> served = handler.handle(get, call()).toCompletableFuture().join();
       return served.answer().message().orElseThrow().author();
     }
 
     @Operation
     public void write() {
-      var _ = room.handle(CoalescerFixture.append(), call()).toCompletableFuture().join();
+      var _ = handler.handle(CoalescerFixture.append(), call()).toCompletableFuture().join();
     }
 
     private static Call call() {

@@ -112,7 +112,7 @@ final class ConformanceScenarios {
 
     String cell = "%s, %s, %s".formatted(level, place, write);
     if (!ignorant.isDone() || !reader.isDone()) {
-      wrong.add(cell + ": somebody waits for ever");
+      wrong.add(cell + ": a read waits forever");
     } else if (level != ReadLevel.EVENTUAL
         && !shows(reader.join().answer(), write)
         && (place != Place.OTHER_REGION || isUndeclared(reader.join(), level))) {
@@ -216,7 +216,7 @@ final class ConformanceScenarios {
         ask(regions, TwoRegionFixture.A, LATEST, TwoRegionFixture.call());
     regions.home.arriveAll();
     if (!next.isDone() || next.isCompletedExceptionally()) {
-      wrong.add("failure: told to somebody who came later");
+      wrong.add("failure: returned to a later read");
     }
   }
 
@@ -248,7 +248,7 @@ final class ConformanceScenarios {
         ask(regions, TwoRegionFixture.A, LATEST, TwoRegionFixture.call());
     regions.home.arriveAll();
     if (find(next.join().answer(), NEW).isEmpty()) {
-      wrong.add("absence: told to somebody who came later");
+      wrong.add("absence: returned to a later read");
     }
   }
 

@@ -31,7 +31,7 @@ class CrossRegionReadsTest {
   private boolean reachable = true;
   private boolean left;
   private final List<String> told = new ArrayList<>();
-  private final CrossRegionReads room =
+  private final CrossRegionReads handler =
       new CrossRegionReads(
           database,
           CoalescerFixture.REGION,
@@ -140,10 +140,10 @@ class CrossRegionReadsTest {
   @Test
   void whoWaitsForRegionsThatAreGivenUp_waitsNoLonger() {
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.SESSION);
-    room.tick();
+    handler.tick();
     assertThat(database.queries).hasSize(1);
     left = true;
-    room.tick();
+    handler.tick();
     assertThat(level(1)).isEqualTo(ReadLevel.SESSION);
     database.complete(database.queries.get(1), Page.EMPTY);
     assertThat(reader.join().receipt().degraded()).isPresent();
@@ -159,16 +159,16 @@ class CrossRegionReadsTest {
   @Test
   void noMoreThanTheLimit_isGivenToOtherRegions() {
     Call patient = Call.by(new Deadline(database.nowNanos + 60_000_000_000L));
-    var _ = room.handle(CoalescerFixture.LATEST, patient.after(Tokens.of(SEEN)));
+    var _ = handler.handle(CoalescerFixture.LATEST, patient.after(Tokens.of(SEEN)));
     assertWaitsFor(800_000_000);
   }
 
   private void assertWaitsFor(long nanos) {
     database.nowNanos += nanos - 1;
-    room.tick();
+    handler.tick();
     assertThat(database.queries).hasSize(1);
     database.nowNanos += 1;
-    room.tick();
+    handler.tick();
     assertThat(database.queries).hasSize(2);
     assertThat(level(1)).isEqualTo(ReadLevel.SESSION);
     assertThat(told).containsExactly("failed after " + nanos);
@@ -181,7 +181,7 @@ class CrossRegionReadsTest {
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.SESSION);
     assertThat(database.queries.getFirst().call().deadline()).isEqualTo(call.deadline());
     database.nowNanos += 800_000_000;
-    room.tick();
+    handler.tick();
     database.complete(database.queries.getFirst(), Page.EMPTY);
     assertThat(told).as("told once").hasSize(1);
     assertThat(reader).isNotDone();
@@ -198,7 +198,8 @@ class CrossRegionReadsTest {
   }
 
   private CompletableFuture<Served<Page>> read(Tokens tokens, ReadLevel level) {
-    return room.handle(CoalescerFixture.LATEST, database.call().after(tokens).at(level))
+    return handler
+        .handle(CoalescerFixture.LATEST, database.call().after(tokens).at(level))
         .toCompletableFuture();
   }
 

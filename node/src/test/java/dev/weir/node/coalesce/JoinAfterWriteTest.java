@@ -106,26 +106,26 @@ class JoinAfterWriteTest {
 
   @Test
   void fenceWithoutRoom_forgetsTheOldest_neverWhatAReaderBrought() {
-    Tokens witnessed = Tokens.NONE;
+    Tokens observed = Tokens.NONE;
     for (int i = 0; i < Tokens.MAX + 3; i++) {
-      witnessed = ObservedTokens.remember(witnessed, new Token(1, i, i));
+      observed = ObservedTokens.remember(observed, new Token(1, i, i));
     }
-    assertThat(witnessed.listed()).hasSize(Tokens.MAX).doesNotContain(new Token(1, 2, 2));
+    assertThat(observed.listed()).hasSize(Tokens.MAX).doesNotContain(new Token(1, 2, 2));
     Tokens brought = Tokens.of(new Token(1, 99, 0));
-    Tokens claims = ObservedTokens.merge(witnessed, brought);
+    Tokens claims = ObservedTokens.merge(observed, brought);
     assertThat(claims.covers(brought)).isTrue();
     assertThat(claims.more()).isFalse();
   }
 
   @Test
   void fenceFullOfTokensFromTheFuture_makesRoomForOthers() {
-    Tokens witnessed = Tokens.NONE;
+    Tokens observed = Tokens.NONE;
     for (int i = 0; i < Tokens.MAX; i++) {
-      witnessed = ObservedTokens.remember(witnessed, new Token(1, i, Long.MAX_VALUE));
+      observed = ObservedTokens.remember(observed, new Token(1, i, Long.MAX_VALUE));
     }
     Token one = new Token(1, 98, 5);
     Token other = new Token(1, 99, 5);
-    assertThat(ObservedTokens.remember(ObservedTokens.remember(witnessed, one), other).listed())
+    assertThat(ObservedTokens.remember(ObservedTokens.remember(observed, one), other).listed())
         .contains(one, other);
   }
 

@@ -102,7 +102,7 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
     private final int region;
     private final OwnershipView ownership;
     private final Map<Key, Run> runs = new HashMap<>();
-    private Tokens witnessed = Tokens.NONE;
+    private Tokens observed = Tokens.NONE;
 
     Sharing(RequestHandler next, int region, OwnershipView ownership) {
       this.next = next;
@@ -118,7 +118,7 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
       }
       boolean foreign = !call.tokens().outside(region).isEmpty();
       if (call.level() == ReadLevel.STRONG || (foreign && flaw != Flaw.OTHER_REGIONS_IGNORED)) {
-        return next.handle(request, call).thenApply(this::witness);
+        return next.handle(request, call).thenApply(this::observe);
       }
       boolean here = call.forwarded() || ownership.isHere(request.routingKey().orElseThrow());
       boolean apart = here && flaw != Flaw.SENT_ON_IN_CIRCLES;
@@ -146,8 +146,8 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
     }
 
     private <A extends Answer> void start(Run run, Key key, Request<A> request, Call call) {
-      witnessed = witnessed.and(call.tokens());
-      run.claims = witnessed;
+      observed = observed.and(call.tokens());
+      run.claims = observed;
       Tokens demanded = flaw == Flaw.TOKENS_NOT_SENT_ON ? Tokens.NONE : run.claims;
       Call sent = call.after(demanded);
       var _ =
@@ -159,15 +159,15 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
                   runs.remove(key, run);
                 }
                 if (failure == null) {
-                  run.outcome.complete(Served.of(witness(served).answer(), served.receipt()));
+                  run.outcome.complete(Served.of(observe(served).answer(), served.receipt()));
                 } else {
                   run.outcome.completeExceptionally(failure);
                 }
               });
     }
 
-    private <A extends Answer> Served<A> witness(Served<A> served) {
-      witnessed = witnessed.and(served.receipt().token().orElseThrow());
+    private <A extends Answer> Served<A> observe(Served<A> served) {
+      observed = observed.and(served.receipt().token().orElseThrow());
       return served;
     }
 
@@ -175,7 +175,7 @@ record NaiveDesign(Flaw flaw) implements TwoRegionFixture.Design {
       if (flaw != Flaw.NO_FENCE) {
         runs.clear();
       }
-      return witness(served);
+      return observe(served);
     }
   }
 }

@@ -74,7 +74,7 @@ class TailReadsTest {
     followers.clear();
     follow(2_990, 50);
     follow(60, 50);
-    assertThat(fixture.queries).as("it does not gather again").hasSize(2);
+    assertThat(fixture.queries).as("it is not batched again").hasSize(2);
     answerAll();
     assertThat(fixture.queries).hasSize(2);
     assertAnswered();
@@ -84,7 +84,7 @@ class TailReadsTest {
   void stuckFlight_holdsThoseWhoGatherNoLongerThanTheCutOff() {
     write(10);
     follow(5, 50);
-    CompletableFuture<?> gathered = follow(3, 50);
+    CompletableFuture<?> batched = follow(3, 50);
     fixture.advanceMillis(250);
     fixture.coalescer.tick();
     assertThat(fixture.queries).hasSize(1);
@@ -92,27 +92,27 @@ class TailReadsTest {
     fixture.coalescer.tick();
     assertThat(fixture.queries).as("theirs, and a second one of the stuck flight").hasSize(3);
     answer(fixture.queries.get(1));
-    assertThat(gathered).isCompleted();
+    assertThat(batched).isCompleted();
   }
 
   @Test
   void flightThatFails_letsThoseLeaveWhoGathered() {
     write(10);
     CompletableFuture<?> failed = follow(5, 50);
-    CompletableFuture<?> gathered = follow(3, 50);
+    CompletableFuture<?> batched = follow(3, 50);
     fixture.fail(fixture.queries.getFirst(), ErrorCode.UNAVAILABLE);
     CoalescerTest.assertFailed(failed, ErrorCode.UNAVAILABLE);
     answer(fixture.queries.get(1));
-    assertThat(gathered).isCompleted();
+    assertThat(batched).isCompleted();
   }
 
   @Test
   void whoGathers_leavesByItsDeadline() {
     follow(5, 50);
-    CompletableFuture<?> gathered = follow(3, 50);
+    CompletableFuture<?> batched = follow(3, 50);
     fixture.advanceMillis(1_001);
     fixture.coalescer.tick();
-    CoalescerTest.assertFailed(gathered, ErrorCode.DEADLINE_EXCEEDED);
+    CoalescerTest.assertFailed(batched, ErrorCode.DEADLINE_EXCEEDED);
     assertThat(fixture.coalescer.waiters()).isZero();
     assertThat(fixture.coalescer.flights()).isZero();
   }

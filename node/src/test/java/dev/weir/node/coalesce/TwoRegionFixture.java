@@ -49,14 +49,14 @@ final class TwoRegionFixture {
   static final Member B = member("b");
   static final Member C = member("c");
   static final int HOME = 1;
-  static final int ABROAD = 2;
+  static final int REMOTE = 2;
 
   final GatedStore home = new GatedStore();
   final GatedStore crossRegion = new GatedStore();
   private final Map<NodeId, RangeTable> tables = new HashMap<>();
   private final Map<NodeId, RequestHandler> nodes = new HashMap<>();
   private final Design design;
-  private final List<Runnable> underWay = new ArrayList<>();
+  private final List<Runnable> inFlight = new ArrayList<>();
   private boolean slow;
   private long sequence = 1_000;
 
@@ -64,7 +64,7 @@ final class TwoRegionFixture {
     this.design = design;
     add(A, home, HOME, ownedBy(A, B));
     add(B, home, HOME, ownedBy(A, B));
-    add(C, crossRegion, ABROAD, ownedBy(C, A));
+    add(C, crossRegion, REMOTE, ownedBy(C, A));
   }
 
   private void add(Member member, GatedStore store, int region, RangeTable table) {
@@ -99,7 +99,7 @@ final class TwoRegionFixture {
   /** Delivers the delayed messages. */
   void deliver() {
     slow = false;
-    underWay.forEach(Runnable::run);
+    inFlight.forEach(Runnable::run);
   }
 
   RequestHandler node(Member member) {
@@ -116,7 +116,7 @@ final class TwoRegionFixture {
         NodeId node, Request<A> request, Call call) {
       CompletableFuture<Void> arrival = new CompletableFuture<>();
       if (slow) {
-        underWay.add(() -> arrival.complete(null));
+        inFlight.add(() -> arrival.complete(null));
       } else {
         arrival.complete(null);
       }

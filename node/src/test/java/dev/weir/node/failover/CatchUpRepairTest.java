@@ -72,8 +72,9 @@ class CatchUpRepairTest {
     }
   }
 
-  private void ask(RequestHandler room, Request<?> request) {
-    room.handle(request, Call.by(Deadline.after(Duration.ofSeconds(1), nowNanos)))
+  private void ask(RequestHandler handler, Request<?> request) {
+    handler
+        .handle(request, Call.by(Deadline.after(Duration.ofSeconds(1), nowNanos)))
         .toCompletableFuture()
         .join();
   }

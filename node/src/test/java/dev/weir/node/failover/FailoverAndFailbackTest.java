@@ -125,7 +125,7 @@ class FailoverAndFailbackTest {
     fixture.pass(300);
     var refused = fixture.send(FailoverFixture.append(), fixture.call(1_000).stay());
     assertThat(FailoverFixture.exceptionOf(refused))
-        .hasMessageContaining("does not ask its database now");
+        .hasMessageContaining("circuit breaker of region eu is open");
   }
 
   @Test

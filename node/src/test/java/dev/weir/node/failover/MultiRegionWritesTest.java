@@ -44,9 +44,9 @@ class MultiRegionWritesTest {
 
   private final Set<Integer> lost = new HashSet<>();
   private final List<Region> regions = List.of(new Region(0), new Region(1), new Region(2));
-  private final MultiRegionWrites room = roomWith(Durability.EVERY_REGION);
+  private final MultiRegionWrites handler = stageWith(Durability.EVERY_REGION);
 
-  private MultiRegionWrites roomWith(Durability usual) {
+  private MultiRegionWrites stageWith(Durability usual) {
     return new MultiRegionWrites(
         regions.get(0),
         0,
@@ -64,7 +64,7 @@ class MultiRegionWritesTest {
 
   @Test
   void durabilityOfADeployment_isNamed_becauseAnotherRegionMayHaveAnotherOne() {
-    var _ = roomWith(Durability.REGION).handle(APPEND, CALL);
+    var _ = stageWith(Durability.REGION).handle(APPEND, CALL);
     ask(new History(CHANNEL, Slice.newest(), 5), CALL);
     assertThat(regions.get(0).calls).containsExactly(CALL.kept(Durability.REGION), CALL);
   }
@@ -100,7 +100,7 @@ class MultiRegionWritesTest {
     lost.add(2);
     ask(APPEND, CALL.kept(Durability.REGION));
     ask(new History(CHANNEL, Slice.newest(), 5), CALL);
-    var _ = roomWith(Durability.REGION).handle(APPEND, CALL);
+    var _ = stageWith(Durability.REGION).handle(APPEND, CALL);
     assertThat(regions.get(0).calls).hasSize(3);
     assertThat(regions.get(1).calls).isEmpty();
   }
@@ -150,7 +150,7 @@ class MultiRegionWritesTest {
   }
 
   private <A extends Answer> CompletableFuture<Served<A>> ask(Request<A> request, Call call) {
-    return room.handle(request, call).toCompletableFuture();
+    return handler.handle(request, call).toCompletableFuture();
   }
 
   private static void assertFailed(CompletableFuture<?> write, ErrorCode code) {

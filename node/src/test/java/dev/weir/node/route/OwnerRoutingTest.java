@@ -45,7 +45,7 @@ class OwnerRoutingTest {
 
   private final List<String> served = new ArrayList<>();
   private final List<RouteOutcome> outcomes = new ArrayList<>();
-  private final RetryBudget budget = new RetryBudget(1);
+  private RetryBudget budget = new RetryBudget(0);
   private Optional<ErrorCode> peersFail = Optional.empty();
   private List<NodeId> lost = List.of(A.node(), B.node());
 
@@ -134,6 +134,7 @@ class OwnerRoutingTest {
 
   @Test
   void databaseFailureAtOwner_isRetriedOnStandby_withinTheBudget() {
+    budget = new RetryBudget(1);
     peersFail = Optional.of(ErrorCode.UNAVAILABLE);
     lost = List.of(A.node());
     ask(C, table(A, B), CALL);

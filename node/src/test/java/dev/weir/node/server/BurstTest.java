@@ -43,19 +43,19 @@ class BurstTest {
   private static final class Database implements RequestHandler {
 
     private final CountDownLatch pause = new CountDownLatch(1);
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicInteger most = new AtomicInteger();
 
     @Override
     @SuppressWarnings({"unchecked", "rawtypes"}) // Every request is a Get.
     public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
       sleepThroughThePause();
-      most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+      most.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
       CompletableFuture<Served<Answer>> stage = new CompletableFuture<>();
       call.caller()
           .thread()
           .execute(() -> {
-            underWay.decrementAndGet();
+            inFlight.decrementAndGet();
             stage.complete(Served.of(new Found(Optional.empty()), Receipt.NONE));
           });
       return (CompletionStage) stage;

@@ -150,7 +150,7 @@ class DittoTest {
   void drainingNode_answersThemAll_beforeItCloses() throws Exception {
     List<FakeMessages.Asked> asked = ask(3);
     server.acceptor().drain();
-    assertThat(client.refusal().message()).contains("about to stop");
+    assertThat(client.refusal().message()).contains("is draining");
     SharedAnswer<Answer> one = share(whole);
     together(asked, List.of(one, one, one));
 

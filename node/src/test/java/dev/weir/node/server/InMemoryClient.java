@@ -19,7 +19,7 @@ import java.util.Set;
 final class InMemoryClient implements InMemoryRemoteEnd {
 
   final InMemoryConnection connection;
-  int room = Integer.MAX_VALUE;
+  int capacity = Integer.MAX_VALUE;
   int closed;
   private final InMemoryServer server;
   private ByteBuffer heard = ByteBuffer.allocate(1 << 20);
@@ -48,20 +48,20 @@ final class InMemoryClient implements InMemoryRemoteEnd {
 
   /** Resumes reading, up to this many bytes. */
   void reads(int bytes) {
-    room = bytes;
+    capacity = bytes;
     connection.resumeWriting();
     server.runTasks();
   }
 
   @Override
   public void receive(ByteBuffer bytes) {
-    int size = Math.min(room, bytes.remaining());
+    int size = Math.min(capacity, bytes.remaining());
     if (heard.remaining() < size) {
       heard = ByteBuffer.allocate(2 * (heard.position() + size)).put(heard.flip());
     }
     heard.put(bytes.slice(bytes.position(), size));
     bytes.position(bytes.position() + size);
-    room -= size;
+    capacity -= size;
   }
 
   @Override

@@ -137,7 +137,7 @@ class InMemoryServerTest {
   @Test
   void whoHasRoomAgain_getsTheRest() throws Exception {
     InMemoryClient client = client().welcomed();
-    client.room = 10;
+    client.capacity = 10;
     Message large = Message.created(ID, 7, Body.of("x".repeat(60_000)));
     IntStream.range(0, IN_FLIGHT)
         .forEach(id -> client.say(id, new Query.Ask(GET, ReadLevel.SESSION)));

@@ -42,17 +42,17 @@ class RequestAuthorizationTest {
   private static final MessageId ID = MessageId.floor(1_500_000_000_000L);
 
   @TempDir private Path directory;
-  private SecuredServer door;
+  private SecuredServer secured;
 
   @BeforeEach
   void open() throws IOException {
-    door = new SecuredServer(directory, SecuredServer.LONG, SecuredServer.LONG);
+    secured = new SecuredServer(directory, SecuredServer.LONG, SecuredServer.LONG);
   }
 
   @AfterEach
   void close() {
-    assertThat(door.messages.waiting()).as("what was refused reached no room").isZero();
-    door.close();
+    assertThat(secured.messages.waiting()).as("what was refused reached no capacity").isZero();
+    secured.close();
   }
 
   private static Get get(long channel) {
@@ -69,7 +69,7 @@ class RequestAuthorizationTest {
 
   private void assertServes(WeirClient client, Request<?> request, Answer answer) throws Exception {
     CompletableFuture<?> asked = ask(client, request);
-    door.messages.take().answer(answer);
+    secured.messages.take().answer(answer);
     assertThat(asked.get()).isEqualTo(answer);
   }
 
@@ -83,7 +83,7 @@ class RequestAuthorizationTest {
   }
 
   private void assertNotLetIn(Payload token, String why) {
-    assertThatThrownBy(() -> door.connect(door.config(token)))
+    assertThatThrownBy(() -> secured.connect(secured.config(token)))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED))
         .hasMessageContaining(why);
@@ -91,7 +91,7 @@ class RequestAuthorizationTest {
 
   @Test
   void reader_readsHisChannels_andNothingElse() throws Exception {
-    WeirClient reader = door.connect(door.config(door.token("1", HOUR, Role.READ)));
+    WeirClient reader = secured.connect(secured.config(secured.token("1", HOUR, Role.READ)));
     assertServes(reader, get(42), new Found(Optional.empty()));
     assertRefused(reader, get(100), ErrorCode.FORBIDDEN, "'shop' lacks channel 100");
     assertRefused(reader, append(42), ErrorCode.FORBIDDEN, "'shop' lacks the role write");
@@ -102,7 +102,7 @@ class RequestAuthorizationTest {
 
   @Test
   void writer_writesToHisChannels() throws Exception {
-    WeirClient writer = door.connect(door.config(door.token("1", HOUR, Role.WRITE)));
+    WeirClient writer = secured.connect(secured.config(secured.token("1", HOUR, Role.WRITE)));
     assertServes(writer, append(42), new Acknowledged());
     assertRefused(writer, append(-1), ErrorCode.FORBIDDEN, "lacks channel -1");
     assertRefused(writer, get(42), ErrorCode.FORBIDDEN, "lacks the role read");
@@ -110,22 +110,22 @@ class RequestAuthorizationTest {
 
   @Test
   void badToken_isNotLetIn() throws IOException {
-    assertNotLetIn(door.token("1", Duration.ofSeconds(-1), Role.READ), "expired at");
-    assertNotLetIn(Payload.of((byte) 'x'), "no JSON Web Token");
-    Files.writeString(door.revoked, "stolen\n");
-    door.authenticator.refresh();
-    assertNotLetIn(door.token("stolen", HOUR, Role.READ), "revoked");
+    assertNotLetIn(secured.token("1", Duration.ofSeconds(-1), Role.READ), "expired at");
+    assertNotLetIn(Payload.of((byte) 'x'), "not a JSON Web Token");
+    Files.writeString(secured.revoked, "stolen\n");
+    secured.authenticator.refresh();
+    assertNotLetIn(secured.token("stolen", HOUR, Role.READ), "revoked");
   }
 
   @Test
   void revoked_endsWhoeverIsIn_butNotOthers() throws Exception {
-    WeirClient thief = door.connect(door.config(door.token("stolen", HOUR, Role.READ)));
-    WeirClient other = door.connect(door.config(door.token("other", HOUR, Role.READ)));
+    WeirClient thief = secured.connect(secured.config(secured.token("stolen", HOUR, Role.READ)));
+    WeirClient other = secured.connect(secured.config(secured.token("other", HOUR, Role.READ)));
     assertServes(thief, get(1), new Found(Optional.empty()));
-    Files.writeString(door.revoked, "stolen\n");
-    door.authenticator.refresh();
+    Files.writeString(secured.revoked, "stolen\n");
+    secured.authenticator.refresh();
     assertRefused(thief, get(1), ErrorCode.UNAUTHENTICATED, "revoked");
-    assertRefused(thief, get(1), ErrorCode.UNAUTHENTICATED, "bring new credentials");
+    assertRefused(thief, get(1), ErrorCode.UNAUTHENTICATED, "authenticate with new credentials");
     assertServes(other, get(1), new Found(Optional.empty()));
   }
 
@@ -133,27 +133,29 @@ class RequestAuthorizationTest {
   @Test
   void expired_isRefused_untilANewOneIsBrought() throws Exception {
     AtomicReference<Payload> current =
-        new AtomicReference<>(door.token("1", Duration.ofSeconds(2), Role.READ));
-    WeirClient client = door.connect(door.config().withCredentials(current::get));
+        new AtomicReference<>(secured.token("1", Duration.ofSeconds(2), Role.READ));
+    WeirClient client = secured.connect(secured.config().withCredentials(current::get));
     assertServes(client, get(1), new Found(Optional.empty()));
     await()
         .until(() -> {
           CompletableFuture<Found> asked = ask(client, get(1));
-          door.messages
+          secured
+              .messages
               .takeUnless(asked::isDone)
               .ifPresent(served -> served.answer(new Found(Optional.empty())));
           return asked.handle((found, failure) -> failure != null).get();
         });
     assertRefused(client, get(1), ErrorCode.UNAUTHENTICATED, "");
-    current.set(door.token("2", HOUR, Role.READ));
+    current.set(secured.token("2", HOUR, Role.READ));
     await()
         .until(() -> {
           CompletableFuture<Found> asked = ask(client, get(1));
-          door.messages
+          secured
+              .messages
               .takeUnless(asked::isDone)
               .ifPresent(served -> served.answer(new Found(Optional.empty())));
           return asked.handle((found, failure) -> failure == null).get();
         });
-    assertThat(door.server.acceptor().connections()).isEqualTo(1);
+    assertThat(secured.server.acceptor().connections()).isEqualTo(1);
   }
 }

@@ -118,7 +118,7 @@ class SlowClientTest {
   @Test
   void answersBeyondTheBound_areRefused_andTheOthersWait() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 0;
+    client.capacity = 0;
     ask(client, 40);
     assertThat(acceptor.unsentBytes()).isBetween(3L * MB, 4L * MB + PAGE_BYTES);
 
@@ -134,7 +134,7 @@ class SlowClientTest {
     List<InMemoryClient> slow = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       InMemoryClient client = new InMemoryClient(server).welcomed();
-      client.room = 0;
+      client.capacity = 0;
       slow.add(client);
       ask(client, 12);
     }
@@ -151,7 +151,7 @@ class SlowClientTest {
   @Test
   void answerThatManyGet_waitsOnce_andIsSentOnce() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed(Feature.DITTO);
-    client.room = 0;
+    client.capacity = 0;
     for (int id = 1; id <= 54; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
     }
@@ -180,7 +180,7 @@ class SlowClientTest {
   @Test
   void writes_areAcknowledged_howeverMuchIsUnread() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 0;
+    client.capacity = 0;
     Append append = new Append(CHANNEL, ID, 7, Body.of("hello"));
     for (int id = 1; id <= 40; id++) {
       Query query = new Query.Ask(id % 2 == 0 ? append : LATEST, ReadLevel.SESSION);
@@ -201,7 +201,7 @@ class SlowClientTest {
   @Test
   void drainingNode_letsTheClientReadAll_beforeItCloses() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 0;
+    client.capacity = 0;
     ask(client, 10);
     acceptor.drain();
     advance(Duration.ofSeconds(5));
@@ -215,7 +215,7 @@ class SlowClientTest {
   @Test
   void clientThatTakesNothingOfOneAnswer_isCutOff() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 10;
+    client.capacity = 10;
     ask(client, 1);
     advance(Duration.ofSeconds(9));
     client.reads(10);
@@ -229,7 +229,7 @@ class SlowClientTest {
   @Test
   void drainingNode_closesBehindTheLastAnswer_notWithinIt() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 0;
+    client.capacity = 0;
     channel().config().setWriteBufferWaterMark(new WriteBufferWaterMark(1, 50));
     client.say(1, new Query.Ask(LATEST, ReadLevel.SESSION));
     client.say(2, new Query.Ask(LATEST, ReadLevel.SESSION));
@@ -254,11 +254,11 @@ class SlowClientTest {
     InMemoryClient client = new InMemoryClient(server).welcomed();
     channel().config().setAllocator(memory);
     channel().config().setWriteBufferWaterMark(new WriteBufferWaterMark(400 * KB, MB));
-    client.room = 0;
+    client.capacity = 0;
     ask(client, 5);
     while (acceptor.unsentBytes() < 12 * MB) {
       InMemoryClient other = new InMemoryClient(server).welcomed();
-      other.room = 0;
+      other.capacity = 0;
       ask(other, 1);
     }
     client.reads(4 * PAGE_BYTES - 1);
@@ -278,7 +278,7 @@ class SlowClientTest {
   @Test
   void bufferThatHasJustFilled_isNoReasonToCutOff() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 10;
+    client.capacity = 10;
     ask(client, 1);
     for (int i = 0; i < 3; i++) {
       advance(Duration.ofSeconds(5));
@@ -296,9 +296,9 @@ class SlowClientTest {
   @Test
   void clientThatTakesEverythingAtOnce_isNotCutOff() throws Exception {
     InMemoryClient client = new InMemoryClient(server).welcomed();
-    client.room = 10;
+    client.capacity = 10;
     ask(client, 1);
-    client.room = Integer.MAX_VALUE;
+    client.capacity = Integer.MAX_VALUE;
     for (int id = 2; id < 150; id++) {
       client.say(id, new Query.Ask(LATEST, ReadLevel.SESSION));
       server.runTasks();

@@ -66,16 +66,16 @@ class TlsHandlersTest {
   private static final MessageId ID = MessageId.floor(1_500_000_000_000L);
 
   @TempDir private Path directory;
-  private SecuredServer door;
+  private SecuredServer secured;
 
   @BeforeEach
   void open() throws IOException {
-    door = new SecuredServer(directory, SecuredServer.LONG, SecuredServer.LONG);
+    secured = new SecuredServer(directory, SecuredServer.LONG, SecuredServer.LONG);
   }
 
   @AfterEach
   void close() {
-    door.close();
+    secured.close();
   }
 
   private CompletableFuture<Found> get(WeirClient client) {
@@ -85,7 +85,7 @@ class TlsHandlersTest {
   private void assertServes(WeirClient client) throws Exception {
     CompletableFuture<Found> asked = get(client);
     Message message = Message.created(ID, 7, Body.of("hello"));
-    door.messages.take().answer(new Found(Optional.of(message)));
+    secured.messages.take().answer(new Found(Optional.of(message)));
     assertThat(asked.get().message()).contains(message);
   }
 
@@ -111,13 +111,13 @@ class TlsHandlersTest {
 
   @Test
   void certificateOfTheAuthority_isAsGoodAsANode() throws Exception {
-    assertServes(door.connect(door.config(door.authority.issue("peer", true))));
+    assertServes(secured.connect(secured.config(secured.authority.issue("peer", true))));
   }
 
   /** Frames of all sizes, so that TLS record boundaries fall anywhere. */
   @Test
   void everything_arrives_whateverItsSize() throws Exception {
-    WeirClient client = door.connect(door.config(door.authority.issue("peer", true)));
+    WeirClient client = secured.connect(secured.config(secured.authority.issue("peer", true)));
     for (int round = 0; round < 5; round++) {
       CompletableFuture<?>[] asked = new CompletableFuture<?>[200];
       for (int i = 0; i < asked.length; i++) {
@@ -131,7 +131,7 @@ class TlsHandlersTest {
                 .toCompletableFuture();
       }
       for (int i = 0; i < 2 * asked.length; i++) {
-        FakeMessages.Asked next = door.messages.take();
+        FakeMessages.Asked next = secured.messages.take();
         if (next.request() instanceof Get wanted) {
           next.answer(new Found(Optional.of(message((int) wanted.channel().value()))));
         } else {
@@ -151,12 +151,12 @@ class TlsHandlersTest {
   /** Encryption must not modify the shared bytes. */
   @Test
   void answerForMany_isWhatEachGets() throws Exception {
-    WeirClient client = door.connect(door.config(door.authority.issue("peer", true)));
+    WeirClient client = secured.connect(secured.config(secured.authority.issue("peer", true)));
     List<CompletableFuture<Found>> asked = Stream.generate(() -> get(client)).limit(100).toList();
     Found found = new Found(Optional.of(message(300)));
     try (EncodeOnce whole = new EncodeOnce(found)) {
       for (int i = 0; i < asked.size(); i++) {
-        door.messages.take().tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
+        secured.messages.take().tell(new SharedAnswer<>(whole, Optional.empty(), Receipt.NONE));
       }
       for (CompletableFuture<Found> each : asked) {
         assertThat(each.get()).isEqualTo(found);
@@ -167,88 +167,89 @@ class TlsHandlersTest {
   @Test
   void nodeOfAnotherAuthority_isNotTrusted() {
     Path other = new TestCertificateAuthority(directory, "other").certificate();
-    ClientConfig config = ClientConfig.of(door.address.toString()).withTls(Tls.trusting(other));
-    assertNotConnected(() -> door.connect(hurried(config)), "PKIX path");
+    ClientConfig config = ClientConfig.of(secured.address.toString()).withTls(Tls.trusting(other));
+    assertNotConnected(() -> secured.connect(hurried(config)), "PKIX path");
   }
 
   @Test
   void nodeWithAnExpiredCertificate_isNotTrusted() {
-    door.authority.issue("node", false);
-    assertThat(door.tls.refresh()).isTrue();
-    assertNotConnected(() -> door.connect(hurried(door.config())), "validity check failed");
+    secured.authority.issue("node", false);
+    assertThat(secured.tls.refresh()).isTrue();
+    assertNotConnected(() -> secured.connect(hurried(secured.config())), "validity check failed");
   }
 
   @Test
   void nodeOfAnotherName_isNotTrusted() {
     ClientConfig config =
-        ClientConfig.of("localhost:" + door.address.port())
-            .withTls(Tls.trusting(door.authority.certificate()));
-    assertNotConnected(() -> door.connect(hurried(config)), "No name matching localhost");
+        ClientConfig.of("localhost:" + secured.address.port())
+            .withTls(Tls.trusting(secured.authority.certificate()));
+    assertNotConnected(() -> secured.connect(hurried(config)), "No name matching localhost");
   }
 
   @Test
   void clientInTheClear_isToldWhatItLacks() {
-    ClientConfig config = ClientConfig.of(door.address.toString());
-    assertThatThrownBy(() -> door.connect(config))
+    ClientConfig config = ClientConfig.of(secured.address.toString());
+    assertThatThrownBy(() -> secured.connect(config))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED))
-        .hasMessageContaining("this node speaks TLS alone");
+        .hasMessageContaining("this node requires TLS");
   }
 
   @Test
   void clientWithoutCertificateOrToken_isToldSo() {
-    assertThatThrownBy(() -> door.connect(door.config()))
+    assertThatThrownBy(() -> secured.connect(secured.config()))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED))
-        .hasMessageContaining("show an access token, or a certificate");
+        .hasMessageContaining("a client certificate is required");
   }
 
   @Test
   void clientWithAnExpiredCertificate_isClosed() {
-    TestCertificateAuthority.Leaf expired = door.authority.issue("peer", false);
-    assertThatThrownBy(() -> door.connect(hurried(door.config(expired))))
+    TestCertificateAuthority.Leaf expired = secured.authority.issue("peer", false);
+    assertThatThrownBy(() -> secured.connect(hurried(secured.config(expired))))
         .isInstanceOf(WeirException.class);
-    assertThat(door.messages.waiting()).isZero();
+    assertThat(secured.messages.waiting()).isZero();
   }
 
   @Test
   void clientOfAnotherAuthority_isNotLetIn() {
     TestCertificateAuthority.Leaf stranger =
         new TestCertificateAuthority(directory, "other").issue("peer", true);
-    assertThatThrownBy(() -> door.connect(hurried(door.config(stranger))))
+    assertThatThrownBy(() -> secured.connect(hurried(secured.config(stranger))))
         .isInstanceOf(WeirException.class);
-    assertThat(door.messages.waiting()).isZero();
+    assertThat(secured.messages.waiting()).isZero();
   }
 
   /** A node's certificate grants all permissions at peers and in remote regions. */
   @Test
   void nodes_askEachOther_andOtherRegions() throws Exception {
-    TestCertificateAuthority.Leaf own = door.authority.issue("eu-2", true);
+    TestCertificateAuthority.Leaf own = secured.authority.issue("eu-2", true);
     Ground ground =
         Ground.machine()
             .withTls(
-                Tls.trusting(door.authority.certificate())
+                Tls.trusting(secured.authority.certificate())
                     .withCertificate(own.certificate(), own.key()));
     NodeId node = new NodeId("eu-1");
     Region region = new Region("eu");
     Call call = Call.by(Deadline.in(Duration.ofSeconds(10), System::nanoTime));
     Get anywhere = new Get(new ChannelId(-7), ID);
     try (Peers peers = Peers.on(PeersConfig.of(new NodeId("eu-2")), ground);
-        RegionLink link = RegionLink.on(region, List.of(door.address), Runnable::run, ground)) {
+        RegionLink link = RegionLink.on(region, List.of(secured.address), Runnable::run, ground)) {
       peers.learn(
           RangeTable.of(
               region,
               new Epoch(1, node),
-              List.of(new Member(node, door.address)),
+              List.of(new Member(node, secured.address)),
               new int[] {0},
               new int[] {-1}));
-      await().until(() -> link.isReachable() && door.server.acceptor().connections() == 2);
-      for (RequestHandler room : List.of(link, new Peer(peers, node))) {
+      await().until(() -> link.isReachable() && secured.server.acceptor().connections() == 2);
+      for (RequestHandler capacity : List.of(link, new Peer(peers, node))) {
         await()
             .until(() -> {
               CompletableFuture<Served<Found>> asked =
-                  room.handle(anywhere, call).toCompletableFuture();
-              door.messages
+                  capacity.handle(anywhere, call).toCompletableFuture();
+              secured
+                  .messages
                   .takeUnless(asked::isDone)
                   .ifPresent(served -> served.answer(new Found(Optional.empty())));
               return asked.handle((found, failure) -> failure == null).get();
@@ -267,37 +268,37 @@ class TlsHandlersTest {
   /** A full CA rotation is invisible to the client. */
   @Test
   void authorities_areReplaced_andNobodyIsDropped() throws Exception {
-    WeirClient before = door.connect(door.config(door.authority.issue("peer", true)));
-    CompletableFuture<Found> underWay = get(before);
-    FakeMessages.Asked asked = door.messages.take();
+    WeirClient before = secured.connect(secured.config(secured.authority.issue("peer", true)));
+    CompletableFuture<Found> inFlight = get(before);
+    FakeMessages.Asked asked = secured.messages.take();
     TestCertificateAuthority next = new TestCertificateAuthority(directory, "next");
     Files.write(
-        door.authorities, Files.readAllBytes(next.certificate()), StandardOpenOption.APPEND);
-    assertThat(door.tls.refresh()).isTrue();
+        secured.authorities, Files.readAllBytes(next.certificate()), StandardOpenOption.APPEND);
+    assertThat(secured.tls.refresh()).isTrue();
     next.issue("node", true);
-    assertThat(door.tls.refresh()).isTrue();
+    assertThat(secured.tls.refresh()).isTrue();
     TestCertificateAuthority.Leaf own = next.issue("new-peer", true);
     WeirClient after =
-        door.connect(
-            ClientConfig.of(door.address.toString())
+        secured.connect(
+            ClientConfig.of(secured.address.toString())
                 .withTls(
                     Tls.trusting(next.certificate())
                         .withCertificate(own.certificate(), own.key())));
     assertServes(after);
     asked.answer(new Found(Optional.empty()));
-    assertThat(underWay.get().message()).isEmpty();
+    assertThat(inFlight.get().message()).isEmpty();
     assertServes(before);
-    assertThat(door.server.acceptor().connections()).isEqualTo(2);
-    assertNotConnected(() -> door.connect(hurried(door.config())), "PKIX path");
+    assertThat(secured.server.acceptor().connections()).isEqualTo(2);
+    assertNotConnected(() -> secured.connect(hurried(secured.config())), "PKIX path");
   }
 
   /** No request is served on an expired certificate, and none is lost. */
   @Test
   void certificateThatExpires_isReplaced_andNothingFails() throws Exception {
     Instant until = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(4);
-    WeirClient client = door.connect(door.config(door.authority.issue("peer", until)));
+    WeirClient client = secured.connect(secured.config(secured.authority.issue("peer", until)));
     assertServes(client);
-    door.authority.issue("peer", true);
+    secured.authority.issue("peer", true);
     await().until(() -> Instant.now().isAfter(until));
     assertServes(client);
   }
@@ -307,44 +308,44 @@ class TlsHandlersTest {
   void halfReplaced_leavesWhatWasThere() throws Exception {
     Path key = directory.resolve("node.key");
     String old = Files.readString(key);
-    door.authority.issue("node", true);
+    secured.authority.issue("node", true);
     Files.writeString(key, old);
-    assertThatThrownBy(door.tls::refresh).hasMessageContaining("is not the key of");
-    assertServes(door.connect(door.config(door.authority.issue("peer", true))));
+    assertThatThrownBy(secured.tls::refresh).hasMessageContaining("is not the key of");
+    assertServes(secured.connect(secured.config(secured.authority.issue("peer", true))));
   }
 
   @Test
   void handshake_endsWithinTheTimeOfHello() throws Exception {
-    door.close();
-    door =
+    secured.close();
+    secured =
         new SecuredServer(Files.createDirectory(directory.resolve("2")), SHORT, SecuredServer.LONG);
-    try (Socket silent = new Socket("127.0.0.1", door.address.port());
-        Socket half = new Socket("127.0.0.1", door.address.port())) {
+    try (Socket silent = new Socket("127.0.0.1", secured.address.port());
+        Socket half = new Socket("127.0.0.1", secured.address.port())) {
       half.getOutputStream().write(new byte[] {22, 3, 1, 64, 0, 1});
-      await().until(() -> door.server.acceptor().connections() == 2);
-      await().until(() -> door.server.acceptor().connections() == 0);
+      await().until(() -> secured.server.acceptor().connections() == 2);
+      await().until(() -> secured.server.acceptor().connections() == 0);
       assertThat(silent.getInputStream().readAllBytes()).hasSizeLessThan(100);
     }
   }
 
   @Test
   void halfRecord_isCutWhenTheConnectionIsIdle() throws Exception {
-    door.close();
-    door =
+    secured.close();
+    secured =
         new SecuredServer(Files.createDirectory(directory.resolve("2")), SecuredServer.LONG, SHORT);
-    TestCertificateAuthority.Leaf own = door.authority.issue("peer", true);
+    TestCertificateAuthority.Leaf own = secured.authority.issue("peer", true);
     Tls tls =
-        Tls.trusting(door.authority.certificate()).withCertificate(own.certificate(), own.key());
+        Tls.trusting(secured.authority.certificate()).withCertificate(own.certificate(), own.key());
     tls.refresh();
-    try (Socket plain = new Socket("127.0.0.1", door.address.port());
+    try (Socket plain = new Socket("127.0.0.1", secured.address.port());
         SSLSocket socket =
             (SSLSocket)
                 tls.context()
                     .getSocketFactory()
-                    .createSocket(plain, "127.0.0.1", door.address.port(), true)) {
+                    .createSocket(plain, "127.0.0.1", secured.address.port(), true)) {
       socket.startHandshake();
       plain.getOutputStream().write(new byte[] {23, 3, 3, 64, 0, 1, 2, 3});
-      await().until(() -> door.server.acceptor().connections() == 0);
+      await().until(() -> secured.server.acceptor().connections() == 0);
     }
   }
 }
