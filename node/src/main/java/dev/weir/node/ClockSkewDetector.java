@@ -63,7 +63,7 @@ final class ClockSkewDetector {
         new ReadinessCheck(
             "clock", right, right ? detail : detail + ": set it, by NTP for example");
     if (before.ok() && !right) {
-      log.error("this node's clock is wrong, others serve its channels: {}", check.detail());
+      log.error("this node's clock is wrong, so peers take over its ranges: {}", check.detail());
     } else if (!before.ok() && right) {
       log.info("this node's clock is right again: {}", detail);
     }
@@ -103,6 +103,6 @@ final class ClockSkewDetector {
         ? Optional.empty()
         : Optional.of(
             new WeirException(
-                ErrorCode.UNAVAILABLE, "this node's clock is wrong; another node may do it"));
+                ErrorCode.UNAVAILABLE, "this node's clock is wrong; try another node"));
   }
 }

@@ -104,8 +104,8 @@ final class Membership implements AutoCloseable {
       cutOff = now;
       log.warn(
           now
-              ? "the database answers other nodes and not this one: its ranges are given away"
-              : "the database answers this node again: it takes ranges");
+              ? "only peers can reach the database: this node gives its ranges away"
+              : "this node reaches the database again and takes ranges");
       ownership.cutOff(now);
     }
   }

@@ -110,7 +110,7 @@ public final class Node implements AutoCloseable {
   }
 
   private void start(Supplier<AutoCloseable> database) {
-    closeOnStop(NodeMetrics.registerJvm(registry));
+    closeOnStop(ExportedMetrics.registerJvm(registry));
     // The admin port comes first, so that liveness probes succeed during a long start.
     AdminServer admin =
         closeOnStop(
@@ -122,12 +122,12 @@ public final class Node implements AutoCloseable {
     EventLoops loops = closeOnStop(EventLoops.start("weir-server"));
     CqlStore store = closeOnStop(openStore(loops));
     admin.starting("joining the region's nodes");
-    NodeCore core = closeOnStop(NodeCore.start(config, footing(store)));
+    NodeCore core = closeOnStop(NodeCore.start(config, platform(store)));
     closeOnStop(() -> endLease(core));
     WeirServer server =
         closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);
-    admin.starting("waiting for a worker's number");
+    admin.starting("waiting for a worker number");
     awaitLease(core);
     address = server.start();
     closeOnStop(() -> server.drain(config.drainTimeout()));
@@ -163,13 +163,13 @@ public final class Node implements AutoCloseable {
         adminAddress);
     if (config.insecure()) {
       log.warn(
-          "insecure: true: whoever reaches a door that is not protected may do everything; closed"
+          "insecure: true: unprotected ports allow every request; use this in closed"
               + " test networks only");
     }
   }
 
   /** Joins the region's cluster and returns the production platform. */
-  private NodePlatform footing(CqlStore store) {
+  private NodePlatform platform(CqlStore store) {
     return new NodePlatform(
         ground,
         name ->
@@ -189,10 +189,9 @@ public final class Node implements AutoCloseable {
           core.leased()
               .toCompletableFuture()
               .get(config.databaseWait().toNanos(), TimeUnit.NANOSECONDS);
-      log.info("names messages with {}", lease);
+      log.info("generating message ids with {}", lease);
     } catch (TimeoutException | ExecutionException e) {
-      log.warn(
-          "no worker's number yet: other nodes must name the messages of clients without one", e);
+      log.warn("no worker number yet: this node cannot generate message ids for clients", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -205,7 +204,7 @@ public final class Node implements AutoCloseable {
           .toCompletableFuture()
           .get(LEASE_RETURN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      log.info("the node's worker number was not given back", e);
+      log.info("cannot release the node's worker number", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -228,7 +227,7 @@ public final class Node implements AutoCloseable {
     if (config.bridge().isEmpty()) {
       return Optional.empty();
     }
-    LocalNodeReporter home =
+    LocalNodeReporter reporter =
         new LocalNodeReporter(
             config.identity().node(),
             config.advertise().orElse(address),
@@ -242,7 +241,7 @@ public final class Node implements AutoCloseable {
             RegionBridge.start(
                 config.bridge().get(),
                 config.identity().node(),
-                home,
+                reporter,
                 core.overrides(),
                 new RegionBridge.Clocks(ground.ticker(), ground.wall()),
                 registry));
@@ -293,7 +292,7 @@ public final class Node implements AutoCloseable {
     }
     if (silence.compareTo(BLOCKED) > 0) {
       return new ReadinessCheck(
-          "server", false, "a thread blocked for %d ms".formatted(silence.toMillis()));
+          "server", false, "an event loop is blocked for %d ms".formatted(silence.toMillis()));
     }
     return new ReadinessCheck("server", true, core.acceptor().connections() + " connections");
   }
@@ -355,7 +354,7 @@ public final class Node implements AutoCloseable {
       try {
         part.close();
       } catch (Exception e) {
-        log.error("a part did not stop in order", e);
+        log.error("a component failed to stop", e);
       }
     }
     started.clear();

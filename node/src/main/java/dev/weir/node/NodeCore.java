@@ -132,7 +132,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   private ServerSecurity serverSecurity() {
-    ServerSecurity some = config.security().protection(nodePlatform.wall());
+    ServerSecurity some = config.security().load(nodePlatform.wall());
     Optional<DatabaseTls> database = config.store().connection().tls();
     if (some.tls().isPresent() || database.isPresent()) {
       ScheduledExecutorService thread = nodePlatform.thread("weir-keys");
@@ -312,7 +312,7 @@ public final class NodeCore implements AutoCloseable {
       try {
         part.close();
       } catch (Exception e) {
-        log.error("a part did not stop in order", e);
+        log.error("a component failed to stop", e);
       }
     }
     started.clear();

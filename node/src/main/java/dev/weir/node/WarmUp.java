@@ -37,13 +37,13 @@ final class WarmUp {
   /** A slower database is left alone. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(1);
 
-  private final RequestHandler room;
+  private final RequestHandler pipeline;
   private final EventLoops loops;
   private final Ticker ticker;
   private final AtomicInteger reads = new AtomicInteger();
 
-  WarmUp(RequestHandler room, EventLoops loops, Ticker ticker) {
-    this.room = room;
+  WarmUp(RequestHandler pipeline, EventLoops loops, Ticker ticker) {
+    this.pipeline = pipeline;
     this.loops = loops;
     this.ticker = ticker;
   }
@@ -72,7 +72,8 @@ final class WarmUp {
   }
 
   private List<ChannelId> channels() {
-    return room.handle(new Channels(Optional.empty(), CHANNELS), call())
+    return pipeline
+        .handle(new Channels(Optional.empty(), CHANNELS), call())
         .thenApply(served -> served.answer().channels())
         .exceptionally(failure -> List.of())
         .toCompletableFuture()
@@ -109,7 +110,8 @@ final class WarmUp {
         return;
       }
       ChannelId channel = channels.get(reads.getAndIncrement() % channels.size());
-      room.handle(new History(channel, Slice.newest(), PAGE), call())
+      pipeline
+          .handle(new History(channel, Slice.newest(), PAGE), call())
           .whenCompleteAsync(
               (page, failure) -> {
                 if (failure == null) {

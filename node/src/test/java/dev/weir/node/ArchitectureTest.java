@@ -2,16 +2,22 @@ package dev.weir.node;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.metrics.MetricGroup;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -41,11 +47,11 @@ class ArchitectureTest {
           "dev.weir.node.eventloops",
           "dev.weir.node.cluster");
 
-  private static JavaClasses house;
+  private static JavaClasses classes;
 
   @BeforeAll
   static void read() {
-    house =
+    classes =
         new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("dev.weir");
@@ -75,7 +81,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(library)
-        .check(house);
+        .check(classes);
   }
 
   @ParameterizedTest
@@ -99,22 +105,23 @@ class ArchitectureTest {
     "importer",
     "export",
     "config",
+    "metrics",
     "logging"
   })
-  void rooms_doNotKnowEachOther(String room) {
-    String own = "dev.weir.node." + room + "..";
+  void components_doNotDependOnEachOther(String component) {
+    String own = "dev.weir.node." + component + "..";
     noClasses()
         .that()
         .resideInAPackage(own)
         .should()
         .dependOnClassesThat(
             DescribedPredicate.describe(
-                "live in other packages of the node, but for those that are no rooms",
+                "live in other packages of the node, except the shared ones",
                 type ->
                     type.getPackageName().startsWith("dev.weir.node")
                         && !SHARED.contains(type.getPackageName())
-                        && !type.getPackageName().startsWith("dev.weir.node." + room)))
-        .check(house);
+                        && !type.getPackageName().startsWith("dev.weir.node." + component)))
+        .check(classes);
   }
 
   @Test
@@ -129,7 +136,7 @@ class ArchitectureTest {
             "java..",
             "javax.net.ssl..", // Also part of java.base.
             "org.jspecify.annotations..")
-        .check(house);
+        .check(classes);
   }
 
   /** The simulator depends on this. */
@@ -150,12 +157,12 @@ class ArchitectureTest {
             SecureRandom.class,
             SplittableRandom.class,
             Random.class)
-        .check(house);
+        .check(classes);
   }
 
   @Test
   void packages_haveNoCycles() {
-    slices().matching("dev.weir.(**)").should().beFreeOfCycles().check(house);
+    slices().matching("dev.weir.(**)").should().beFreeOfCycles().check(classes);
   }
 
   @Test
@@ -173,7 +180,7 @@ class ArchitectureTest {
         .callMethod(Instant.class, "now")
         .orShould()
         .callMethod(ThreadLocalRandom.class, "current")
-        .check(house);
+        .check(classes);
   }
 
   @Test
@@ -186,6 +193,34 @@ class ArchitectureTest {
             "..impl..", "..internal..", "..util..", "..common..", "..base..", "..helper..")
         .orShould()
         .haveNameMatching(".*\\.(Abstract\\w*|\\w*(Impl|Utils?|Helper|Manager))")
-        .check(house);
+        .check(classes);
+  }
+
+  @Test
+  void meters_areBuiltOnlyFromDeclarations() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("dev.weir.node.metrics")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("io\\.micrometer\\..*\\$Builder")
+        .check(classes);
+  }
+
+  /** A section or group that is not listed would be missing from its reference page. */
+  @Test
+  void everyConfigSectionAndMetricGroup_isListed() {
+    assertThat(NodeConfig.SECTIONS)
+        .doesNotHaveDuplicates()
+        .hasSameSizeAs(constants(ConfigSection.class));
+    assertThat(ExportedMetrics.GROUPS)
+        .doesNotHaveDuplicates()
+        .hasSameSizeAs(constants(MetricGroup.class));
+  }
+
+  private static List<JavaField> constants(Class<?> type) {
+    return classes.get(type).getFieldsWithTypeOfSelf().stream()
+        .filter(field -> field.getModifiers().contains(JavaModifier.STATIC))
+        .toList();
   }
 }

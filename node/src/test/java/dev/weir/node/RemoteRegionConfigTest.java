@@ -51,7 +51,7 @@ class RemoteRegionConfigTest {
       value = {
         "us = h:1 | 'us = h:1' is not NAME/NUMBER",
         "us/1 | 'us/1' is not NAME/NUMBER",
-        "us/x = h:1 | 'x' is no number of a region",
+        "us/x = h:1 | 'x' is not a region number",
         "us/8 = h:1 | number 8 is not within 0..7",
         "US/1 = h:1 | region 'US'",
         "us/1 = | 0 contacts",

@@ -171,6 +171,6 @@ class RegionUnderFaultsIT {
 
   private static Stream<String> tables(NodeId node) throws IOException {
     Path log = trial.cluster().directory().resolve("logs").resolve(node + ".log");
-    return Files.readAllLines(log).stream().filter(line -> line.contains("serving by epoch"));
+    return Files.readAllLines(log).stream().filter(line -> line.contains("adopted range table"));
   }
 }

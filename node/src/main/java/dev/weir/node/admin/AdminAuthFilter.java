@@ -38,16 +38,16 @@ final class AdminAuthFilter {
       return;
     }
     try {
-      AuthenticatedClient authorize = authenticator.authenticate(token(call), call.certificate());
-      boolean asAdmin = changes || authorize.permissions().roles().contains(Role.ADMIN);
+      AuthenticatedClient client = authenticator.authenticate(token(call), call.certificate());
+      boolean asAdmin = changes || client.permissions().roles().contains(Role.ADMIN);
       Optional<String> missing =
-          authorize.permissions().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
+          client.permissions().missingFor(asAdmin ? Role.ADMIN : Role.OBSERVE);
       if (missing.isPresent()) {
         throw new WeirException(
-            ErrorCode.FORBIDDEN, "'%s' lacks %s".formatted(authorize.subject(), missing.get()));
+            ErrorCode.FORBIDDEN, "'%s' lacks %s".formatted(client.subject(), missing.get()));
       }
       if (changes) {
-        audit.info("{} by '{}', {}", what(call), authorize.subject(), call.caller());
+        audit.info("{} by '{}', {}", what(call), client.subject(), call.caller());
       }
     } catch (WeirException e) {
       audit.info("{} refused to {}: {}", what(call), call.caller(), e.getMessage());

@@ -220,7 +220,7 @@ public final class AdminServer implements AutoCloseable {
     return limit(call.uri().getQuery())
         .map(limit -> json(operations.top(limit)))
         .orElseGet(() ->
-            HttpAnswer.text(BAD_REQUEST, "say /top?limit=N with N from 1 to " + MAX_TOP + "\n"));
+            HttpAnswer.text(BAD_REQUEST, "use /top?limit=N with N from 1 to " + MAX_TOP + "\n"));
   }
 
   private static Optional<Integer> limit(@Nullable String query) {
@@ -274,7 +274,7 @@ public final class AdminServer implements AutoCloseable {
   }
 
   private static HttpAnswer notFromWebPages() {
-    return HttpAnswer.text(FORBIDDEN, "not from web pages\n");
+    return HttpAnswer.text(FORBIDDEN, "requests from web pages are not allowed\n");
   }
 
   private static HttpAnswer drain(HttpCall call, AdminOperations operations) {

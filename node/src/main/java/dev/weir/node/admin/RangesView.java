@@ -30,7 +30,7 @@ public record RangesView(
   private static void requireMember(int range, int place, int least, int members) {
     if (place < least || place >= members) {
       throw new IllegalArgumentException(
-          "range %d: %d is not the place of one of %d members".formatted(range, place, members));
+          "range %d: %d is not the index of one of %d members".formatted(range, place, members));
     }
   }
 

@@ -53,7 +53,7 @@ final class RegionCommandParser {
   static ParsedCommand read(URI uri) {
     Matcher path = PATH.matcher(uri.getPath());
     if (!path.matches()) {
-      throw WeirException.invalid("no order: " + uri.getPath());
+      throw WeirException.invalid("not a region command: " + uri.getPath());
     }
     Map<String, String> values = values(uri.getRawQuery());
     // The name is only logged, so a long one must not stop an evacuation.
@@ -78,7 +78,7 @@ final class RegionCommandParser {
       case "declare-back" -> only(values, Set.of(BY), new RegionCommand.DeclareBack());
       default -> {
         if (!values.containsKey(SURE)) {
-          throw WeirException.invalid("declare-lost: say ?sure if you are");
+          throw WeirException.invalid("declare-lost: add ?sure to confirm");
         }
         yield only(values, Set.of(BY, SURE), new RegionCommand.DeclareLost());
       }
@@ -88,11 +88,11 @@ final class RegionCommandParser {
   private static RegionCommand evacuate(Map<String, String> values) {
     String expires = values.get(EXPIRES);
     if (expires == null) {
-      throw WeirException.invalid("evacuate: say for how long, expires_s=SECONDS");
+      throw WeirException.invalid("evacuate: set the duration with expires_s=SECONDS");
     }
     Duration lasts = Duration.ofSeconds(number(EXPIRES, expires));
     if (lasts.isZero() || lasts.compareTo(MAX_EXPIRES) > 0) {
-      throw WeirException.invalid("expires_s %s: from 1 second to 30 days".formatted(expires));
+      throw WeirException.invalid("expires_s %s: use 1 second to 30 days".formatted(expires));
     }
     String steps = values.getOrDefault(STEPS, "1,25,75,100");
     List<Integer> shares =

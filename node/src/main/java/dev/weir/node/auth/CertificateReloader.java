@@ -43,17 +43,17 @@ public final class CertificateReloader {
   }
 
   private static void start(BooleanSupplier refresh, ScheduledExecutorService thread) {
-    CertificateReloader watch = new CertificateReloader(refresh);
+    CertificateReloader reloader = new CertificateReloader(refresh);
     var _ =
         thread.scheduleWithFixedDelay(
-            watch::reload, INTERVAL.toNanos(), INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+            reloader::reload, INTERVAL.toNanos(), INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private void reload() {
     String problem = "";
     try {
       if (refresh.getAsBoolean()) {
-        log.info("new connections use the certificates that were just read");
+        log.info("reloaded the certificates; new connections use them");
       }
     } catch (WeirException e) {
       problem = String.valueOf(e.getMessage());
@@ -62,7 +62,7 @@ public final class CertificateReloader {
       problem = e.toString();
     }
     if (!problem.isEmpty() && !problem.equals(lastProblem)) {
-      log.warn("what was read before counts on: {}", problem);
+      log.warn("cannot reload a file, keeping its previous content: {}", problem);
     }
     lastProblem = problem;
   }

@@ -74,7 +74,7 @@ public record SecurityConfig(Optional<Tls> tls, Optional<AccessConfig> access) {
   }
 
   /** Loads the keys. Blocks while it reads the files. */
-  public ServerSecurity protection(InstantSource wall) {
+  public ServerSecurity load(InstantSource wall) {
     return new ServerSecurity(
         tls,
         access

@@ -273,7 +273,7 @@ final class BridgeCodec {
         yield new RegionOverride.Evacuate(
             all(in, RegionOverride.Evacuate.MAX_STEPS, DataInputStream::readUnsignedByte), each);
       }
-      default -> throw new IOException("an order of kind %d".formatted(kind));
+      default -> throw new IOException("unknown override type %d".formatted(kind));
     };
   }
 }

@@ -39,9 +39,9 @@ public record EvacuationPreflight(
     @Override
     public String toString() {
       return problem
-          .map(problem -> "%s takes none: %s".formatted(region, problem))
+          .map(problem -> "%s is not eligible: %s".formatted(region, problem))
           .orElseGet(() ->
-              "%s has %d/s to spare (carries %d/s, has %d/s)"
+              "%s has %d/s to spare (capacity %d/s, load %d/s)"
                   .formatted(region, capacity.spare(), capacity.carries(), capacity.load()));
     }
   }
@@ -96,8 +96,8 @@ public record EvacuationPreflight(
     if (!region.isFresh()) {
       return Optional.of(
           region.digest().isEmpty()
-              ? "nothing was heard of it"
-              : "it was heard last %d s ago".formatted(region.age().toSeconds()));
+              ? "no digest has arrived from it"
+              : "its last digest is %d s old".formatted(region.age().toSeconds()));
     }
     return region
         .digest()
@@ -105,7 +105,7 @@ public record EvacuationPreflight(
         .map(digest ->
             digest.ready() == 0
                 ? "none of its nodes is ready"
-                : "its database is not well: " + digest.database().detail());
+                : "its database is unhealthy: " + digest.database().detail());
   }
 
   private static Optional<String> refusal(
@@ -114,11 +114,11 @@ public record EvacuationPreflight(
       return Optional.of("no other region could take its requests");
     }
     if (known.isEmpty()) {
-      return Optional.of("nothing was heard of %s: its load is not known".formatted(leaving));
+      return Optional.of("no digest has arrived from %s: its load is unknown".formatted(leaving));
     }
     return spare >= needed
         ? Optional.empty()
-        : Optional.of("the others have too little to spare for its load and a fifth more");
+        : Optional.of("the other regions lack the capacity for its load plus 20 %");
   }
 
   /** Returns the figures in one line. */

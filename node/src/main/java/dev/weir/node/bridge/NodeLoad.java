@@ -14,7 +14,7 @@ public record NodeLoad(long requestsPerSecond, long inFlight, long limit) {
   public NodeLoad {
     if (requestsPerSecond < 0 || inFlight < 0 || limit < 0) {
       throw new IllegalArgumentException(
-          "load %d/s, %d of %d in flight: not below zero"
+          "load %d/s, %d of %d in flight: must not be negative"
               .formatted(requestsPerSecond, inFlight, limit));
     }
   }

@@ -109,7 +109,7 @@ public final class RegionBridge implements AutoCloseable {
               try {
                 task.run();
               } catch (RuntimeException e) {
-                log.error("the bridge met a defect", e);
+                log.error("a bridge task failed", e);
               }
             },
             0,
@@ -130,7 +130,7 @@ public final class RegionBridge implements AutoCloseable {
         joined.sendToAllRegions(BridgeCodec.of(digest(stamp(), tracker.echoes(ticker.nanos()))));
       }
     } catch (Exception e) {
-      log.warn("the bridge between regions is not there, it is tried again: {}", e.toString());
+      log.warn("the bridge between regions is down, retrying: {}", e.toString());
     }
   }
 

@@ -67,12 +67,12 @@ public record RegionDigest(
    * that agrees with the result.
    */
   public DatabaseHealth database() {
-    long well = nodes.stream().filter(node -> node.database().healthy()).count();
-    boolean mostly = 2 * well > nodes.size();
+    long healthy = nodes.stream().filter(node -> node.database().healthy()).count();
+    boolean mostly = 2 * healthy > nodes.size();
     return nodes.stream()
         .map(NodeReport::database)
         .filter(health -> health.healthy() == mostly)
         .findFirst()
-        .orElse(new DatabaseHealth(false, "no node tells of it"));
+        .orElse(new DatabaseHealth(false, "no node has reported"));
   }
 }

@@ -66,13 +66,13 @@ final class RemoteRegionTracker {
         .regions()
         .forEach((region, entry) -> {
           if (!region.equals(config.localRegion())) {
-            remotes.add(neighbour(region, entry, nowNanos));
+            remotes.add(status(region, entry, nowNanos));
           }
         });
     return new RemoteRegionStatuses(remotes);
   }
 
-  private RemoteRegionStatus neighbour(
+  private RemoteRegionStatus status(
       Region region, BridgeConfig.RegionMembers entry, long nowNanos) {
     ReceivedDigest known = received.get(region);
     if (known == null) {

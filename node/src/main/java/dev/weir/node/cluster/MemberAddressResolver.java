@@ -113,7 +113,7 @@ final class MemberAddressResolver {
         if (!isMissing) {
           isMissing = true;
           log.warn(
-              "member {} has no address: this node looks for it until it has one. If it stays so,"
+              "member {} has no address: this node keeps trying. If this persists,"
                   + " check the name and DNS",
               member);
         }

@@ -52,9 +52,9 @@ final class ConfigSources {
 
   /**
    * Silenced, because SnakeYAML prints a duplicate key unescaped. {@link DuplicateYamlKeys} reports
-   * it.
+   * it. SnakeYAML names its logger after SmallRye's subclass.
    */
-  private static final Logger YAML_LOG = Logger.getLogger("org.yaml.snakeyaml");
+  private static final Logger YAML_LOG = Logger.getLogger(YamlConfigSource.class.getPackageName());
 
   static {
     YAML_LOG.setLevel(Level.OFF);

@@ -61,7 +61,7 @@ final class DuplicateYamlKeys {
                   name,
                   "line " + line,
                   file.name(),
-                  "stands in line %d already: write it once".formatted(before)));
+                  "duplicate of line %d: remove one".formatted(before)));
         }
         visit(entry.getValueNode(), name + ".");
       }

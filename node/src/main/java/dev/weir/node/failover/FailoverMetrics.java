@@ -142,9 +142,9 @@ public final class FailoverMetrics implements FailoverEvents {
     boolean opens = transition.to() == BreakerState.OPEN;
     if (singleRegion) {
       if (opens && transition.from() == BreakerState.CLOSED) {
-        log.warn("the database does not serve as it should: {}", transition.why());
+        log.warn("the database is unhealthy: {}", transition.why());
       } else if (transition.to() == BreakerState.CLOSED) {
-        log.info("the database serves as it should again");
+        log.info("the database is healthy again");
       }
       return;
     }

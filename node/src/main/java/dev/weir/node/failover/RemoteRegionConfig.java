@@ -66,7 +66,7 @@ public record RemoteRegionConfig(Region region, int number, List<NodeAddress> co
           contacts(sides[1], ownPort));
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "'%s' is no number of a region, in %s".formatted(name[1], text), e);
+          "'%s' is not a region number, in %s".formatted(name[1], text), e);
     }
   }
 

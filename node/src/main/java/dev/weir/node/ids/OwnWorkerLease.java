@@ -120,7 +120,7 @@ public final class OwnWorkerLease {
               failure != null && WeirException.of(failure).code() != ErrorCode.WORKERS_EXHAUSTED;
           if (failure != null) {
             WeirException known = WeirException.of(failure);
-            log.info("no lease of a worker's number: {}: {}", known.code(), known.getMessage());
+            log.info("cannot lease a worker number: {}: {}", known.code(), known.getMessage());
             if (known.code() == ErrorCode.WORKERS_EXHAUSTED) {
               exhausted.completeExceptionally(known);
             }

@@ -102,8 +102,7 @@ public final class ServerSideMessageIds implements LongFunction<MessageId> {
     Generation now = generation;
     if (hasSteppedSince(now)) {
       throw new WeirException(
-          ErrorCode.UNAVAILABLE,
-          "this node's clock was just set; another node may name the message");
+          ErrorCode.UNAVAILABLE, "this node's clock was just set; try another node");
     }
     return now.idService().apply(seenMicros);
   }

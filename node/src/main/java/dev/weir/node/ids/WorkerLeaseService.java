@@ -92,7 +92,7 @@ public final class WorkerLeaseService implements LeaseHandler {
                   result.completeExceptionally(
                       new WeirException(
                           ErrorCode.DEADLINE_EXCEEDED,
-                          "the deadline passed before a worker's number was leased")),
+                          "the deadline passed before a worker number was leased")),
               deadline.leftNanos(ticker),
               TimeUnit.NANOSECONDS);
       var _ = result.whenComplete((value, failure) -> end.cancel(false));

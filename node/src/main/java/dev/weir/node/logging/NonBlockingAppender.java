@@ -46,7 +46,7 @@ final class NonBlockingAppender extends AsyncAppender {
               NonBlockingAppender.class.getName(),
               own,
               Level.WARN,
-              "{} lines of the log were dropped, because nobody read it",
+              "{} lines of the log were dropped, because standard error was blocked",
               null,
               new Object[] {count}));
     }

@@ -139,7 +139,7 @@ public final class RegionOperations {
       case RegionCommand.DeclareLost _ -> {
         if (region.equals(identity.region())) {
           throw WeirException.invalid(
-              "%s is this node's own region: ask a node of another one".formatted(region));
+              "%s is this node's own region: use a node of another region".formatted(region));
         }
         yield "";
       }
@@ -155,7 +155,7 @@ public final class RegionOperations {
   private static void requireNotLost(Region region, Optional<RegionOverride> last, Instant now) {
     if (last.filter(override -> override.isLost(now)).isPresent()) {
       throw WeirException.invalid(
-          "%s is declared lost: first say weir region declare-back %s".formatted(region, region));
+          "%s is declared lost: first run weir region declare-back %s".formatted(region, region));
     }
   }
 
@@ -200,7 +200,7 @@ public final class RegionOperations {
                 .orElse(OptionalInt.empty());
     return known.orElseThrow(() ->
         WeirException.invalid(
-            "the number of %s is not known: nothing was heard of it, and bridge.members does not say"
+            "the number of %s is unknown because no digest has arrived: list it in bridge.members as"
                     .formatted(region.region())
                 + " %s/NUMBER".formatted(region.region())));
   }

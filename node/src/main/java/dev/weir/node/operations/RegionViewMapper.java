@@ -22,13 +22,13 @@ import java.util.Optional;
 /**
  * Maps region statuses and overrides to their JSON views.
  *
- * @param home the local region
+ * @param local this node's region
  */
-record RegionViewMapper(Region home, OverrideSet overrides, Instant now) {
+record RegionViewMapper(Region local, OverrideSet overrides, Instant now) {
 
   RegionView of(RemoteRegionStatus region) {
     Optional<RegionDigest> digest = region.digest();
-    boolean here = region.region().equals(home);
+    boolean here = region.region().equals(local);
     return new RegionView(
         region.region().name(),
         region.number().isPresent() ? Optional.of(region.number().getAsInt()) : Optional.empty(),

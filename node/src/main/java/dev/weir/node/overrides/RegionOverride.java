@@ -110,7 +110,7 @@ public record RegionOverride(
     }
     if (by.length() > MAX_BY) {
       throw new IllegalArgumentException(
-          "who gave it: %d characters, at most %d".formatted(by.length(), MAX_BY));
+          "the operator's name has %d characters, at most %d".formatted(by.length(), MAX_BY));
     }
   }
 

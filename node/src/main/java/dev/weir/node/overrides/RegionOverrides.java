@@ -60,11 +60,11 @@ public final class RegionOverrides implements AutoCloseable {
       OverrideStore table,
       InstantSource wall,
       ScheduledExecutorService scheduler) {
-    RegionOverrides book = new RegionOverrides(localRegion, table, wall, scheduler);
+    RegionOverrides overrides = new RegionOverrides(localRegion, table, wall, scheduler);
     var _ =
         scheduler.scheduleWithFixedDelay(
-            book::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    return book;
+            overrides::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    return overrides;
   }
 
   /** Returns each region's latest override, including expired ones. */
@@ -104,7 +104,7 @@ public final class RegionOverrides implements AutoCloseable {
   public void merge(OverrideSet others) {
     OverrideSet before = known.getAndAccumulate(others, OverrideSet::merge);
     for (RegionOverride override : others.newerThan(before)) {
-      log.info("an order of {} obeyed from now on: {}", override.by(), override);
+      log.info("applying an override by {}: {}", override.by(), override);
     }
   }
 
@@ -121,7 +121,7 @@ public final class RegionOverrides implements AutoCloseable {
               .get(WRITE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (ExecutionException | TimeoutException e) {
-      log.warn("an order is not in the database yet: {}", e.toString());
+      log.warn("an override is not stored yet: {}", e.toString());
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -147,12 +147,12 @@ public final class RegionOverrides implements AutoCloseable {
                 if (failure == null) {
                   reconcile(kept);
                 } else {
-                  log.debug("orders could not be read: {}", failure.toString());
+                  log.debug("cannot read the overrides: {}", failure.toString());
                 }
               });
       logExpired();
     } catch (RuntimeException e) {
-      log.warn("orders could not be read", e);
+      log.warn("cannot read the overrides", e);
     }
   }
 
@@ -164,7 +164,7 @@ public final class RegionOverrides implements AutoCloseable {
               .write(override)
               .whenComplete((done, failure) -> {
                 if (failure != null) {
-                  log.debug("an order could not be kept yet: {}", failure.toString());
+                  log.debug("cannot store an override yet: {}", failure.toString());
                 }
               });
     }
@@ -175,7 +175,7 @@ public final class RegionOverrides implements AutoCloseable {
     for (RegionOverride override : known.get().all()) {
       if (override.hasExpired(now)
           && loggedAsExpired.of(override.region()).filter(override::equals).isEmpty()) {
-        log.info("an order has expired and is obeyed no more: {}", override);
+        log.info("an override has expired: {}", override);
         loggedAsExpired = loggedAsExpired.merge(OverrideSet.of(List.of(override)));
       }
     }

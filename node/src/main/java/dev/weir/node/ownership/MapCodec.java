@@ -85,7 +85,7 @@ final class MapCodec {
       boolean cutOff = in.available() > 0 && in.readBoolean();
       return new MemberRecord(incarnation, member, admin, weight, phase, seen, cutOff);
     } catch (IOException e) {
-      throw new UncheckedIOException("a card in the map is cut short", e);
+      throw new UncheckedIOException("a member record in the map is truncated", e);
     }
   }
 

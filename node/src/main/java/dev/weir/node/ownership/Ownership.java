@@ -98,7 +98,10 @@ public final class Ownership implements AutoCloseable {
     thread.execute(this::pollMap);
     map.onView(view -> {
       metrics.viewChanged();
-      log.info("a view of {} members{}", view.members().size(), view.merged() ? ", merged" : "");
+      log.info(
+          "new cluster view with {} members{}",
+          view.members().size(),
+          view.merged() ? ", merged" : "");
       run(() -> {
         // Read the map first: a departed member may have announced a restart.
         pollMap();
@@ -207,7 +210,7 @@ public final class Ownership implements AutoCloseable {
     try {
       thread.execute(task);
     } catch (RejectedExecutionException e) {
-      log.debug("something came after the node had left", e);
+      log.debug("ignoring an event after shutdown", e);
     }
   }
 
@@ -244,7 +247,7 @@ public final class Ownership implements AutoCloseable {
     listener.accept(newer);
     table = Optional.of(newer);
     log.info(
-        "serving by epoch {}: {} of {} ranges are mine",
+        "adopted range table {}: this node owns {} of {} ranges",
         newer.epoch(),
         newer.owned(machine.node()),
         newer.ranges());

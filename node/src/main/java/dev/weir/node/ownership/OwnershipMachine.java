@@ -196,9 +196,9 @@ final class OwnershipMachine {
 
   private void publishSeenEpoch() {
     if (own.isPresent() && adopted.isPresent()) {
-      MemberRecord telling = own.get().withSeenEpoch(adopted.get().epoch());
-      if (!own.get().equals(telling)) {
-        record(telling);
+      MemberRecord updated = own.get().withSeenEpoch(adopted.get().epoch());
+      if (!own.get().equals(updated)) {
+        record(updated);
       }
     }
   }

@@ -58,12 +58,11 @@ class EvacuationPreflightTest {
     RemoteRegionStatus us = region("us", NOW, 1_000, WELL);
     assertThat(preflight(region("eu", NOW, 2_500, WELL), us).refusal()).isEmpty();
     EvacuationPreflight refused = preflight(region("eu", NOW, 2_501, WELL), us);
-    assertThat(refused.refusal())
-        .hasValueSatisfying(why -> assertThat(why).contains("a fifth more"));
+    assertThat(refused.refusal()).hasValueSatisfying(why -> assertThat(why).contains("plus 20 %"));
     assertThat(refused.explained())
         .isEqualTo(
             "eu has 2501 requests/s; the others need 3002/s to spare and have 3000/s"
-                + " (us has 3000/s to spare (carries 4000/s, has 1000/s))");
+                + " (us has 3000/s to spare (capacity 4000/s, load 1000/s))");
   }
 
   @Test
@@ -75,11 +74,11 @@ class EvacuationPreflightTest {
         .satisfies(old -> {
           assertThat(old.spare()).isEqualTo(3_000);
           assertThat(old.refusal()).isPresent();
-          assertThat(old.explained()).contains("ap takes none: it was heard last 4 s ago");
+          assertThat(old.explained()).contains("ap is not eligible: its last digest is 4 s old");
         });
     DatabaseHealth bad = new DatabaseHealth(false, "breaker open");
     assertThat(preflight(eu, us, region("ap", NOW, 1_000, bad)).explained())
-        .contains("ap takes none: its database is not well: breaker open");
+        .contains("ap is not eligible: its database is unhealthy: breaker open");
   }
 
   @Test
@@ -117,7 +116,7 @@ class EvacuationPreflightTest {
     RemoteRegionStatus unknown =
         new RemoteRegionStatus(EU, OptionalInt.empty(), Optional.empty(), NOW, Optional.empty());
     assertThat(preflight(unknown, region("us", NOW, 0, WELL)).refusal())
-        .hasValueSatisfying(why -> assertThat(why).contains("its load is not known"));
+        .hasValueSatisfying(why -> assertThat(why).contains("its load is unknown"));
     assertThat(preflight(region("eu", NOW, 0, WELL)).refusal()).isPresent();
   }
 

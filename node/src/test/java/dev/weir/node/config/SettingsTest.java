@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.ErrorCode;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Test;
 
 class SettingsTest {
@@ -56,8 +61,7 @@ class SettingsTest {
     Settings settings =
         settings("limits:\n  size: 1\nregion: eu\nlimits:\n  size: 2\n", Map.of(), Map.of());
     assertThatThrownBy(settings::check)
-        .hasMessageContaining(
-            "limits = 'line 4' (node.yaml): stands in line 1 already: write it once");
+        .hasMessageContaining("limits = 'line 4' (node.yaml): duplicate of line 1: remove one");
   }
 
   @Test
@@ -143,5 +147,21 @@ class SettingsTest {
     for (String word : List.of("false", "no", "NO", "off")) {
       assertThat(settings("safe: " + word, Map.of(), Map.of()).get(SAFE)).as(word).isFalse();
     }
+  }
+
+  /** The parser's own warning would print the key unescaped. */
+  @Test
+  void duplicateKey_isNotLoggedByTheParser() {
+    ByteArrayOutputStream logged = new ByteArrayOutputStream();
+    StreamHandler handler = new StreamHandler(logged, new SimpleFormatter());
+    Logger root = Logger.getLogger("");
+    root.addHandler(handler);
+    try {
+      settings("twice: 1\ntwice: 2\n", Map.of(), Map.of());
+    } finally {
+      root.removeHandler(handler);
+      handler.close();
+    }
+    assertThat(logged.toString(StandardCharsets.UTF_8)).doesNotContain("twice");
   }
 }

@@ -63,6 +63,7 @@ final class NonBlockingAppenderTest {
     assertThat(written).isPositive();
     assertThat(terminal.lines.get(written))
         .isEqualTo(
-            "%d lines of the log were dropped, because nobody read it".formatted(LINES - written));
+            "%d lines of the log were dropped, because standard error was blocked"
+                .formatted(LINES - written));
   }
 }

@@ -95,7 +95,7 @@ class RegionOperationsTest {
   @Test
   void ordersThatMakeNoSense_areRefused() {
     assertRefused("us", new RegionCommand.DeclareLost(), "no region 'us'; known are eu");
-    assertRefused("eu", new RegionCommand.DeclareLost(), "ask a node of another one");
+    assertRefused("eu", new RegionCommand.DeclareLost(), "use a node of another region");
     assertRefused("eu", new RegionCommand.Restore(), "eu is not evacuated");
     assertRefused("eu", new RegionCommand.DeclareBack(), "eu is not declared lost");
     assertRefused(

@@ -113,7 +113,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   /** Also closes the connection, because the bytes after a malformed request cannot be parsed. */
   private void refuse(ChannelHandlerContext context) {
-    send(context, HttpAnswer.text(BAD_REQUEST, "this is no HTTP request\n"), true);
+    send(context, HttpAnswer.text(BAD_REQUEST, "malformed HTTP request\n"), true);
   }
 
   private void send(ChannelHandlerContext context, HttpAnswer answer, boolean last) {

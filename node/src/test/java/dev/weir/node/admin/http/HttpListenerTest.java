@@ -148,7 +148,7 @@ class HttpListenerTest {
     try (HttpListener port = open(10, LONG);
         Socket socket = connect(port, request + " HTTP/1.1\r\nHost: x\r\n\r\n")) {
       String all = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      assertThat(all).startsWith("HTTP/1.1 400 ").endsWith("this is no HTTP request\n");
+      assertThat(all).startsWith("HTTP/1.1 400 ").endsWith("malformed HTTP request\n");
     }
   }
 }

@@ -24,7 +24,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.util.List;
 
 /** Lists the components' metrics, and registers those of the JVM and the process. */
-final class NodeMetrics {
+final class ExportedMetrics {
 
   /** Every component's metrics, in the order of the reference page. */
   static final List<MetricGroup> GROUPS =
@@ -41,7 +41,7 @@ final class NodeMetrics {
           LeaseMetrics.METRICS,
           TlsMetrics.METRICS);
 
-  private NodeMetrics() {}
+  private ExportedMetrics() {}
 
   /** Close the result to remove its listener from the garbage collector. */
   static AutoCloseable registerJvm(MeterRegistry registry) {
