@@ -38,29 +38,29 @@ final class Membership implements AutoCloseable {
 
   private boolean clockIsWrong;
 
-  private Membership(NodeConfig config, Ownership ownership, NodePlatform nodePlatform) {
+  private Membership(NodeConfig config, Ownership ownership, NodePlatform platform) {
 
     this.self = config.identity().node();
     this.ownership = ownership;
-    this.peers = Peers.on(PeersConfig.of(self).withCallbacks(Runnable::run), nodePlatform.ground());
+    this.peers = Peers.on(PeersConfig.of(self).withCallbacks(Runnable::run), platform.ground());
   }
 
   /** Joins the region. */
-  static Membership on(NodeConfig config, NodePlatform nodePlatform) {
+  static Membership on(NodeConfig config, NodePlatform platform) {
     Ownership ownership =
         Ownership.on(
             config.ownership(),
             config.identity().region(),
             config.identity().node(),
             new Ownership.Dependencies(
-                nodePlatform.map(),
-                nodePlatform.thread("weir-ownership"),
-                nodePlatform.thread("weir-ownership-table"),
-                nodePlatform.thread("weir-ownership-card"),
-                nodePlatform.ticker(),
-                nodePlatform.wall(),
-                nodePlatform.registry()));
-    return new Membership(config, ownership, nodePlatform);
+                platform.map(),
+                platform.thread("weir-ownership"),
+                platform.thread("weir-ownership-table"),
+                platform.thread("weir-ownership-card"),
+                platform.ticker(),
+                platform.wall(),
+                platform.registry()));
+    return new Membership(config, ownership, platform);
   }
 
   /** Returns how far the peers' clocks are ahead of this node's. */

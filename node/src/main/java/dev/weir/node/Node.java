@@ -151,7 +151,7 @@ public final class Node implements AutoCloseable {
             monitor(core, store),
             ground.ticker()),
         core.security().authenticator());
-    new WarmUp(core.room(), loops, ground.ticker()).read(config.warmUp());
+    new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     core.announce(config.advertise().orElse(address), adminAddress);
     closeOnStop(ClockComparisonTask.start(core, store, ground));
     closeOnStop(() -> announceRestart(core));

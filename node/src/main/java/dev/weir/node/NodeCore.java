@@ -56,7 +56,7 @@ public final class NodeCore implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeCore.class);
 
   private final NodeConfig config;
-  private final NodePlatform nodePlatform;
+  private final NodePlatform platform;
 
   /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -66,42 +66,39 @@ public final class NodeCore implements AutoCloseable {
   private final RegionClients regionClients;
   private final RegionOverrides overrides;
   private final RequestPipeline pipeline;
-  private final RequestMetrics times;
+  private final RequestMetrics requestMetrics;
   private final ServerSecurity serverSecurity;
   private final ConnectionAcceptor acceptor;
   private final ServerSideMessageIds idGenerator;
 
-  private NodeCore(NodeConfig config, NodePlatform nodePlatform) {
+  private NodeCore(NodeConfig config, NodePlatform platform) {
     this.config = config;
-    this.nodePlatform = nodePlatform;
+    this.platform = platform;
     try {
-      HybridClock clock = new HybridClock(nodePlatform.wall());
+      HybridClock clock = new HybridClock(platform.wall());
       this.clocks = new ClockSkewDetector(config.store().clockDrift());
-      this.membership = closeOnStop(Membership.on(config, nodePlatform));
-      this.regionClients =
-          closeOnStop(RegionClients.start(config.regions(), nodePlatform.ground()));
+      this.membership = closeOnStop(Membership.on(config, platform));
+      this.regionClients = closeOnStop(RegionClients.start(config.regions(), platform.ground()));
       this.overrides =
           closeOnStop(
               RegionOverrides.open(
                   config.identity().region(),
-                  nodePlatform.orders(),
-                  nodePlatform.wall(),
-                  nodePlatform.thread("weir-orders")));
+                  platform.overrides(),
+                  platform.wall(),
+                  platform.thread("weir-orders")));
       this.pipeline =
           closeOnStop(
-              new RequestPipeline(
-                  config, nodePlatform, membership, regionClients, overrides, clock));
-      this.times = new RequestMetrics(nodePlatform.registry());
+              new RequestPipeline(config, platform, membership, regionClients, overrides, clock));
+      this.requestMetrics = new RequestMetrics(platform.registry());
       this.serverSecurity = serverSecurity();
-      ScheduledExecutorService scheduler = nodePlatform.thread("weir-lease");
+      ScheduledExecutorService scheduler = platform.thread("weir-lease");
       closeOnStop(scheduler::shutdownNow);
       WorkerLeases numbers = numbers();
       WorkerLeaseService leases =
-          new WorkerLeaseService(
-              numbers, scheduler, nodePlatform.ticker(), nodePlatform.registry());
+          new WorkerLeaseService(numbers, scheduler, platform.ticker(), platform.registry());
       this.idGenerator =
           new ServerSideMessageIds(
-              nodePlatform.ground(),
+              platform.ground(),
               new OwnLeaseSource(numbers, regionClients, leases),
               scheduler,
               config.store().clockDrift());
@@ -115,11 +112,11 @@ public final class NodeCore implements AutoCloseable {
                   clocks.guardLeases(leases),
                   pipeline.hotChannels()::spread,
                   overrides::awayShare,
-                  times::add),
+                  requestMetrics::add),
               serverSecurity.authenticator(),
               clock,
-              nodePlatform.ticker());
-      acceptor.registerMetrics(nodePlatform.registry());
+              platform.ticker());
+      acceptor.registerMetrics(platform.registry());
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -127,33 +124,34 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Starts the core. It serves connections at once, but owns no range until {@link #announce}. */
-  public static NodeCore start(NodeConfig config, NodePlatform nodePlatform) {
-    return new NodeCore(config, nodePlatform);
+  public static NodeCore start(NodeConfig config, NodePlatform platform) {
+    return new NodeCore(config, platform);
   }
 
   private ServerSecurity serverSecurity() {
-    ServerSecurity some = config.security().load(nodePlatform.wall());
+    ServerSecurity security = config.security().load(platform.wall());
     Optional<DatabaseTls> database = config.store().connection().tls();
-    if (some.tls().isPresent() || database.isPresent()) {
-      ScheduledExecutorService thread = nodePlatform.thread("weir-keys");
+    if (security.tls().isPresent() || database.isPresent()) {
+      ScheduledExecutorService thread = platform.thread("weir-keys");
       closeOnStop(thread::shutdownNow);
-      some.tls()
+      security
+          .tls()
           .ifPresent(tls -> {
-            CertificateReloader.start(some, thread);
-            TlsMetrics.register(nodePlatform.registry(), tls, nodePlatform.wall());
+            CertificateReloader.start(security, thread);
+            TlsMetrics.register(platform.registry(), tls, platform.wall());
           });
       database.ifPresent(encryption -> CertificateReloader.start(encryption.tls(), thread));
     }
-    return some;
+    return security;
   }
 
   private WorkerLeases numbers() {
     return new WorkerLeases(
-        nodePlatform.leases(),
+        platform.leases(),
         config.workerRegion(),
         WorkerLeases.life(config.store().clockDrift()),
-        nodePlatform.wall(),
-        nodePlatform.ticker());
+        platform.wall(),
+        platform.ticker());
   }
 
   /**
@@ -191,7 +189,7 @@ public final class NodeCore implements AutoCloseable {
   }
 
   /** Returns the first handler of the pipeline. */
-  RequestHandler room() {
+  RequestHandler handler() {
     return pipeline;
   }
 
@@ -290,7 +288,7 @@ public final class NodeCore implements AutoCloseable {
   /** Returns a new meter of this node's load. */
   RequestRateMeter rateMeter() {
     return new RequestRateMeter(
-        times::answered, pipeline::atDatabase, pipeline::databaseLimit, nodePlatform.ticker());
+        requestMetrics::answered, pipeline::atDatabase, pipeline::databaseLimit, platform.ticker());
   }
 
   /** Returns the current counts of work in flight. */

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
  *     down, and waits up to a second each for two of them
  * @param store the local region's store; the caller closes it
  * @param leases the local region's worker leases
- * @param orders the operators' overrides, stored in the local region's database
+ * @param overrides the operators' overrides, stored in the local region's database
  * @param map the region's shared map, already joined; the node closes it
  */
 public record NodePlatform(
@@ -30,7 +30,7 @@ public record NodePlatform(
     Function<String, ScheduledExecutorService> threads,
     Store store,
     LeaseTable leases,
-    OverrideStore orders,
+    OverrideStore overrides,
     SharedMap map,
     MeterRegistry registry) {
 

@@ -117,7 +117,7 @@ class LostDatabaseTest {
     for (int channel = 0; channel < 50; channel++) {
       CompletableFuture<?> answer =
           node.core()
-              .room()
+              .handler()
               .handle(
                   kind.apply(new ChannelId(channel)),
                   Call.by(Deadline.in(Duration.ofSeconds(3), time)))
