@@ -19,7 +19,7 @@ final class ErrorLogCapture extends AppenderBase<ILoggingEvent> implements AutoC
   private static final String ROOT_LOGGER = "dev.weir";
 
   /** Ignored, because clock faults are meant to trigger its errors. */
-  private static final String CLOCKS = ROOT_LOGGER + ".node.ClockWatch";
+  private static final String CLOCKS = ROOT_LOGGER + ".node.ClockSkewDetector";
 
   private static final Object LOCK = new Object();
 
