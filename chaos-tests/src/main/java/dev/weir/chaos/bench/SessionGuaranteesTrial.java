@@ -1,6 +1,7 @@
 package dev.weir.chaos.bench;
 
-import dev.weir.chaos.checker.SessionChecker;
+import dev.weir.chaos.checker.CheckerSettings;
+import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.history.RecordedHistory;
@@ -93,7 +94,7 @@ final class SessionGuaranteesTrial {
       reads.replaceAll((role, count) -> count - before.getOrDefault(role, 0L));
       progress.accept(
           "checking %d operations, %d MB".formatted(history.size(), history.bytes() >> 20));
-      Verdict verdict = new SessionChecker(OLDEST_FLIGHT).check(history);
+      Verdict verdict = Checkers.sessions(history, CheckerSettings.ofOneRegion(OLDEST_FLIGHT));
       verdict.violations().forEach(violation -> progress.accept(violation.toString()));
       load.examples()
           .forEach((code, message) -> progress.accept("the first " + code + ": " + message));

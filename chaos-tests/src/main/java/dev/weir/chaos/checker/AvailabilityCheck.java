@@ -53,7 +53,7 @@ final class AvailabilityCheck {
   private final List<StormWindows> storms = new ArrayList<>();
   private final List<UnaffectedWindow> unaffected = new ArrayList<>();
   private final List<SingleFaultPeriod> unnoticed;
-  private final List<OperationWindow> watches = new ArrayList<>();
+  private final List<OperationWindow> windows = new ArrayList<>();
 
   AvailabilityCheck(Observations observations, CheckerSettings settings, VerdictBuilder findings) {
     this.leastSamples = settings.leastSamples();
@@ -63,13 +63,13 @@ final class AvailabilityCheck {
             .map(SingleFaultPeriod.Strict::fault)
             .toList();
     for (RecoveryObservation recovery : observations.of(RecoveryObservation.class)) {
-      long well = recovery.healedNanos() + recovery.within().toNanos();
-      Period after = new Period(well, Math.max(well, recovery.untilNanos()));
+      long recoveredNanos = recovery.healedNanos() + recovery.within().toNanos();
+      Period after = new Period(recoveredNanos, Math.max(recoveredNanos, recovery.untilNanos()));
       recoveries.add(
           new RecoveryWindows(
               recovery,
-              watch(new OperationWindow(recovery.before(), _ -> true)),
-              watch(new OperationWindow(after, _ -> true))));
+              track(new OperationWindow(recovery.before(), _ -> true)),
+              track(new OperationWindow(after, _ -> true))));
     }
     for (HotChannelStorm storm : observations.of(HotChannelStorm.class)) {
       Predicate<Operation> others =
@@ -77,13 +77,13 @@ final class AvailabilityCheck {
       storms.add(
           new StormWindows(
               storm,
-              watch(new OperationWindow(storm.baseline(), others)),
-              watch(new OperationWindow(storm.storm(), others))));
+              track(new OperationWindow(storm.baseline(), others)),
+              track(new OperationWindow(storm.storm(), others))));
     }
     for (SingleFaultPeriod fault : observations.of(SingleFaultPeriod.class)) {
       unaffected.add(
           new UnaffectedWindow(
-              fault, watch(new OperationWindow(fault.period(), one -> isSpared(fault, one)))));
+              fault, track(new OperationWindow(fault.period(), one -> isSpared(fault, one)))));
     }
   }
 
@@ -91,13 +91,13 @@ final class AvailabilityCheck {
     return OperationStats.needsOneRegion(one) && fault.spares(one.terms().home(), one.channel());
   }
 
-  private OperationWindow watch(OperationWindow window) {
-    watches.add(window);
+  private OperationWindow track(OperationWindow window) {
+    windows.add(window);
     return window;
   }
 
   void add(Operation operation) {
-    for (OperationWindow window : watches) {
+    for (OperationWindow window : windows) {
       window.add(operation);
     }
     for (SingleFaultPeriod fault : unnoticed) {
@@ -121,7 +121,7 @@ final class AvailabilityCheck {
     OperationWindow after = one.after();
     findings.share(Invariant.RECOVERED, after.failures());
     if (after.operations() >= leastSamples) {
-      checkFailureRate(Invariant.RECOVERED, "after the last heal", after);
+      checkFailureRate(Invariant.RECOVERED, "after the last fault", after);
     }
     if (one.before().operations() >= leastSamples && after.seconds() > 0) {
       findings.judged(Invariant.RECOVERED);
@@ -129,7 +129,7 @@ final class AvailabilityCheck {
       if (after.answered() < least) {
         findings.violated(
             Invariant.RECOVERED,
-            "%d answers in %.1f s after the last heal, %.0f at least after %d in %.1f s before"
+            "%d answers in %.1f s after the last fault; expected %.0f (baseline: %d in %.1f s)"
                 .formatted(
                     after.answered(),
                     after.seconds(),
@@ -143,7 +143,7 @@ final class AvailabilityCheck {
           findings.judged(Invariant.RECOVERED);
           if (length != 0) {
             findings.violated(
-                Invariant.RECOVERED, "%d left in %s in the end".formatted(length, queue));
+                Invariant.RECOVERED, "%d left in %s at the end".formatted(length, queue));
           }
         });
   }
@@ -159,7 +159,7 @@ final class AvailabilityCheck {
     findings.share(Invariant.STORM, one.during().failures());
     if (one.during().operations() >= LEAST_FOR_A_SHARE) {
       checkFailureRate(
-          Invariant.STORM, "beside a storm on channel " + one.storm().channel(), one.during());
+          Invariant.STORM, "during a storm on channel " + one.storm().channel(), one.during());
     }
     if (one.before().operations() >= leastSamples) {
       checkLatency(one, P99_GROWTH * one.before().p99Millis());
@@ -176,7 +176,7 @@ final class AvailabilityCheck {
       if (slow.isMoreThan(most)) {
         findings.violated(
             Invariant.STORM_SLOWS,
-            "%d of %d others took more than %.1f ms during a storm on channel %d, twice the p99 before"
+            "%d of %d requests exceeded %.1f ms, twice the p99, during a storm on channel %d"
                 .formatted(slow.failed(), slow.operations(), mostMillis, one.storm().channel()));
       }
     }

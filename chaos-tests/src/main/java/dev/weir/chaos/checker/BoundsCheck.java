@@ -57,7 +57,7 @@ final class BoundsCheck {
     if (usage.highest() > usage.configured()) {
       findings.violated(
           Invariant.MAXIMUM,
-          "%s of %s: %d, at most %d"
+          "%s of %s: %d, limit %d"
               .formatted(usage.name(), usage.where(), usage.highest(), usage.configured()));
     }
   }
@@ -69,7 +69,7 @@ final class BoundsCheck {
       if (reads.database() * 100 > reads.flights() * MOST_READS_PERCENT) {
         findings.violated(
             Invariant.EXTRA_READS,
-            "%s: %d reads of the database for %d flights"
+            "%s: %d database reads for %d flights"
                 .formatted(some.where(), reads.database(), reads.flights()));
       }
     }
@@ -78,7 +78,7 @@ final class BoundsCheck {
       if (reads.database() * LEAST_SHARED > reads.asked()) {
         findings.violated(
             Invariant.STORM_NOT_SHARED,
-            "%s: %d reads of the database for %d readers of one page"
+            "%s: %d database reads for %d readers of one page"
                 .formatted(some.where(), reads.database(), reads.asked()));
       }
     }
@@ -90,7 +90,7 @@ final class BoundsCheck {
     if ((some.retries() - some.credit()) * 10 > some.firstTries()) {
       findings.violated(
           Invariant.AMPLIFICATION,
-          "%s: %d retries of %d first tries, and %d on credit"
+          "%s: %d retries for %d first tries, with a credit of %d"
               .formatted(some.where(), some.retries(), some.firstTries(), some.credit()));
     }
   }
@@ -100,7 +100,7 @@ final class BoundsCheck {
     if (crossRegionCounts.unbound() > 0) {
       findings.violated(
           Invariant.AMPLIFICATION,
-          "%s: of %d requests of other regions %d may be sent on to yet another one"
+          "%s: %d requests from remote regions, %d of them without the regional flag"
               .formatted(
                   crossRegionCounts.where(),
                   crossRegionCounts.requests(),
@@ -115,7 +115,7 @@ final class BoundsCheck {
       if (some.away() * 10 > some.answers()) {
         findings.violated(
             Invariant.AMPLIFICATION,
-            "%s: %d of %d answers came from another region, which was as slow"
+            "%s: %d of %d answers came from an equally slow remote region"
                 .formatted(some.where(), some.away(), some.answers()));
       }
     }
@@ -150,7 +150,7 @@ final class BoundsCheck {
     if (some.mostAheadMillis() > MOST_AHEAD_MILLIS) {
       findings.violated(
           Invariant.DATED_AHEAD,
-          "%s dated one of %d messages %d ms ahead, %d at most"
+          "%s dated one of %d messages %d ms ahead, limit %d ms"
               .formatted(some.where(), some.names(), some.mostAheadMillis(), MOST_AHEAD_MILLIS));
     }
   }
@@ -162,7 +162,7 @@ final class BoundsCheck {
       if (some.shared() == 0) {
         findings.violated(
             Invariant.NOT_SHARED,
-            "%s: none of %d reads that asked the same at the same time"
+            "%s: none of %d identical concurrent reads shared a query"
                 .formatted(some.where(), some.reads()));
       }
     }

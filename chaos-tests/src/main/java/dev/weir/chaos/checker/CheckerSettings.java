@@ -36,7 +36,7 @@ public record CheckerSettings(
     lostForGood = Set.copyOf(lostForGood);
     calm = List.copyOf(calm);
     if (leastSamples < 1) {
-      throw new IllegalArgumentException("%d samples, 1 at least".formatted(leastSamples));
+      throw new IllegalArgumentException("samples must be at least 1: %d".formatted(leastSamples));
     }
   }
 

@@ -46,4 +46,15 @@ public final class Checkers {
     new BoundsCheck(settings, findings).check(observations);
     return findings.verdict();
   }
+
+  /** Checks only the session guarantees and the pages, which need no observations. */
+  public static Verdict sessions(RecordedHistory history, CheckerSettings settings) {
+    VerdictBuilder findings = new VerdictBuilder();
+    ChannelHistory.indexes(history)
+        .forEach((channel, indexes) ->
+            new SessionGuaranteesCheck(
+                    ChannelHistory.of(channel, history, indexes), settings, findings)
+                .run());
+    return findings.verdict();
+  }
 }

@@ -93,7 +93,7 @@ final class DegradedCheck {
 
   /** Compares a degraded answer with the session's view, region by region. */
   void check(Operation read, Action.Read page, PageIndex pageIndex, SessionView view) {
-    Degraded said = read.metadata().degraded().orElseThrow();
+    Degraded declared = read.metadata().degraded().orElseThrow();
     // Versions from an unknown region are skipped.
     for (int region = 0; region < view.regions() + ResponseMetadata.UNKNOWN_REGION; region++) {
       KnownVersions known = view.of(region);
@@ -107,7 +107,7 @@ final class DegradedCheck {
         Operation source = channel.operation(known.operation(at));
         int version = pageIndex.version(index);
         if (SessionGuaranteesCheck.contradicts(read, message, version, known.version(at))
-            && !excuses(said, read.metadata().region(), source)
+            && !excuses(declared, read.metadata().region(), source)
             && !lacksTheMessage(read, message, version, source)) {
           findings.violated(Invariant.UNDECLARED, message.id(), read, Optional.of(source));
         }
@@ -125,25 +125,25 @@ final class DegradedCheck {
     if (version != PageIndex.ABSENT || !isEdit) {
       return false;
     }
-    Degraded said = read.metadata().degraded().orElseThrow();
-    Optional<MessageVersion> appended = message.edition(VersionedContent.APPENDED);
+    Degraded declared = read.metadata().degraded().orElseThrow();
+    Optional<MessageVersion> appended = message.findVersion(VersionedContent.APPENDED);
     return appended.isEmpty()
         || appended.get().tries().stream()
             .filter(one -> one.isOk() && one.span().endedNanos() <= read.span().startedNanos())
-            .allMatch(one -> excuses(said, read.metadata().region(), one));
+            .allMatch(one -> excuses(declared, read.metadata().region(), one));
   }
 
-  private boolean excuses(Degraded said, int answerer, Operation source) {
+  private boolean excuses(Degraded declared, int answerer, Operation source) {
     ResponseMetadata metadata = source.metadata();
     if (answerer == ResponseMetadata.UNKNOWN_REGION) {
       return true;
     }
     boolean named =
-        said.region() == Degraded.SEVERAL_REGIONS
+        declared.region() == Degraded.SEVERAL_REGIONS
             ? metadata.region() != answerer
-            : metadata.region() == said.region() && metadata.region() != answerer;
+            : metadata.region() == declared.region() && metadata.region() != answerer;
     return named
         && (metadata.atMicros() == ResponseMetadata.UNKNOWN_TIME
-            || metadata.atMicros() < said.beforeMicros() + skewMicros);
+            || metadata.atMicros() < declared.beforeMicros() + skewMicros);
   }
 }

@@ -39,7 +39,7 @@ final class EpochCheck {
       if (last.isNewerThan(adoption.epoch())) {
         findings.violated(
             Invariant.EPOCHS,
-            "incarnation %d took up %s after %s"
+            "incarnation %d adopted %s after %s"
                 .formatted(adoption.incarnation(), adoption.epoch(), last));
         return;
       }
@@ -58,7 +58,7 @@ final class EpochCheck {
     if (last.epoch().isNewerThan(flightStart.epoch())) {
       findings.violated(
           Invariant.EPOCHS,
-          "incarnation %d led by %s, though it had taken up %s %d ms before"
+          "incarnation %d started a flight under %s, but had adopted %s %d ms before"
               .formatted(
                   flightStart.incarnation(),
                   flightStart.epoch(),

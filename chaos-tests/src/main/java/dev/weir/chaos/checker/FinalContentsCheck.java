@@ -48,7 +48,7 @@ final class FinalContentsCheck {
     contents.forEach((id, version) -> {
       if (messages.find(id) < 0) {
         findings.violated(
-            Invariant.OWN_VALUE, "message %d, which nobody wrote, in a sweep".formatted(id));
+            Invariant.OWN_VALUE, "message %d is stored but was never written".formatted(id));
       }
     });
   }
@@ -72,7 +72,7 @@ final class FinalContentsCheck {
 
   private void checkAbsent(MessageTimeline message) {
     MessageVersion owed = owed(message);
-    Optional<MessageVersion> deletion = message.edition(VersionedContent.DELETED);
+    Optional<MessageVersion> deletion = message.findVersion(VersionedContent.DELETED);
     if (owed != null && deletion.filter(MessageVersion::isPossible).isEmpty()) {
       Optional<Operation> failed = message.failed(VersionedContent.DELETED);
       findings.violated(
@@ -84,11 +84,11 @@ final class FinalContentsCheck {
   }
 
   private void checkPresent(MessageTimeline message, int version) {
-    Optional<MessageVersion> there = message.edition(version);
+    Optional<MessageVersion> there = message.findVersion(version);
     if (there.isEmpty()) {
       findings.violated(
           Invariant.OWN_VALUE,
-          "message %d in a sweep, at version %d, which nobody wrote"
+          "message %d is stored at version %d, which was never written"
               .formatted(message.id(), version));
       return;
     }

@@ -56,7 +56,10 @@ final class MessageRegister {
       }
     }
     this.deletable =
-        message.edition(VersionedContent.DELETED).filter(MessageVersion::isPossible).isPresent();
+        message
+            .findVersion(VersionedContent.DELETED)
+            .filter(MessageVersion::isPossible)
+            .isPresent();
   }
 
   long id() {
@@ -86,14 +89,17 @@ final class MessageRegister {
 
   /** Returns a counterexample, or empty if the operations are linearizable. */
   Optional<Conflict> conflict() {
-    Operation firstTold = MonotonicRegister.earlier(there.firstEnd(), deleted.firstEnd());
+    Operation firstConfirmed = MonotonicRegister.earlier(there.firstEnd(), deleted.firstEnd());
     boolean lasts =
-        message.edition(VersionedContent.DELETED).filter(one -> !one.mayVanish(lost)).isPresent();
+        message
+            .findVersion(VersionedContent.DELETED)
+            .filter(one -> !one.mayVanish(lost))
+            .isPresent();
     for (Operation read : absent) {
       // Absence means "not yet appended", unless an earlier operation confirmed the message.
-      if (firstTold != null && MonotonicRegister.isBefore(firstTold, read)) {
+      if (firstConfirmed != null && MonotonicRegister.isBefore(firstConfirmed, read)) {
         if (!deletable) {
-          return Optional.of(new Conflict(read, firstTold));
+          return Optional.of(new Conflict(read, firstConfirmed));
         }
         deleted.read(read, lasts);
       }

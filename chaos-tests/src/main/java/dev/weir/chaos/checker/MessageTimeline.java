@@ -94,7 +94,7 @@ final class MessageTimeline {
     return Arrays.binarySearch(versions, version);
   }
 
-  Optional<MessageVersion> edition(int version) {
+  Optional<MessageVersion> findVersion(int version) {
     int at = indexOf(version);
     return at < 0 ? Optional.empty() : Optional.of(messageVersions[at]);
   }
@@ -129,7 +129,7 @@ final class MessageTimeline {
 
   /** A write of this version that was reported failed. */
   Optional<Operation> failed(int version) {
-    return edition(version)
+    return findVersion(version)
         .flatMap(messageVersion ->
             messageVersion.tries().stream()
                 .filter(one -> one.outcome() == Outcome.FAILED)

@@ -40,7 +40,7 @@ final class OutcomeCheck {
       findings.violated(
           Invariant.ONE_OUTCOME,
           operation.outcome() == Outcome.NONE
-              ? "none %d ms after the deadline".formatted(late / 1_000_000)
+              ? "no outcome %d ms after the deadline".formatted(late / 1_000_000)
               : "%d ms after the deadline".formatted(late / 1_000_000),
           List.of(operation));
     }

@@ -86,7 +86,7 @@ final class SessionGuaranteesCheck {
           }
         }
         case Action.SessionHandOver handOver ->
-            memoryOf(operation.session()).update(memoryOf(handOver.from()), event.nanos());
+            viewOf(operation.session()).update(viewOf(handOver.from()), event.nanos());
       }
     }
     degraded.finish();
@@ -97,14 +97,14 @@ final class SessionGuaranteesCheck {
    * because the append may still be replicating.
    */
   private void acknowledged(OperationEvent event, Operation write, int index, int version) {
-    SessionView view = memoryOf(write.session());
+    SessionView view = viewOf(write.session());
     boolean unseen = version > VersionedContent.APPENDED && !view.lookUp(index);
     if (!unseen || version == VersionedContent.DELETED || oldestFlightNanos.isPresent()) {
       view.update(write.metadata().region(), index, version, event.operation(), event.nanos());
     }
   }
 
-  private SessionView memoryOf(int session) {
+  private SessionView viewOf(int session) {
     return sessions.computeIfAbsent(session, ignored -> new SessionView());
   }
 
@@ -128,10 +128,10 @@ final class SessionGuaranteesCheck {
       return;
     }
     if (read.terms().level() == ReadLevel.SESSION) {
-      degraded.recordIfCalm(read, memoryOf(read.session()));
+      degraded.recordIfCalm(read, viewOf(read.session()));
     }
     if (read.isDegraded()) {
-      degraded.check(read, page, pageIndex, memoryOf(read.session()));
+      degraded.check(read, page, pageIndex, viewOf(read.session()));
     } else {
       checkGuarantees(read, page, pageIndex);
     }
@@ -144,7 +144,7 @@ final class SessionGuaranteesCheck {
       findings.judged(Invariant.STALE_STRONG);
     }
     boolean close = false;
-    SessionView view = memoryOf(read.session());
+    SessionView view = viewOf(read.session());
     CoveredIdRange coverage = page.coverage();
     OptionalLong known = knownToAll(read.span().startedNanos());
     for (int index = pageIndex.first(); index < Math.max(end, pageIndex.end()); index++) {
@@ -255,7 +255,7 @@ final class SessionGuaranteesCheck {
   private boolean mayVanish(MessageTimeline message, int version) {
     return !settings.lostForGood().isEmpty()
         && message
-            .edition(version)
+            .findVersion(version)
             .filter(messageVersion -> messageVersion.mayVanish(settings.lostForGood()))
             .isPresent();
   }
@@ -283,7 +283,7 @@ final class SessionGuaranteesCheck {
 
   /** EVENTUAL reads leave the view unchanged, because other replicas may lack what they show. */
   private void updateView(OperationEvent event, Operation read, Action.Read page) {
-    SessionView view = memoryOf(read.session());
+    SessionView view = viewOf(read.session());
     PageIndex pageIndex = pageIndexOf(event.operation(), page);
     pageIndexOf[event.operation()] = null;
     if (read.terms().level() == ReadLevel.EVENTUAL) {

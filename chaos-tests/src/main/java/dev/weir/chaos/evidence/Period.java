@@ -13,7 +13,7 @@ public record Period(long fromNanos, long toNanos) {
   public Period {
     if (toNanos < fromNanos) {
       throw new IllegalArgumentException(
-          "a period to %d, before its beginning at %d".formatted(toNanos, fromNanos));
+          "the period ends at %d, before its start at %d".formatted(toNanos, fromNanos));
     }
   }
 

@@ -26,7 +26,8 @@ public record RecoveryObservation(
   public RecoveryObservation {
     queues = Map.copyOf(queues);
     if (together < 1) {
-      throw new IllegalArgumentException("%f operations come together".formatted(together));
+      throw new IllegalArgumentException(
+          "the burst factor must be at least 1: %f".formatted(together));
     }
   }
 

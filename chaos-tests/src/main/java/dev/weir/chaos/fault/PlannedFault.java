@@ -14,7 +14,7 @@ public record PlannedFault(Fault fault, Duration begins, Duration lasts, long se
   public PlannedFault {
     if (begins.isNegative() || lasts.isNegative()) {
       throw new IllegalArgumentException(
-          "%s begins after %s and lasts %s".formatted(fault, begins, lasts));
+          "%s has a negative start or duration: %s, %s".formatted(fault, begins, lasts));
     }
   }
 }

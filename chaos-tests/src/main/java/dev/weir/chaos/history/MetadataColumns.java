@@ -57,7 +57,7 @@ final class MetadataColumns {
         homes[slot], LEVELS[levels[slot]], DURABILITIES[durabilities[slot]], timeouts[slot]);
   }
 
-  ResponseMetadata told(int slot) {
+  ResponseMetadata metadata(int slot) {
     Optional<Degraded> degraded =
         lacking[slot] == NONE ? Optional.empty() : Optional.of(unpacked(slot));
     boolean isRead = degraded.isPresent() && degraded.get().reason() == Reason.OTHER_REGION;

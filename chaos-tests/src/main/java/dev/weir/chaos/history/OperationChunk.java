@@ -99,7 +99,7 @@ final class OperationChunk {
         OUTCOMES[outcomes[slot]],
         new TimeSpan(started[slot], ended[slot]),
         metadataColumns.terms(slot),
-        metadataColumns.told(slot));
+        metadataColumns.metadata(slot));
   }
 
   int channel(int slot) {

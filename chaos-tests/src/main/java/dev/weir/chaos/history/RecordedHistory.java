@@ -44,8 +44,8 @@ public final class RecordedHistory {
 
   /** Memory used, without spare capacity. */
   public synchronized long bytes() {
-    long sightings = chunks.stream().mapToLong(OperationChunk::seenCount).sum();
+    long seenMessages = chunks.stream().mapToLong(OperationChunk::seenCount).sum();
     return (long) size * OperationChunk.OPERATION_BYTES
-        + sightings * OperationChunk.SEEN_MESSAGE_BYTES;
+        + seenMessages * OperationChunk.SEEN_MESSAGE_BYTES;
   }
 }

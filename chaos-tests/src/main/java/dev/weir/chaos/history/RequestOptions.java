@@ -20,7 +20,7 @@ public record RequestOptions(int home, ReadLevel level, Durability durability, i
 
   public RequestOptions {
     if (timeoutMicros < 0) {
-      throw new IllegalArgumentException("a timeout of %d µs".formatted(timeoutMicros));
+      throw new IllegalArgumentException("negative timeout: %d µs".formatted(timeoutMicros));
     }
   }
 

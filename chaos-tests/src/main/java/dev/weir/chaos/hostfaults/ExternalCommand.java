@@ -48,7 +48,7 @@ public final class ExternalCommand {
       String need, List<String> words, List<String> input, String reason) {
     return new WeirException(
         ErrorCode.UNAVAILABLE,
-        "'%s' failed%s: %s; it takes %s"
+        "'%s' failed%s: %s; it needs %s"
             .formatted(
                 String.join(" ", words), input.isEmpty() ? "" : " on " + input, reason, need));
   }

@@ -82,7 +82,9 @@ public final class FailingDisk implements AutoCloseable {
 
   private void requireAttached(long pid) {
     String words =
-        firstLine.completeOnTimeout("it says nothing", LIMIT_SECONDS, TimeUnit.SECONDS).join();
+        firstLine
+            .completeOnTimeout("no output from strace", LIMIT_SECONDS, TimeUnit.SECONDS)
+            .join();
     if (!words.contains(ATTACHED)) {
       close();
       throw unavailable(pid, words);
@@ -92,7 +94,8 @@ public final class FailingDisk implements AutoCloseable {
   private static WeirException unavailable(long pid, String reason) {
     return new WeirException(
         ErrorCode.UNAVAILABLE,
-        "the disk of process %d cannot fail: %s; it takes root and strace".formatted(pid, reason));
+        "cannot inject disk errors into process %d: %s; this needs root and strace"
+            .formatted(pid, reason));
   }
 
   private void read() {

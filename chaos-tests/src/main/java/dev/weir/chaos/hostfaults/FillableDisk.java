@@ -42,7 +42,7 @@ public final class FillableDisk implements AutoCloseable {
       return new FillableDisk(place);
     } catch (IOException e) {
       throw new WeirException(
-          ErrorCode.FILE_UNREADABLE, "no directory %s: %s".formatted(directory, e), e);
+          ErrorCode.FILE_UNREADABLE, "cannot create directory %s: %s".formatted(directory, e), e);
     }
   }
 
@@ -56,7 +56,7 @@ public final class FillableDisk implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new WeirException(ErrorCode.UNAVAILABLE, "what is mounted cannot be told: " + e, e);
+      throw new WeirException(ErrorCode.UNAVAILABLE, "cannot list the mounts: " + e, e);
     }
   }
 

@@ -51,7 +51,7 @@ public final class SkewableClock {
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "no clock can be put wrong: %s in a folder of %s; install the package libfaketime"
+          "cannot shift clocks: %s under %s; install the package libfaketime"
               .formatted(e.getMessage(), LIBRARIES),
           e);
     }

@@ -29,7 +29,7 @@ public enum CqlError {
   byte[] body() {
     return CqlFrame.encode(body -> {
       body.writeInt(code);
-      body.writeUTF("told by a proxy");
+      body.writeUTF("injected by a proxy");
       if (this != OVERLOADED) {
         body.writeShort(LOCAL_QUORUM);
         body.writeInt(this == UNAVAILABLE ? 1 : 0);

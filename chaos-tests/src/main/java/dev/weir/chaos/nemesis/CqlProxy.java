@@ -38,14 +38,14 @@ final class CqlProxy implements AutoCloseable {
    * @param filters creates a filter for each connection
    */
   static CqlProxy start(InetSocketAddress database, Supplier<CqlFilter> filters) {
-    try (DatagramSocket way = new DatagramSocket()) {
-      way.connect(database);
-      InetAddress here = way.getLocalAddress();
+    try (DatagramSocket routeProbe = new DatagramSocket()) {
+      routeProbe.connect(database);
+      InetAddress here = routeProbe.getLocalAddress();
       CqlProxy proxy = new CqlProxy(database, new ServerSocket(0, 0, here), filters);
       Thread.ofVirtual().name("cql-proxy").start(proxy::listen);
       return proxy;
     } catch (IOException e) {
-      throw new UncheckedIOException("no proxy of " + database, e);
+      throw new UncheckedIOException("cannot start a proxy for " + database, e);
     }
   }
 

@@ -79,7 +79,7 @@ public final class RegionHosts implements AutoCloseable {
         return database(region.number()) + 1 + place;
       }
     }
-    throw WeirException.invalid("no host of %s".formatted(node.id()));
+    throw WeirException.invalid("no host for node %s".formatted(node.id()));
   }
 
   /** Drops all packets from one group of hosts to another. */

@@ -95,7 +95,7 @@ public final class TwoRegionCluster implements AutoCloseable {
       int most = Math.max(shape.euNodes(), shape.usNodes());
       return Optional.of(RegionHosts.create(List.of("eu", "us"), most, SEED, ticker));
     } catch (WeirException e) {
-      progress.accept("all on one host, whose links cannot be cut: " + e.getMessage());
+      progress.accept("running on one host, so links cannot be cut: " + e.getMessage());
       return Optional.empty();
     }
   }

@@ -50,7 +50,7 @@ public final class ConnectionInterceptor implements AutoCloseable {
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "what %s sends to %s cannot be intercepted: %s".formatted(host, server, e.getMessage()),
+          "cannot intercept traffic from %s to %s: %s".formatted(host, server, e.getMessage()),
           e);
     }
   }

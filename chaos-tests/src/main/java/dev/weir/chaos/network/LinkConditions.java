@@ -41,20 +41,22 @@ public record LinkConditions(
     requireShare("corrupt", corrupt);
     if (bytesPerSecond < 0) {
       throw WeirException.invalid(
-          "a link of %d bytes/s: give more than 0, or 0 for no bound".formatted(bytesPerSecond));
+          "invalid bandwidth %d bytes/s: use a positive value, or 0 for no limit"
+              .formatted(bytesPerSecond));
     }
   }
 
   private static void requireTime(String what, Duration time) {
     if (time.isNegative() || time.compareTo(LONGEST) > 0) {
       throw WeirException.invalid(
-          "a link's %s of %s: give 0 s to %s".formatted(what, time, LONGEST));
+          "invalid link %s %s: use 0 s to %s".formatted(what, time, LONGEST));
     }
   }
 
   private static void requireShare(String what, double share) {
     if (!(share >= 0 && share <= 1)) {
-      throw WeirException.invalid("a share of %s %s packets: give 0 to 1".formatted(share, what));
+      throw WeirException.invalid(
+          "invalid fraction %s of %s packets: use 0 to 1".formatted(share, what));
     }
   }
 

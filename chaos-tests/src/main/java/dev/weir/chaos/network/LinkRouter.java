@@ -60,7 +60,7 @@ final class LinkRouter implements AutoCloseable {
   /** Changes several links together. The lock keeps routes and conditions consistent. */
   synchronized void change(Stream<HostPair> pairs, UnaryOperator<LinkConditions> change) {
     Map<HostPair, LinkConditions> next = new HashMap<>();
-    List<HostPair> harmed = new ArrayList<>();
+    List<HostPair> impaired = new ArrayList<>();
     List<HostPair> healed = new ArrayList<>();
     pairs
         .distinct()
@@ -70,14 +70,14 @@ final class LinkRouter implements AutoCloseable {
           if (!after.equals(before)) {
             next.put(pair, after);
             if (before.equals(LinkConditions.PERFECT)) {
-              harmed.add(pair);
+              impaired.add(pair);
             } else if (after.equals(LinkConditions.PERFECT)) {
               healed.add(pair);
             }
           }
         });
-    harmed.forEach(this::lane);
-    route("add", harmed);
+    impaired.forEach(this::lane);
+    route("add", impaired);
     next.forEach((pair, link) -> lane(pair).setLink(link));
     route("del", healed);
   }
@@ -137,7 +137,7 @@ final class LinkRouter implements AutoCloseable {
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "host %d cannot be given links with faults: %s; it takes root and /dev/net/tun"
+          "cannot inject link faults on host %d: %s; this needs root and /dev/net/tun"
               .formatted(number, e.getMessage()),
           e);
     }

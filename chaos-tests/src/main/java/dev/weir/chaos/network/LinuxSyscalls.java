@@ -132,7 +132,7 @@ final class LinuxSyscalls {
       if (result < 0) {
         close(file);
       }
-      require(result, state, "making device " + name);
+      require(result, state, "creating device " + name);
       return file;
     }
   }

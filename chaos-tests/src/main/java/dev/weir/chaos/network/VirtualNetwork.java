@@ -66,7 +66,7 @@ public final class VirtualNetwork implements AutoCloseable {
    */
   public static VirtualNetwork create(int hosts, long seed, Ticker ticker) {
     if (hosts < 1 || hosts > LIMIT) {
-      throw WeirException.invalid("%d hosts: make 1 to %d".formatted(hosts, LIMIT));
+      throw WeirException.invalid("invalid host count %d: use 1 to %d".formatted(hosts, LIMIT));
     }
     removeOrphans();
     VirtualNetwork network = new VirtualNetwork(ProcessHandle.current().pid(), hosts, seed, ticker);
@@ -105,7 +105,7 @@ public final class VirtualNetwork implements AutoCloseable {
   private Host host(int number) {
     if (number < HUB || number >= hosts.size()) {
       throw WeirException.invalid(
-          "host %d: there are %d to %d".formatted(number, HUB, hosts.size() - 1));
+          "unknown host %d: use %d to %d".formatted(number, HUB, hosts.size() - 1));
     }
     return hosts.get(number);
   }

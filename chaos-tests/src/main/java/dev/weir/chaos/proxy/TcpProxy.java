@@ -65,7 +65,9 @@ public final class TcpProxy implements AutoCloseable {
       return new TcpProxy(listener, target, () -> {}, seed, ticker);
     } catch (IOException e) {
       throw new WeirException(
-          ErrorCode.PORT_TAKEN, "no proxy at %s: %s".formatted(listen, e.getMessage()), e);
+          ErrorCode.PORT_TAKEN,
+          "the proxy cannot listen on %s: %s".formatted(listen, e.getMessage()),
+          e);
     }
   }
 
@@ -78,9 +80,9 @@ public final class TcpProxy implements AutoCloseable {
    */
   public static TcpProxy between(
       VirtualNetwork network, int from, int to, int port, long seed, Ticker ticker) {
-    ConnectionInterceptor way = network.intercept(from, to, port);
+    ConnectionInterceptor interceptor = network.intercept(from, to, port);
     InetSocketAddress target = new InetSocketAddress(network.address(to), port);
-    return new TcpProxy(way.listener(), target, way::close, seed, ticker);
+    return new TcpProxy(interceptor.listener(), target, interceptor::close, seed, ticker);
   }
 
   private void accept() {

@@ -86,19 +86,19 @@ public sealed interface Toxic {
 
   private static void requireTime(Duration time) {
     if (time.isNegative()) {
-      throw WeirException.invalid("a toxic's time of %s: give 0 s or more".formatted(time));
+      throw WeirException.invalid("invalid toxic duration %s: use 0 s or more".formatted(time));
     }
   }
 
   private static void requirePositive(long number) {
     if (number < 1) {
-      throw WeirException.invalid("a toxic's %d bytes: give 1 or more".formatted(number));
+      throw WeirException.invalid("invalid toxic size %d: use 1 byte or more".formatted(number));
     }
   }
 
   private static void requireShare(double share) {
     if (!(share >= 0 && share <= 1)) {
-      throw WeirException.invalid("a toxic's share of %s: give 0 to 1".formatted(share));
+      throw WeirException.invalid("invalid toxic fraction %s: use 0 to 1".formatted(share));
     }
   }
 }

@@ -49,7 +49,7 @@ final class ChaosRun implements AutoCloseable {
   /** Time allowed for recovery. */
   private static final Duration RECOVERY = Duration.ofSeconds(30);
 
-  private static final Duration WELL = Duration.ofSeconds(4);
+  private static final Duration RECOVERED_PERIOD = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /** Share of the baseline throughput that counts as recovered. */
@@ -126,8 +126,8 @@ final class ChaosRun implements AutoCloseable {
     long healed = ticker.nanos();
     notes.addAll(new TableConvergence(regions, ticker).await(observations));
     awaitRecovery(healed, calm);
-    long well = ticker.nanos();
-    Eventually.sleep(WELL, ticker);
+    long recoveredNanos = ticker.nanos();
+    Eventually.sleep(RECOVERED_PERIOD, ticker);
     long ended = ticker.nanos();
     stopped = true;
     RecordedHistory history = load.stop();
@@ -136,27 +136,27 @@ final class ChaosRun implements AutoCloseable {
         new RecoveryObservation(
             before,
             healed,
-            Duration.ofNanos(well - healed),
+            Duration.ofNanos(recoveredNanos - healed),
             ended,
             BurstyPacing.TOGETHER,
             finalState.queues()));
     breaches.addAll(finalState.sweep(schedule.workload().channels(), history, observations));
     metricsSampler.report(observations, storms(nemesis));
     reportStorms(nemesis, before);
-    notes.add("callers stood still for %d ms at most".formatted(stallMeter.longestMillis()));
+    notes.add("longest stall of the load generator: %d ms".formatted(stallMeter.longestMillis()));
     new EpochLog(regions.cluster(), regions.nodes()).report(observations);
     if (nemesis.faults().size() == 1) {
       UnaffectedCallers.report(
           nemesis.faults().getFirst(), schedule.workload().channels(), observations);
     }
     notes.add(
-        "%.1f s of faults, well again after %.1f s, %.1f s in all"
+        "%.1f s of faults, recovered after %.1f s, %.1f s in total"
             .formatted(
                 (healed - calmUntil) / 1e9,
-                (well - healed) / 1e9,
+                (recoveredNanos - healed) / 1e9,
                 (ticker.nanos() - calmUntil) / 1e9));
-    notes.add("meanwhile: " + OperationStats.of(history, calmUntil, healed, _ -> true));
-    notes.add("crowd: %d asked, %d refused".formatted(crowd.asked(), crowd.refused()));
+    notes.add("during the faults: " + OperationStats.of(history, calmUntil, healed, _ -> true));
+    notes.add("extra readers: %d requests, %d failed".formatted(crowd.asked(), crowd.refused()));
     crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
     return conclude(nemesis, history);
   }
@@ -201,9 +201,9 @@ final class ChaosRun implements AutoCloseable {
             ticker);
     OperationStats calm = lately(CALM);
     if (!isCalm) {
-      invalid.add("never calm before the faults: " + calm);
+      invalid.add("no healthy baseline before the faults: " + calm);
     }
-    notes.add("calm after %.1f s: %s".formatted((ticker.nanos() - begun) / 1e9, calm));
+    notes.add("healthy baseline after %.1f s: %s".formatted((ticker.nanos() - begun) / 1e9, calm));
     return calm;
   }
 
@@ -224,22 +224,22 @@ final class ChaosRun implements AutoCloseable {
   /** Waits until failures stop and throughput is back. A timeout violates I12. */
   private void awaitRecovery(long healed, OperationStats calm) {
     Duration left = RECOVERY.minusNanos(ticker.nanos() - healed);
-    double least = AS_MUCH * calm.answered() / CALM.toNanos() * WELL.toNanos() / 2;
-    boolean isWell =
+    double least = AS_MUCH * calm.answered() / CALM.toNanos() * RECOVERED_PERIOD.toNanos() / 2;
+    boolean recovered =
         Eventually.holdsWithin(
             left,
             () -> {
               Eventually.sleep(POLL_INTERVAL, ticker);
-              OperationStats now = lately(WELL.dividedBy(2));
+              OperationStats now = lately(RECOVERED_PERIOD.dividedBy(2));
               return now.failed() == 0 && now.answered() >= least && isHome();
             },
             ticker);
-    if (!isWell) {
+    if (!recovered) {
       breaches.add(
           new InvariantBreach(
               "I12",
-              "not well %d s after all was healed: %s"
-                  .formatted(RECOVERY.toSeconds(), lately(WELL))));
+              "not recovered %d s after the last fault: %s"
+                  .formatted(RECOVERY.toSeconds(), lately(RECOVERED_PERIOD))));
     }
   }
 
@@ -260,11 +260,12 @@ final class ChaosRun implements AutoCloseable {
         .violations()
         .forEach(
             each -> breaches.add(new InvariantBreach(each.invariant().number(), each.toString())));
-    load.examples().forEach((code, said) -> notes.add("the first %s: %s".formatted(code, said)));
+    load.examples()
+        .forEach((code, message) -> notes.add("the first %s: %s".formatted(code, message)));
     notes.add(
         "%d operations, failures %s; %s"
             .formatted(history.size(), load.failuresByCode(), verdict.seen()));
-    notes.add("not judged: " + verdict.unjudged());
+    notes.add("not checked: " + verdict.unjudged());
     return new ChaosRunResult(schedule, invalid, breaches, evidence, notes);
   }
 

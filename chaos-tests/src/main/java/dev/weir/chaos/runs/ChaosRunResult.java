@@ -53,7 +53,7 @@ public record ChaosRunResult(
             Stream.of("%s: %s".formatted(schedule, verdict())),
             invalid.stream().map(why -> "  invalid: " + why),
             breaches.stream()
-                .map(each -> "  broken: %s %s".formatted(each.invariant(), each.told())),
+                .map(each -> "  broken: %s %s".formatted(each.invariant(), each.description())),
             evidence.entrySet().stream()
                 .flatMap(fault ->
                     fault.getValue().stream()

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class EpochLog {
 
   private static final Pattern TABLE = Pattern.compile("serving by epoch (\\d+)@([^:]+): ");
-  private static final long LIVES = 1_000;
+  private static final long MAX_STARTS = 1_000;
 
   private final LocalCluster cluster;
   private final List<NodePlan> nodes;
@@ -30,15 +30,15 @@ final class EpochLog {
   /** Records every table that each node has adopted since its first start, in order. */
   void report(Observations observations) {
     for (int place = 0; place < nodes.size(); place++) {
-      long life = LIVES * place;
+      long incarnation = MAX_STARTS * place;
       long order = 0;
       for (String line : lines(nodes.get(place))) {
         Matcher table = TABLE.matcher(line);
         if (line.equals(LocalCluster.STARTED_AGAIN)) {
-          life++;
+          incarnation++;
         } else if (table.find()) {
           Epoch epoch = new Epoch(Long.parseLong(table.group(1)), new NodeId(table.group(2)));
-          observations.add(new TableAdoption(life, epoch, order++));
+          observations.add(new TableAdoption(incarnation, epoch, order++));
         }
       }
     }

@@ -108,7 +108,7 @@ final class FinalState {
             unread.add(
                 new InvariantBreach(
                     "I12",
-                    "channel %d cannot be read in the end, in region %d: %s"
+                    "the final read of channel %d failed in region %d: %s"
                         .formatted(channel, region, e.getMessage())));
           }
         }

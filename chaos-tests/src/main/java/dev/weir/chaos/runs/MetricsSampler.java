@@ -34,7 +34,7 @@ final class MetricsSampler implements AutoCloseable {
     private double lastRequests;
     private double retries;
     private double requests;
-    private long lives;
+    private long starts;
     private ReadCounts lastReads = ReadCounts.NONE;
     private ReadCounts reads = ReadCounts.NONE;
     private final Map<String, Double> highest = new LinkedHashMap<>();
@@ -89,14 +89,14 @@ final class MetricsSampler implements AutoCloseable {
             + metrics.sum("weir_failover_hedges_total")
             + metrics.sum("weir_flight_hedges_total");
     double requests = metrics.sum("weir_requests_seconds_count{");
-    boolean isNew = totals.lives == 0 || requests < totals.lastRequests;
+    boolean isNew = totals.starts == 0 || requests < totals.lastRequests;
     ReadCounts reads = reads(metrics, retries);
-    if (totals.lives > 0) {
+    if (totals.starts > 0) {
       totals.reads = totals.reads.and(isNew ? reads : reads.since(totals.lastReads));
       totals.retries += isNew ? retries : retries - totals.lastRetries;
       totals.requests += isNew ? requests : requests - totals.lastRequests;
     }
-    totals.lives += isNew ? 1 : 0;
+    totals.starts += isNew ? 1 : 0;
     totals.lastReads = reads;
     totals.lastRetries = retries;
     totals.lastRequests = requests;
@@ -121,7 +121,7 @@ final class MetricsSampler implements AutoCloseable {
               name,
               Math.round(totals.retries),
               Math.round(totals.requests),
-              totals.lives * Testbed.RETRY_CREDIT));
+              totals.starts * Testbed.RETRY_CREDIT));
       totals.highest.forEach((series, highest) ->
           observations.add(
               new LimitUsage(series, name, MAXIMA.getOrDefault(series, 0L), Math.round(highest))));

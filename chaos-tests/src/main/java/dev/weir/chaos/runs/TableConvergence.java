@@ -35,7 +35,7 @@ final class TableConvergence {
    * @return a description of each node in regions that did not agree
    */
   List<String> await(Observations observations) {
-    List<String> said = new ArrayList<>();
+    List<String> status = new ArrayList<>();
     for (RegionPlan region : List.of(regions.eu(), regions.us())) {
       Eventually.holdsWithin(ONE_VIEW, () -> haveOneView(region), ticker);
       long viewNanos = ticker.nanos();
@@ -48,13 +48,13 @@ final class TableConvergence {
               agree ? OptionalLong.of(now) : OptionalLong.empty(),
               now));
       if (!agree) {
-        region.nodes().forEach(node -> said.add(said(node)));
+        region.nodes().forEach(node -> status.add(status(node)));
       }
     }
-    return said;
+    return status;
   }
 
-  private static String said(NodePlan node) {
+  private static String status(NodePlan node) {
     NodeMetrics metrics = NodeMetrics.of(node);
     return "%s sees %d members, table %d".formatted(node.id(), metrics.members(), metrics.epoch());
   }

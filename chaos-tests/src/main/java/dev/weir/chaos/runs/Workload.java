@@ -14,7 +14,7 @@ public enum Workload {
   /** Most operations are writes. */
   WRITE_HEAVY(new OperationMix(0.7, 0.1), 12);
 
-  private static final RareBehaviour QUIRKS = new RareBehaviour(0.02, 0.1, 0.02, 0.1);
+  private static final RareBehaviour RARE_BEHAVIOUR = new RareBehaviour(0.02, 0.1, 0.02, 0.1);
 
   private final OperationMix mix;
   private final int channels;
@@ -29,6 +29,6 @@ public enum Workload {
   }
 
   SessionBehaviour behaviour() {
-    return new SessionBehaviour(0.02, true, 0.03, 0.1, 0.02, Duration.ZERO, QUIRKS, mix);
+    return new SessionBehaviour(0.02, true, 0.03, 0.1, 0.02, Duration.ZERO, RARE_BEHAVIOUR, mix);
   }
 }

@@ -44,7 +44,7 @@ final class CircuitBreakerMonitor {
             && reported.add(node.host().name())) {
           breaches.add(
               new InvariantBreach(
-                  "I12", node.host().name() + " does not leave a database that is gone"));
+                  "I12", node.host().name() + " keeps its breaker closed with the database down"));
         }
       } else {
         databaseDownSince.remove(node);

@@ -56,7 +56,7 @@ final class DurabilityCheck {
         }
       }
       if (!every && operation.metadata().region() == ResponseMetadata.UNKNOWN_REGION) {
-        report("an acknowledgement says of no region that it keeps the write: " + operation);
+        report("the acknowledgement names no region: " + operation);
       }
     }
   }
@@ -66,7 +66,7 @@ final class DurabilityCheck {
     int holders = database.holders(region, channel, write.message(), cells -> holds(cells, write));
     if (holders < database.quorum()) {
       report(
-          "%d replicas of region %d have it, %d are to: %s"
+          "%d replicas of region %d hold the write, %d required: %s"
               .formatted(holders, region, database.quorum(), operation));
     }
   }

@@ -168,7 +168,7 @@ final class NodeSampler {
               "limits.connections", name, config.server().connections(), known.connections));
       observations.add(
           new LimitUsage(
-              "the database's limit, beyond it", name, STEPS, known.beyondDatabaseLimit));
+              "queries above the adaptive limit", name, STEPS, known.beyondDatabaseLimit));
       observations.add(
           new LimitUsage(
               "flights.waiters-per-flight",

@@ -36,11 +36,11 @@ final class RetryAmplification {
   /** Takes the counters since the node's start. */
   void sample(long first, long repeated) {
     Tries now = new Tries(first, repeated);
-    Tries stretch = now.since(begin);
-    if (stretch.unpaid() <= 0) {
+    Tries period = now.since(begin);
+    if (period.unpaid() <= 0) {
       begin = now;
-    } else if (stretch.unpaid() > worst.unpaid()) {
-      worst = stretch;
+    } else if (period.unpaid() > worst.unpaid()) {
+      worst = period;
     }
   }
 

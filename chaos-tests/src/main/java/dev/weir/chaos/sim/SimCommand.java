@@ -202,7 +202,7 @@ public final class SimCommand implements CliCommand {
       output.note(
           "seed %d breaks %s: %s"
               .formatted(run.seed(), String.join(", ", run.broken()), replay.of(run.seed())));
-      run.breaches().getFirst().told().strip().indent(2).lines().forEach(output::note);
+      run.breaches().getFirst().description().strip().indent(2).lines().forEach(output::note);
     }
   }
 

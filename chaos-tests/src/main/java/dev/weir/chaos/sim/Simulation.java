@@ -219,7 +219,7 @@ public final class Simulation {
     for (int region = 0; region < plan.cluster().regions(); region++) {
       cluster
           .group(region)
-          .usurpations()
+          .minorityPlans()
           .forEach(each -> breaches.add(new InvariantBreach("I10", each)));
     }
     cluster.database().sharedNumbers().stream()
@@ -328,7 +328,7 @@ public final class Simulation {
     cluster.database().repair();
     events.runUntil(events.nanos() + RECOVERY.toNanos());
     if (!events.runUntil(breakers::areClosed, latest)) {
-      breaches.add(new InvariantBreach("I12", "a database that is well is not taken back"));
+      breaches.add(new InvariantBreach("I12", "a circuit breaker stays open after recovery"));
     }
   }
 

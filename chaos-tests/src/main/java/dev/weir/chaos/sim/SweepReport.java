@@ -184,7 +184,7 @@ final class SweepReport {
     json.put("replay", replays.of(run.seed()));
     json.put("invariants", run.broken());
     json.put("violations", run.breaches().size());
-    json.put("told", run.breaches().getFirst().told());
+    json.put("told", run.breaches().getFirst().description());
     return json;
   }
 

@@ -117,7 +117,7 @@ final class LoadSession {
       lastWritten = null;
     }
     if (!overlappingRead.isPending() && random.nextDouble() < rare.overlappingReads()) {
-      glance();
+      startOverlappingRead();
     }
     double dice = random.nextDouble();
     Optional<LatestWrites.SentWrite> again =
@@ -182,7 +182,7 @@ final class LoadSession {
               if (failure == null) {
                 if (id.value() <= shown) {
                   load.orderingDefects(
-                      "client %d named %d after it had shown %d"
+                      "client %d generated id %d after it had returned %d"
                           .formatted(home, id.value(), shown));
                 }
                 appendAs(id, started);
@@ -274,7 +274,7 @@ final class LoadSession {
     }
   }
 
-  private void glance() {
+  private void startOverlappingRead() {
     RequestOptions terms = readTerms();
     Call call = client().call().at(terms.level());
     overlappingRead.begin(

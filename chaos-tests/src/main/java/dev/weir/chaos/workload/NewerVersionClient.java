@@ -83,7 +83,7 @@ public final class NewerVersionClient {
         && (refused.code() == ErrorCode.MALFORMED_FRAME
             || refused.code() == ErrorCode.UNKNOWN_OPERATION
             || refused.code() == ErrorCode.UNSUPPORTED_VERSION)) {
-      throw new IllegalStateException("a later client was not understood: " + refused);
+      throw new IllegalStateException("the node rejected a newer client: " + refused);
     }
   }
 }

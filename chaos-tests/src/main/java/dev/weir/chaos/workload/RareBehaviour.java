@@ -24,9 +24,9 @@ public record RareBehaviour(
 
   public RareBehaviour {
     Fractions.require("repeated writes", repeats);
-    Fractions.require("edits of what was deleted", editsAfterDelete);
-    Fractions.require("reads beside others", overlappingReads);
-    Fractions.require("moves to what is new", follows);
+    Fractions.require("edits of deleted messages", editsAfterDelete);
+    Fractions.require("overlapping reads", overlappingReads);
+    Fractions.require("moves to the last written channel", follows);
     Fractions.require("pages since and around a message", returns);
   }
 

@@ -34,7 +34,7 @@ public record SessionBehaviour(
     Fractions.require("eventual reads", eventual);
     Fractions.require("writes for every region", everyRegion);
     if (thinkTime.isNegative()) {
-      throw new IllegalArgumentException("a session cannot wait for " + thinkTime);
+      throw new IllegalArgumentException("negative think time: " + thinkTime);
     }
   }
 

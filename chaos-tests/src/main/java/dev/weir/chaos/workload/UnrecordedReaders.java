@@ -80,7 +80,7 @@ public final class UnrecordedReaders {
                 served.receipt().explanation().ifPresent(how -> explained.accept(how, asked));
               }
               if (ticker.nanos() - latest > 0) {
-                reportDefect(request + " had its outcome too late");
+                reportDefect(request + " ended after its deadline");
               }
             });
   }

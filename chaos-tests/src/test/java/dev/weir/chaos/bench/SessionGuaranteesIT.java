@@ -2,7 +2,8 @@ package dev.weir.chaos.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.chaos.checker.SessionChecker;
+import dev.weir.chaos.checker.CheckerSettings;
+import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.Eventually;
@@ -61,7 +62,7 @@ class SessionGuaranteesIT {
               System::nanoTime,
               ForkJoinPool.commonPool());
       RecordedHistory history = load.run(progress -> {});
-      Verdict verdict = new SessionChecker(OLDEST_FLIGHT).check(history);
+      Verdict verdict = Checkers.sessions(history, CheckerSettings.ofOneRegion(OLDEST_FLIGHT));
       System.out.printf(
           "seed %d: %d operations, %d bytes, failures %s: %s%n",
           LOAD.seed(), history.size(), history.bytes(), load.failuresByCode(), verdict.seen());

@@ -24,14 +24,14 @@ enum HistoryCorruption {
   /** A page omits a message. */
   MESSAGE_MISSING {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return page(run, random, read -> !isEventual(read), (page, at) -> page.remove(at));
     }
   },
   /** A page shows the previous version of a message. */
   MESSAGE_OLDER {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return page(
           run,
           random,
@@ -46,7 +46,7 @@ enum HistoryCorruption {
   /** A page shows content that was never written. */
   MESSAGE_FOREIGN {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return page(
           run,
           random,
@@ -59,14 +59,14 @@ enum HistoryCorruption {
   /** A message is on a page twice. */
   MESSAGE_TWICE {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return page(run, random, read -> true, (page, at) -> page.add(at, page.get(at)));
     }
   },
   /** An applied write is reported as failed. */
   KEPT_TOLD_FAILED {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return operation(
           run,
           random,
@@ -77,7 +77,7 @@ enum HistoryCorruption {
   /** A failed write is acknowledged. */
   FAILED_TOLD_KEPT {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return operation(
           run,
           random,
@@ -88,7 +88,7 @@ enum HistoryCorruption {
   /** An outcome comes long after its deadline. */
   OUTCOME_LATE {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return operation(
           run,
           random,
@@ -104,7 +104,7 @@ enum HistoryCorruption {
   /** A degraded answer does not say so. */
   DEGRADED_SILENTLY {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return operation(
           run,
           random,
@@ -121,7 +121,7 @@ enum HistoryCorruption {
   /** A degraded answer declares less than it lacks. */
   DEGRADED_BEFORE_ALL {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return operation(
           run,
           random,
@@ -140,21 +140,21 @@ enum HistoryCorruption {
   /** The final contents omit a message. */
   SWEEP_LACKS {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return sweep(run, random, (contents, message) -> contents.remove(message));
     }
   },
   /** The final contents have the previous version of a message. */
   SWEEP_OLDER {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       return sweep(run, random, (contents, message) -> contents.merge(message, -1, Integer::sum));
     }
   },
   /** The final contents have a deleted message. */
   SWEEP_RESURRECTS {
     @Override
-    Optional<Run> spoil(Run run, RandomGenerator random) {
+    Optional<Run> corrupt(Run run, RandomGenerator random) {
       List<Operation> deletions =
           run.operations().stream()
               .filter(one ->
@@ -182,11 +182,11 @@ enum HistoryCorruption {
   record Run(List<Operation> operations, List<FinalContents> finalContents) {}
 
   private interface Change {
-    void spoil(List<SeenMessage> page, int at);
+    void corrupt(List<SeenMessage> page, int at);
   }
 
   private interface Swept {
-    void spoil(Map<Long, Integer> contents, long message);
+    void corrupt(Map<Long, Integer> contents, long message);
   }
 
   private interface Other {
@@ -194,7 +194,7 @@ enum HistoryCorruption {
   }
 
   /** Returns the corrupted run, or empty if the corruption does not apply. */
-  abstract Optional<Run> spoil(Run run, RandomGenerator random);
+  abstract Optional<Run> corrupt(Run run, RandomGenerator random);
 
   private static boolean isEventual(Operation one) {
     return one.terms().level() == ReadLevel.EVENTUAL;
@@ -210,9 +210,9 @@ enum HistoryCorruption {
       return Optional.empty();
     }
     int index = indexes[random.nextInt(indexes.length)];
-    List<Operation> spoilt = new ArrayList<>(run.operations());
-    spoilt.set(index, other.instead(spoilt.get(index)));
-    return Optional.of(new Run(spoilt, run.finalContents()));
+    List<Operation> corrupted = new ArrayList<>(run.operations());
+    corrupted.set(index, other.instead(corrupted.get(index)));
+    return Optional.of(new Run(corrupted, run.finalContents()));
   }
 
   private static Optional<Run> page(
@@ -226,7 +226,7 @@ enum HistoryCorruption {
                 && which.test(one),
         one -> {
           List<SeenMessage> page = new ArrayList<>(((Action.Read) one.action()).messages());
-          change.spoil(page, random.nextInt(page.size()));
+          change.corrupt(page, random.nextInt(page.size()));
           Action.Read read = new Action.Read(((Action.Read) one.action()).coverage(), page);
           return with(one, read, one.outcome(), one.span(), one.metadata());
         });
@@ -240,7 +240,7 @@ enum HistoryCorruption {
       return Optional.empty();
     }
     Map<Long, Integer> contents = new HashMap<>(finalContents.contents());
-    swept.spoil(contents, messages.get(random.nextInt(messages.size())));
+    swept.corrupt(contents, messages.get(random.nextInt(messages.size())));
     List<FinalContents> sweeps = new ArrayList<>(run.finalContents());
     sweeps.set(index, new FinalContents(finalContents.channel(), finalContents.region(), contents));
     return Optional.of(new Run(run.operations(), sweeps));

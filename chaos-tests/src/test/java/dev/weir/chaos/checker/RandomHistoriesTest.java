@@ -18,13 +18,14 @@ class RandomHistoriesTest {
 
   private static final int SEEDS = 300;
   private static final int PER_SESSION = 40;
-  private static final SessionChecker CHECKER = new SessionChecker(Duration.ofNanos(10_000));
+  private static final CheckerSettings ONE_REGION =
+      CheckerSettings.ofOneRegion(Duration.ofNanos(10_000));
 
   @Test
   void validOnes_pass() {
     for (long seed = 0; seed < SEEDS; seed++) {
       List<Operation> operations = new ModelHistory(seed).operations(PER_SESSION);
-      assertThat(CHECKER.check(ModelHistory.of(operations)).describe())
+      assertThat(Checkers.sessions(ModelHistory.of(operations), ONE_REGION).describe())
           .as("seed " + seed)
           .isEmpty();
     }
@@ -38,7 +39,7 @@ class RandomHistoriesTest {
       Optional<List<Operation>> stale = stale(operations, seed % 2 == 0);
       if (stale.isPresent()) {
         mutated++;
-        assertThat(CHECKER.check(ModelHistory.of(stale.get())).isClean())
+        assertThat(Checkers.sessions(ModelHistory.of(stale.get()), ONE_REGION).isClean())
             .as("seed " + seed)
             .isFalse();
       }

@@ -226,14 +226,14 @@ final class RegionsModel {
         };
     Map<Integer, Long> elsewhere = new TreeMap<>(reader.seen(channel));
     elsewhere.remove(region);
-    boolean abroad = level == ReadLevel.SESSION && !elsewhere.isEmpty();
-    boolean together = level == ReadLevel.STRONG || abroad && random.nextInt(3) == 0;
+    boolean remote = level == ReadLevel.SESSION && !elsewhere.isEmpty();
+    boolean together = level == ReadLevel.STRONG || remote && random.nextInt(3) == 0;
     if (together) {
       repair(channel);
     }
     long micros = nowNanos / 1_000;
     Optional<Degraded> degraded =
-        abroad && !together ? Optional.of(lacking(elsewhere)) : Optional.empty();
+        remote && !together ? Optional.of(lacking(elsewhere)) : Optional.empty();
     if (level != ReadLevel.EVENTUAL) {
       reader.seen(channel).merge(region, micros, Math::max);
     }

@@ -61,12 +61,15 @@ class WholeRunsTest {
         RegionsModel model = new RegionsModel(seed);
         List<Operation> operations = model.run(OPERATIONS);
         HistoryCorruption.Run run = new HistoryCorruption.Run(operations, model.finalContents());
-        Optional<HistoryCorruption.Run> spoilt = corruption.spoil(run, new SplittableRandom(seed));
+        Optional<HistoryCorruption.Run> corrupted =
+            corruption.corrupt(run, new SplittableRandom(seed));
         int[] counts = found.computeIfAbsent(corruption, ignored -> new int[2]);
-        if (spoilt.isPresent()) {
+        if (corrupted.isPresent()) {
           counts[0]++;
           counts[1] +=
-              check(spoilt.get().operations(), spoilt.get().finalContents()).isClean() ? 0 : 1;
+              check(corrupted.get().operations(), corrupted.get().finalContents()).isClean()
+                  ? 0
+                  : 1;
         }
       }
     }

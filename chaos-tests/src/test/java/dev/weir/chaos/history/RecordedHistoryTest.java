@@ -28,7 +28,7 @@ class RecordedHistoryTest {
               new TimeSpan(i, 2L * i),
               new RequestOptions(
                   i % 8, level(i), i % 4 == 0 ? EVERY_REGION : REGION, 60_000_000 - i),
-              told(i));
+              metadata(i));
       added.add(operation);
       history.add(operation);
     }
@@ -45,7 +45,7 @@ class RecordedHistoryTest {
     return ReadLevel.values()[i % 3];
   }
 
-  private static ResponseMetadata told(int i) {
+  private static ResponseMetadata metadata(int i) {
     return switch (i % 5) {
       case 0 -> ResponseMetadata.NOTHING;
       case 1 -> ResponseMetadata.failed(ErrorCode.values()[i % ErrorCode.values().length]);

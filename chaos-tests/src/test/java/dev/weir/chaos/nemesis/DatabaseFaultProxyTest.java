@@ -24,7 +24,7 @@ class DatabaseFaultProxyTest {
   private static final byte RESULT = 0x08;
   private static final byte ERROR = 0x00;
   private static final int VOID = 1;
-  private static final int PATIENCE_MILLIS = 5_000;
+  private static final int TIMEOUT_MILLIS = 5_000;
 
   private ServerSocket database;
   private DatabaseFaultProxy proxy;
@@ -36,7 +36,7 @@ class DatabaseFaultProxyTest {
     Thread.ofVirtual().start(this::serve);
     proxy = DatabaseFaultProxy.start((InetSocketAddress) database.getLocalSocketAddress(), 1);
     node = new Socket(proxy.address().host(), proxy.address().port());
-    node.setSoTimeout(PATIENCE_MILLIS);
+    node.setSoTimeout(TIMEOUT_MILLIS);
   }
 
   @AfterEach

@@ -208,9 +208,9 @@ class FollowersIT {
 
   /** Appends as fast as the nodes accept. Returns whether all responses arrived. */
   private boolean write(Channel channel, long author) throws InterruptedException {
-    Semaphore room = new Semaphore(IN_FLIGHT_EACH);
+    Semaphore handler = new Semaphore(IN_FLIGHT_EACH);
     for (int i = 0; acknowledged.size() < MESSAGES && i < MESSAGES; i++) {
-      room.acquire();
+      handler.acquire();
       var _ =
           channel
               .appendAsync(author, "message " + i)
@@ -220,10 +220,10 @@ class FollowersIT {
                 } else {
                   failed.merge(WeirException.of(failure).code(), 1, Integer::sum);
                 }
-                room.release();
+                handler.release();
               });
     }
-    return room.tryAcquire(IN_FLIGHT_EACH, LAST_ONES.toSeconds(), TimeUnit.SECONDS);
+    return handler.tryAcquire(IN_FLIGHT_EACH, LAST_ONES.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** One client per node; each discovers the other nodes. */

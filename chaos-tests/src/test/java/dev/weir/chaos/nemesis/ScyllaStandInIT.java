@@ -56,7 +56,7 @@ class ScyllaStandInIT {
   private static final MessageId FIRST = MessageId.floor(1_700_000_000_000L);
 
   /** Generous, for busy machines. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
 
   @TempDir private static Path directory;
   private static EmbeddedCassandra database;
@@ -101,7 +101,7 @@ class ScyllaStandInIT {
   }
 
   private CqlStore open(String keyspace) {
-    return open(keyspace, Map.of("eu", 1), PATIENCE);
+    return open(keyspace, Map.of("eu", 1), WAIT_LIMIT);
   }
 
   private static Call call() {
@@ -141,7 +141,7 @@ class ScyllaStandInIT {
     scylla.close();
     scylla = ScyllaStandIn.before(database.contactPoints().getFirst());
     scylla.refuseConditionsOnTablets();
-    assertThatThrownBy(() -> open("made_by_hand", Map.of(), PATIENCE))
+    assertThatThrownBy(() -> open("made_by_hand", Map.of(), WAIT_LIMIT))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CONFIG_INVALID))
         .hasMessageContaining("LWT is not yet supported with tablets")
@@ -218,10 +218,10 @@ class ScyllaStandInIT {
     scylla.divideInto(60);
     try (CqlStore store = open("sharded")) {
       append(store, 1);
-      await().atMost(PATIENCE).until(() -> scylla.openConnections() > 55);
+      await().atMost(WAIT_LIMIT).until(() -> scylla.openConnections() > 55);
       await()
           .during(Duration.ofSeconds(2))
-          .atMost(PATIENCE)
+          .atMost(WAIT_LIMIT)
           .until(() -> scylla.openConnections() <= 64);
       assertThat(read(store)).containsExactly("message 1");
     }

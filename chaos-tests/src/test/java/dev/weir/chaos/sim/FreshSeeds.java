@@ -30,8 +30,8 @@ final class FreshSeeds {
           new ProcessBuilder("git", "rev-parse", "--verify", "--quiet", "HEAD:node/src/main")
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
-      String told = new String(git.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return git.waitFor(10, TimeUnit.SECONDS) && git.exitValue() == 0 ? told.strip() : "";
+      String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+      return git.waitFor(10, TimeUnit.SECONDS) && git.exitValue() == 0 ? output.strip() : "";
     } catch (IOException e) {
       return "";
     } catch (InterruptedException e) {

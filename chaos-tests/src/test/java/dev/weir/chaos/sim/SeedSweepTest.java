@@ -53,8 +53,8 @@ class SeedSweepTest {
         .containsEntry("violations", 0L)
         .containsEntry("failed_of", Map.of("I19", "180 of 1250000"))
         .containsEntry("not_judged", List.of())
-        .satisfies(told ->
-            assertThat(told.get("judged")).asString().startsWith("{I1=1250000, I2=1250000,"))
+        .satisfies(description ->
+            assertThat(description.get("judged")).asString().startsWith("{I1=1250000, I2=1250000,"))
         .containsEntry("seeds_per_second", 125.0)
         .containsEntry("cpu_seconds", 3.0);
   }
@@ -117,7 +117,7 @@ class SeedSweepTest {
     assertThat(report.isGood()).isFalse();
     assertThat(json(report))
         .containsEntry(
-            "not_judged", List.of("I17 reads of one page at the same time do not share a query"));
+            "not_judged", List.of("I17 concurrent reads of one page do not share a query"));
   }
 
   /** Some invariants can only be checked under particular faults. */
@@ -147,7 +147,7 @@ class SeedSweepTest {
             },
             new SeedSweep.Scope(1, 1, LENGTH, ALL, false));
     assertThat(report.failures().getFirst().broken()).containsExactly(SimResult.CRASH);
-    assertThat(report.failures().getFirst().breaches().getFirst().told())
+    assertThat(report.failures().getFirst().breaches().getFirst().description())
         .contains("a defect of the simulator");
   }
 

@@ -50,7 +50,7 @@ class SeedsTest {
     SweepReport.TimeSpent spent =
         new SweepReport.TimeSpent(System.nanoTime() - began, processorTime().minus(used).toNanos());
     report.lines(scope(first, seeds, false), spent).forEach(System.out::println);
-    assertThat(told(report)).isEmpty();
+    assertThat(description(report)).isEmpty();
     assertThat(report.isGood()).isTrue();
     assertThat(report.seeds()).isEqualTo(seeds);
   }
@@ -63,10 +63,11 @@ class SeedsTest {
     return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
-  private static String told(SweepReport report) {
+  private static String description(SweepReport report) {
     ReplayCommand replay = ReplayCommand.whole(LENGTH, Fault.simulated());
     return report.failures().stream()
-        .map(run -> "%s%n%s".formatted(replay.of(run.seed()), run.breaches().getFirst().told()))
+        .map(run ->
+            "%s%n%s".formatted(replay.of(run.seed()), run.breaches().getFirst().description()))
         .collect(Collectors.joining("\n"));
   }
 }

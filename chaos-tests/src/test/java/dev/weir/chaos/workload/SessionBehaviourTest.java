@@ -14,9 +14,9 @@ class SessionBehaviourTest {
   void quirks_mayBeginBeforeHabits() throws ReflectiveOperationException {
     ClassLoader anew = new Anew();
     Class.forName(RareBehaviour.class.getName(), true, anew);
-    Class<?> habits = Class.forName(SessionBehaviour.class.getName(), true, anew);
-    Object wandering = habits.getField("WANDERING").get(null);
-    assertThat(habits.getMethod("quirks").invoke(wandering)).isNotNull();
+    Class<?> behaviour = Class.forName(SessionBehaviour.class.getName(), true, anew);
+    Object wandering = behaviour.getField("SWITCHING_CLIENTS").get(null);
+    assertThat(behaviour.getMethod("rare").invoke(wandering)).isNotNull();
   }
 
   /** Loads fresh copies of this package's classes. */

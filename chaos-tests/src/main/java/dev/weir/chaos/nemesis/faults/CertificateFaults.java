@@ -30,7 +30,7 @@ final class CertificateFaults extends RealFault {
   }
 
   private final Flaw flaw;
-  private @Nullable NodePlan stranger;
+  private @Nullable NodePlan untrusted;
 
   CertificateFaults(FaultContext context, PlannedFault plan) {
     super(context, plan);
@@ -48,13 +48,13 @@ final class CertificateFaults extends RealFault {
             host.cluster(),
             host.bridge(),
             host.namespace());
-    stranger = node;
+    untrusted = node;
     context.cluster().start(context.eu().with(settings()), node);
     boolean isAlone =
         Eventually.holdsWithin(ALONE, () -> NodeMetrics.of(node).owned() > 0, context.ticker())
             && NodeMetrics.of(node).members() == 1;
     recordEvidence(
-        "a stranger whose certificate is " + flaw,
+        "a node whose certificate is " + flaw,
         isAlone,
         "it sees %d members".formatted(NodeMetrics.of(node).members()));
     rotate();
@@ -89,7 +89,7 @@ final class CertificateFaults extends RealFault {
         Eventually.holdsWithin(
             ALONE, () -> NodeMetrics.of(node).members() == region.nodes().size(), context.ticker());
     if (!isIn) {
-      recordViolation("F35", "%s was not let in with a new certificate".formatted(node.id()));
+      recordViolation("F35", "%s could not join with a new certificate".formatted(node.id()));
     }
   }
 
@@ -99,16 +99,16 @@ final class CertificateFaults extends RealFault {
       long members = NodeMetrics.of(node).members();
       if (members > context.nodes().size()) {
         recordViolation(
-            "F35", "%s sees %d members, a stranger among them".formatted(node.id(), members));
+            "F35", "%s sees %d members, including an untrusted one".formatted(node.id(), members));
       }
     }
   }
 
   @Override
   void heal() {
-    if (stranger != null) {
-      context.faults().kill(stranger.id());
-      stranger = null;
+    if (untrusted != null) {
+      context.faults().kill(untrusted.id());
+      untrusted = null;
     }
     context.cluster().startNodes(context.eu());
   }

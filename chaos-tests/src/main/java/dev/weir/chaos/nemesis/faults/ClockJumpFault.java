@@ -20,7 +20,7 @@ final class ClockJumpFault extends RealFault {
   private static final Duration BETWEEN = Duration.ofMillis(500);
 
   /** A jump takes up to a second to apply, and the node reports its clock in whole seconds. */
-  private static final Duration FELT = Duration.ofMillis(2_500);
+  private static final Duration TAKES_EFFECT = Duration.ofMillis(2_500);
 
   private static final long EXACT_MILLIS = 2_000;
 
@@ -40,8 +40,8 @@ final class ClockJumpFault extends RealFault {
     return context
         .tools()
         .clock()
-        .orElseThrow(() ->
-            new WeirException(ErrorCode.UNAVAILABLE, "no clock can be wrong on this machine"));
+        .orElseThrow(
+            () -> new WeirException(ErrorCode.UNAVAILABLE, "shifting clocks needs libfaketime"));
   }
 
   @Override
@@ -53,10 +53,10 @@ final class ClockJumpFault extends RealFault {
   private void jump() {
     long millis = random.nextInt(LEAST_MILLIS, MOST_MILLIS) * (random.nextBoolean() ? 1L : -1L);
     clock().shift(Duration.ofMillis(millis));
-    boolean felt =
+    boolean applied =
         Eventually.holdsWithin(
-            FELT, () -> Math.abs(aheadMillis() - millis) < EXACT_MILLIS, context.ticker());
-    jumps.addAndGet(felt ? 1 : 0);
+            TAKES_EFFECT, () -> Math.abs(aheadMillis() - millis) < EXACT_MILLIS, context.ticker());
+    jumps.addAndGet(applied ? 1 : 0);
   }
 
   private long aheadMillis() {

@@ -111,8 +111,8 @@ final class DatabaseFaults {
     @Override
     void verify() {
       for (CqlError error : CqlError.values()) {
-        long told = context.database().injected(error);
-        recordEvidence("the database says " + error, told > 0, told + " times");
+        long injected = context.database().injected(error);
+        recordEvidence("the database returns " + error, injected > 0, injected + " times");
       }
     }
 
@@ -197,8 +197,7 @@ final class DatabaseFaults {
     @Override
     void verify() {
       long lost = context.database().lost() - before;
-      recordEvidence(
-          "answers to writes are lost", lost > 0, lost + " writes were done, and nobody told");
+      recordEvidence("answers to writes are lost", lost > 0, lost + " acknowledgements dropped");
     }
 
     @Override

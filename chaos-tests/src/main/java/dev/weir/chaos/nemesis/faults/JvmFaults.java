@@ -57,7 +57,7 @@ final class JvmFaults {
       if (fault() == Fault.BLOCKED_THREADS
           && !Eventually.holdsWithin(
               NOTICED, () -> !AdminHttpClient.PLAIN.isReady(victim.admin()), context.ticker())) {
-        recordViolation("F29", victim.id() + " calls itself ready, and serves nobody");
+        recordViolation("F29", victim.id() + " reports ready with blocked event loops");
       }
     }
 
@@ -89,21 +89,21 @@ final class JvmFaults {
       context.faults().collectGarbage(victim.id());
       NodeMetrics metrics = NodeMetrics.of(victim);
       double most = metrics.sum("jvm_memory_max_bytes{area=\"heap\"");
-      double lives = metrics.sum("jvm_memory_used_bytes{area=\"heap\"");
-      long free = (long) (SHARE * most - lives);
+      double liveBytes = metrics.sum("jvm_memory_used_bytes{area=\"heap\"");
+      long free = (long) (SHARE * most - liveBytes);
       debugger = attach(context);
       long took = debugger.fillHeap(free);
       recordEvidence(
           "fill the heap of " + victim.id(),
           took >= free && free > 0,
-          "%.0f of %.0f MB, beside %.0f that live"
-              .formatted(took / MEGABYTE, most / MEGABYTE, lives / MEGABYTE));
+          "%.0f of %.0f MB, on top of %.0f MB of live objects"
+              .formatted(took / MEGABYTE, most / MEGABYTE, liveBytes / MEGABYTE));
     }
 
     @Override
     void verify() {
       if (!context.cluster().isRunning(victim.id())) {
-        recordViolation("F30", victim.id() + " has died of it");
+        recordViolation("F30", victim.id() + " died with a full heap");
       }
     }
 

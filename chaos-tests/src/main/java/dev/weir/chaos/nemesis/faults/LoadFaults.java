@@ -72,8 +72,7 @@ final class LoadFaults {
           client.channel(context.crowd().channel(random)).latest(1);
         }
       } catch (WeirException e) {
-        recordViolation(
-            "I19", "who knew a node and a dead one was not answered: " + e.getMessage());
+        recordViolation("I19", "a client with one dead contact point failed: " + e.getMessage());
       }
     }
 
@@ -81,7 +80,7 @@ final class LoadFaults {
     void verify() {
       double more = sentOn == null ? 0 : sentOn.now();
       recordEvidence(
-          "clients ask the wrong node", more > 0, "%.0f requests were sent on".formatted(more));
+          "clients send to a non-owner", more > 0, "%.0f requests were forwarded".formatted(more));
     }
 
     @Override
@@ -131,7 +130,7 @@ final class LoadFaults {
       recordEvidence(
           "storm on " + channel,
           shared > SHARE * reads,
-          "%d reads, of which %.0f joined another's flight".formatted(reads, shared));
+          "%d reads, of which %.0f joined a flight".formatted(reads, shared));
     }
 
     @Override
@@ -175,9 +174,9 @@ final class LoadFaults {
     void verify() {
       double more = refused == null ? 0 : refused.now();
       recordEvidence(
-          "more is asked than can be done",
+          "the load exceeds capacity",
           more > 0,
-          "%.0f requests refused by nodes, %d told so"
+          "%.0f requests refused by nodes, %d failed at clients"
               .formatted(more, context.crowd().refused() - refusedHere));
     }
 

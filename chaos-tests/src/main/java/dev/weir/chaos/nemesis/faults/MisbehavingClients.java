@@ -95,7 +95,7 @@ final class MisbehavingClients {
     @Override
     final void verify() {
       recordEvidence(
-          "nonsense for " + victim.id(), closed.get() > 0, closed + " connections closed");
+          "malformed frames to " + victim.id(), closed.get() > 0, closed + " connections closed");
     }
 
     @Override
@@ -114,11 +114,12 @@ final class MisbehavingClients {
     /** Returns random bytes, or a truncated HELLO and request with up to three flipped bits. */
     @Override
     byte[] invalidBytes() {
-      NewerVersionClient speaker = new NewerVersionClient();
-      byte[] hello = bytes(speaker.hello());
-      byte[] ask =
-          bytes(speaker.request(new History(context.crowd().channel(random), Slice.newest(), 10)));
-      ByteBuffer all = ByteBuffer.allocate(hello.length + ask.length).put(hello).put(ask);
+      NewerVersionClient encoder = new NewerVersionClient();
+      byte[] hello = bytes(encoder.hello());
+      byte[] requestBytes =
+          bytes(encoder.request(new History(context.crowd().channel(random), Slice.newest(), 10)));
+      ByteBuffer all =
+          ByteBuffer.allocate(hello.length + requestBytes.length).put(hello).put(requestBytes);
       byte[] invalidBytes = new byte[random.nextInt(1, all.capacity())];
       all.flip().get(invalidBytes);
       if (random.nextInt(4) == 0) {
@@ -157,7 +158,7 @@ final class MisbehavingClients {
 
     private final NodePlan victim;
     private final List<Socket> drips = new ArrayList<>();
-    private final List<Socket> deaf = new ArrayList<>();
+    private final List<Socket> nonReading = new ArrayList<>();
     private long cut;
 
     SlowClients(FaultContext context, PlannedFault plan) {
@@ -171,21 +172,21 @@ final class MisbehavingClients {
         for (int i = 0; i < PEERS; i++) {
           drips.add(connect(victim));
         }
-        deaf.add(deaf());
+        nonReading.add(nonReading());
       } catch (IOException e) {
         recordEvidence("connect to " + victim.id(), false, e.toString());
       }
       repeat(DRIP, this::drip);
     }
 
-    private Socket deaf() throws IOException {
-      NewerVersionClient speaker = new NewerVersionClient();
+    private Socket nonReading() throws IOException {
+      NewerVersionClient encoder = new NewerVersionClient();
       Socket socket = connect(victim);
-      socket.getOutputStream().write(bytes(speaker.hello()));
+      socket.getOutputStream().write(bytes(encoder.hello()));
       Eventually.sleep(DRIP, context.ticker());
       History asked = new History(context.crowd().channel(random), Slice.newest(), 200);
       for (int i = 0; i < REQUESTS; i++) {
-        socket.getOutputStream().write(bytes(speaker.request(asked)));
+        socket.getOutputStream().write(bytes(encoder.request(asked)));
       }
       return socket;
     }
@@ -212,19 +213,19 @@ final class MisbehavingClients {
     @Override
     void verify() {
       recordEvidence(
-          "slow peers of " + victim.id(), cut > 0, "%d of %d were cut".formatted(cut, PEERS));
+          "slow clients of " + victim.id(), cut > 0, "%d of %d were cut".formatted(cut, PEERS));
       boolean noneLeft =
           Eventually.holdsWithin(
-              DRIP, () -> deaf.stream().allMatch(SlowClients::isCut), context.ticker());
+              DRIP, () -> nonReading.stream().allMatch(SlowClients::isCut), context.ticker());
       recordEvidence(
-          "somebody never reads", noneLeft && !deaf.isEmpty(), noneLeft ? "cut" : "not cut");
+          "a client never reads", noneLeft && !nonReading.isEmpty(), noneLeft ? "cut" : "not cut");
     }
 
     @Override
     void heal() {
       stopRepeating();
       drips.forEach(MisbehavingClients::close);
-      deaf.forEach(MisbehavingClients::close);
+      nonReading.forEach(MisbehavingClients::close);
     }
   }
 

@@ -60,7 +60,7 @@ public final class Nemesis {
     try {
       what.run();
     } catch (WeirException e) {
-      realFault.recordEvidence("all went as planned", false, e.getMessage());
+      realFault.recordEvidence("the fault ran without error", false, e.getMessage());
     }
   }
 

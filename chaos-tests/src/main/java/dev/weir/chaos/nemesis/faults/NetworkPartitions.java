@@ -22,8 +22,8 @@ final class NetworkPartitions {
     return context
         .regions()
         .hosts()
-        .orElseThrow(
-            () -> new WeirException(ErrorCode.UNAVAILABLE, "links can only be cut between hosts"));
+        .orElseThrow(() ->
+            new WeirException(ErrorCode.UNAVAILABLE, "cutting links needs network namespaces"));
   }
 
   /** F10, F11, F12: isolates one node from its peers. All nodes still reach their database. */
@@ -34,7 +34,7 @@ final class NetworkPartitions {
 
     private final NodePlan alone;
     private final List<NodePlan> others;
-    private boolean isAloneDeaf;
+    private boolean cutsInbound;
     private double servedAlone;
     private double servedByOthers;
 
@@ -49,12 +49,12 @@ final class NetworkPartitions {
       RegionHosts hosts = hosts(context);
       List<Integer> one = List.of(hosts.of(alone));
       List<Integer> rest = others.stream().map(hosts::of).toList();
-      isAloneDeaf = random.nextBoolean();
+      cutsInbound = random.nextBoolean();
       boolean bothWays = fault() != Fault.ONE_WAY_PARTITION;
-      if (bothWays || isAloneDeaf) {
+      if (bothWays || cutsInbound) {
         hosts.cut(rest, one);
       }
-      if (bothWays || !isAloneDeaf) {
+      if (bothWays || !cutsInbound) {
         hosts.cut(one, rest);
       }
       boolean noticed =
@@ -68,7 +68,7 @@ final class NetworkPartitions {
           noticed,
           "%s; the others see %d members"
               .formatted(
-                  bothWays ? "both ways" : isAloneDeaf ? "it cannot hear" : "it cannot be heard",
+                  bothWays ? "both ways" : cutsInbound ? "inbound only" : "outbound only",
                   NodeMetrics.of(others.getFirst()).members()));
       servedAlone = served(List.of(alone));
       servedByOthers = served(others);
@@ -82,7 +82,8 @@ final class NetworkPartitions {
       try {
         NewerVersionClients.readFrom(alone, () -> context.crowd().channel(random));
       } catch (IOException e) {
-        recordViolation("I19", "%s does not answer while it is alone: %s".formatted(alone.id(), e));
+        recordViolation(
+            "I19", "%s does not answer while it is isolated: %s".formatted(alone.id(), e));
       }
     }
 
@@ -123,15 +124,15 @@ final class NetworkPartitions {
       RegionPlan eu = context.eu();
       RegionPlan us = context.regions().us();
       hosts(context);
-      int way = random.nextInt(3);
-      if (way != 1) {
+      int direction = random.nextInt(3);
+      if (direction != 1) {
         context.regions().cut(eu, us);
       }
-      if (way != 2) {
+      if (direction != 2) {
         context.regions().cut(us, eu);
       }
       recordEvidence(
-          "cut " + List.of("both ways", "us to eu", "eu to us").get(way),
+          "cut " + List.of("both ways", "us to eu", "eu to us").get(direction),
           context.regions().isCut(),
           "their databases cannot connect");
     }

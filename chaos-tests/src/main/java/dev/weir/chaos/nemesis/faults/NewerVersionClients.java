@@ -24,19 +24,19 @@ final class NewerVersionClients {
 
   /** Sends a few reads directly to the node, waits for the responses and returns their number. */
   static int readFrom(NodePlan node, Supplier<ChannelId> channels) throws IOException {
-    NewerVersionClient speaker = new NewerVersionClient();
+    NewerVersionClient encoder = new NewerVersionClient();
     try (Socket socket = new Socket(node.listen().host(), node.listen().port())) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
-      write(socket, speaker.hello());
-      int answers = awaitResponses(socket, speaker, 1);
+      write(socket, encoder.hello());
+      int answers = awaitResponses(socket, encoder, 1);
       for (int i = 0; i < REQUESTS; i++) {
-        write(socket, speaker.request(new History(channels.get(), Slice.newest(), 10)));
+        write(socket, encoder.request(new History(channels.get(), Slice.newest(), 10)));
       }
-      return answers + awaitResponses(socket, speaker, REQUESTS);
+      return answers + awaitResponses(socket, encoder, REQUESTS);
     }
   }
 
-  private static int awaitResponses(Socket socket, NewerVersionClient speaker, int least)
+  private static int awaitResponses(Socket socket, NewerVersionClient encoder, int least)
       throws IOException {
     byte[] some = new byte[1 << 16];
     int answers = 0;
@@ -45,7 +45,7 @@ final class NewerVersionClients {
       if (length < 0) {
         throw new IOException("closed after %d answers".formatted(answers));
       }
-      answers += speaker.receive(Arrays.copyOf(some, length));
+      answers += encoder.receive(Arrays.copyOf(some, length));
     }
     return answers;
   }
@@ -75,13 +75,13 @@ final class NewerVersionClients {
       try {
         answered.addAndGet(readFrom(node, () -> context.crowd().channel(random)));
       } catch (IOException | IllegalStateException e) {
-        recordViolation("F9", "a later client at %s: %s".formatted(node.id(), e));
+        recordViolation("F9", "a newer client at %s: %s".formatted(node.id(), e));
       }
     }
 
     @Override
     void verify() {
-      recordEvidence("clients of a later version ask", answered.get() > 0, answered + " answers");
+      recordEvidence("newer clients send requests", answered.get() > 0, answered + " answers");
     }
 
     @Override

@@ -93,7 +93,7 @@ final class PacketFaults extends RealFault {
     Map<NodePlan, Long> now = epochs();
     if (fault() == Fault.LOSS && !now.equals(epochs)) {
       recordViolation(
-          "F13", "who is there was taken for dead: epochs %s, then %s".formatted(epochs, now));
+          "F13", "a live node was declared dead: epochs %s, then %s".formatted(epochs, now));
     }
   }
 

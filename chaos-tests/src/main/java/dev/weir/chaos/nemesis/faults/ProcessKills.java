@@ -21,7 +21,9 @@ final class ProcessKills {
   private static void kill(RealFault realFault, NodePlan node) {
     realFault.context.faults().kill(node.id());
     realFault.recordEvidence(
-        "kill " + node.id(), !realFault.context.cluster().isRunning(node.id()), "it is gone");
+        "kill " + node.id(),
+        !realFault.context.cluster().isRunning(node.id()),
+        "the process has exited");
   }
 
   /** F1: kills a random node. */
@@ -105,12 +107,13 @@ final class ProcessKills {
               .filter(MemberView::coordinator)
               .map(MemberView::node)
               .findFirst()
-              .orElse("nobody");
+              .orElse("none");
       List<NodePlan> others =
           context.nodes().stream()
               .filter(each -> !each.id().toString().equals(coordinator))
               .toList();
-      recordEvidence("somebody coordinates", others.size() < context.nodes().size(), coordinator);
+      recordEvidence(
+          "the region has a coordinator", others.size() < context.nodes().size(), coordinator);
       kill(this, any(others));
       context.nodes().stream()
           .filter(each -> !others.contains(each))

@@ -32,8 +32,7 @@ final class ProcessPauses {
 
     @Override
     void verify() {
-      recordEvidence(
-          "freeze " + victim, freeze != null && freeze.isStopped(), "the kernel calls it stopped");
+      recordEvidence("freeze " + victim, freeze != null && freeze.isStopped(), "process state T");
     }
 
     @Override

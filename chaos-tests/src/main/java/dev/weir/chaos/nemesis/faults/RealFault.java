@@ -101,7 +101,8 @@ public abstract sealed class RealFault
       case SLOW_PEERS -> new MisbehavingClients.SlowClients(context, plan);
       case MANY_CONNECTIONS -> new MisbehavingClients.ConnectionFlood(context, plan);
       case BAD_CERTIFICATES -> new CertificateFaults(context, plan);
-      default -> throw new IllegalArgumentException(plan.fault() + " cannot be done yet");
+      default ->
+          throw new IllegalArgumentException(plan.fault() + " is not supported in chaos runs");
     };
   }
 
@@ -191,7 +192,7 @@ public abstract sealed class RealFault
     List<NodePlan> running =
         context.nodes().stream().filter(node -> context.cluster().isRunning(node.id())).toList();
     if (running.isEmpty()) {
-      throw new WeirException(ErrorCode.UNAVAILABLE, "no node of eu runs");
+      throw new WeirException(ErrorCode.UNAVAILABLE, "no node of eu is running");
     }
     return any(running);
   }

@@ -206,10 +206,10 @@ public final class SimNode {
     }
 
     void accept(SimTcpEndpoint stream) {
-      boolean abroad =
+      boolean remote =
           cluster.nodes().stream()
               .anyMatch(each -> each.region != region && stream.leadsTo(each.host));
-      ConnectionAudit audit = new ConnectionAudit(host, config.server().inFlight(), abroad);
+      ConnectionAudit audit = new ConnectionAudit(host, config.server().inFlight(), remote);
       audits.add(audit);
       new SimServerConnection(stream, server, audit).pump();
     }

@@ -50,7 +50,7 @@ final class CoordinatedRead<T> {
   }
 
   void begin(Level level) {
-    CoordinatorFaults faults = database.ailments(coordinator.region());
+    CoordinatorFaults faults = database.coordinatorFaults(coordinator.region());
     long backlog = coordinator.backlogNanos(database.events().nanos());
     if (faults.overloaded.strikes() || backlog > database.shape().backlog().toNanos()) {
       reply.failed(Kind.OVERLOADED);

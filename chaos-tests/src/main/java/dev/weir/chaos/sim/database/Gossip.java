@@ -21,14 +21,14 @@ final class Gossip {
   private final SimDatabase database;
   private final SimNetwork network;
   private final long detectionNanos;
-  private final long[][] heardNanos;
+  private final long[][] lastHeartbeatNanos;
 
   Gossip(SimDatabase database, SimNetwork network, long detectionNanos) {
     this.database = database;
     this.network = network;
     this.detectionNanos = detectionNanos;
     int count = database.replicas().size();
-    this.heardNanos = new long[count][count];
+    this.lastHeartbeatNanos = new long[count][count];
   }
 
   void start() {
@@ -37,7 +37,8 @@ final class Gossip {
 
   boolean believesUp(Replica from, Replica to) {
     return from == to
-        || database.events().nanos() - heardNanos[from.number()][to.number()] < detectionNanos;
+        || database.events().nanos() - lastHeartbeatNanos[from.number()][to.number()]
+            < detectionNanos;
   }
 
   private void round() {
@@ -45,8 +46,8 @@ final class Gossip {
     for (Replica from : database.replicas()) {
       if (from.host().isRunning()) {
         for (Replica to : database.replicas()) {
-          if (hears(from.host(), to.host())) {
-            heardNanos[from.number()][to.number()] = now;
+          if (exchangeHeartbeats(from.host(), to.host())) {
+            lastHeartbeatNanos[from.number()][to.number()] = now;
           }
         }
         if (!from.hints().isEmpty()) {
@@ -57,8 +58,10 @@ final class Gossip {
     start();
   }
 
-  private boolean hears(SimHost from, SimHost to) {
-    return to.isRunning() && network.isHeard(to, from) && network.isHeard(from, to);
+  private boolean exchangeHeartbeats(SimHost from, SimHost to) {
+    return to.isRunning()
+        && network.deliversHeartbeat(to, from)
+        && network.deliversHeartbeat(from, to);
   }
 
   private void replay(Replica from, long now) {

@@ -52,7 +52,7 @@ public final class SimDatabase {
     return replicas.subList(region * shape.replicas(), (region + 1) * shape.replicas());
   }
 
-  public CoordinatorFaults ailments(int region) {
+  public CoordinatorFaults coordinatorFaults(int region) {
     return faults.get(region);
   }
 

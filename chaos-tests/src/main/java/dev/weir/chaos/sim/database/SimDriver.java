@@ -91,7 +91,7 @@ final class SimDriver {
           timeoutEvent.cancel();
           pending.over();
         });
-    boolean lost = database.ailments(region).answerLost.strikes();
+    boolean lost = database.coordinatorFaults(region).answerLost.strikes();
     CoordinatorCallback<T> reply = lost ? dropping() : delivering(coordinator, answer);
     database.network().send(node, coordinator.host(), () -> work.accept(coordinator, reply));
     return answer;

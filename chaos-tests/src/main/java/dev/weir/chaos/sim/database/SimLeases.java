@@ -84,7 +84,9 @@ public final class SimLeases implements LeaseTable {
               database
                   .registers(statements.region())
                   .shared()
-                  .add("number %d: %s and %s".formatted(worker, last, row)));
+                  .add(
+                      "overlapping leases of worker number %d: %s and %s"
+                          .formatted(worker, last, row)));
       rows.put(worker, row);
     });
     return next.isPresent()
@@ -93,7 +95,7 @@ public final class SimLeases implements LeaseTable {
   }
 
   private <T> void inOrder(Replica coordinator, CoordinatorCallback<T> reply, Supplier<T> work) {
-    CoordinatorFaults faults = database.ailments(coordinator.region());
+    CoordinatorFaults faults = database.coordinatorFaults(coordinator.region());
     long timeout = database.shape().writeTimeout().toNanos();
     int running = 0;
     int believed = 0;

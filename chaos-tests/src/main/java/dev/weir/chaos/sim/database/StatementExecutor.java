@@ -133,7 +133,7 @@ final class StatementExecutor {
     if (cause instanceof DatabaseFailure known) {
       return known.kind();
     }
-    throw new IllegalStateException("the database met a defect", thrown);
+    throw new IllegalStateException("unexpected error in the simulated database", thrown);
   }
 
   private WeirException ofRead(Kind kind, Call call) {

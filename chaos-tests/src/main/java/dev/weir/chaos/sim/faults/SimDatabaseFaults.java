@@ -70,7 +70,7 @@ final class SimDatabaseFaults {
 
     @Override
     void start() {
-      CoordinatorFaults faults = cluster.database().ailments(anyRegion());
+      CoordinatorFaults faults = cluster.database().coordinatorFaults(anyRegion());
       kinds =
           List.of(faults.overloaded, faults.unavailable, faults.readTimeout, faults.writeTimeout);
       before = met();
@@ -204,14 +204,14 @@ final class SimDatabaseFaults {
 
     private void meet(double share) {
       for (int region = 0; region < cluster.plan().regions(); region++) {
-        cluster.database().ailments(region).answerLost.set(share);
+        cluster.database().coordinatorFaults(region).answerLost.set(share);
       }
     }
 
     private long met() {
       long met = 0;
       for (int region = 0; region < cluster.plan().regions(); region++) {
-        met += cluster.database().ailments(region).answerLost.hits();
+        met += cluster.database().coordinatorFaults(region).answerLost.hits();
       }
       return met;
     }

@@ -94,7 +94,7 @@ public final class SimNetwork {
   }
 
   /** Whether a heartbeat gets through. A blocked heartbeat counts as a blocked packet. */
-  public boolean isHeard(SimHost from, SimHost to) {
+  public boolean deliversHeartbeat(SimHost from, SimHost to) {
     SimLink link = link(from, to);
     if (link.isBlocked()) {
       link.held();

@@ -102,7 +102,7 @@ final class SimScheduledFuture<V> implements ScheduledFuture<V> {
       throw new ExecutionException(failure);
     }
     if (!done || result == null) {
-      throw new IllegalStateException("there is one thread, and it would wait for itself");
+      throw new IllegalStateException("waiting would deadlock the simulation's only thread");
     }
     return result;
   }

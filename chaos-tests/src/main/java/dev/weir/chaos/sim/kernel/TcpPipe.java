@@ -95,7 +95,7 @@ final class TcpPipe {
       link.whenOpen(this::arrive);
       return;
     }
-    boolean news = false;
+    boolean changed = false;
     while (!inTransit.isEmpty() && inTransit.peek().arrivesNanos <= events.nanos()) {
       Packet packet = inTransit.remove();
       trace.mix(events.nanos());
@@ -105,9 +105,9 @@ final class TcpPipe {
       } else {
         arrived.add(packet.bytes);
       }
-      news = true;
+      changed = true;
     }
-    if (news) {
+    if (changed) {
       reader.wake();
     }
     await();

@@ -31,8 +31,8 @@ final class MinorityPlanCheck {
 
   /** A draining node may leave permanently, so it does not count towards a majority. */
   private static boolean isDraining(SimMember planner, NodeId node) {
-    MemberRecord card = planner.content().records().get(node);
-    return card != null && card.phase() == MemberPhase.DRAINING;
+    MemberRecord memberRecord = planner.content().records().get(node);
+    return memberRecord != null && memberRecord.phase() == MemberPhase.DRAINING;
   }
 
   /**
@@ -59,7 +59,7 @@ final class MinorityPlanCheck {
     int seen = Math.max(planner.recentViewSize(), table.members().size());
     if (lost > seen && violations.size() < MAX_REPORTED) {
       violations.add(
-          "%s, which saw %d, planned %s without %d that it had just lost"
+          "%s saw %d members and planned %s without %d that it had just lost"
               .formatted(planner.host(), seen, epoch, lost));
     }
   }

@@ -144,9 +144,9 @@ final class SimMember implements SharedMap {
   }
 
   @Override
-  public void put(MemberRecord card) {
-    content.records().put(card.member().node(), card);
-    group.deliver(this, copy -> copy.records().put(card.member().node(), card));
+  public void put(MemberRecord memberRecord) {
+    content.records().put(memberRecord.member().node(), memberRecord);
+    group.deliver(this, copy -> copy.records().put(memberRecord.member().node(), memberRecord));
   }
 
   @Override

@@ -121,14 +121,14 @@ public final class SimMembership {
               .toList();
       if (eldest.incarnation().equals(view.getFirst())
           && part.size() == view.size()
-          && part.stream().allMatch(each -> hearsAll(each, part))) {
+          && part.stream().allMatch(each -> reachesAll(each, part))) {
         sound.add(new StableView(view, part.stream().map(SimMember::host).toList()));
       }
     }
     return sound;
   }
 
-  private boolean hearsAll(SimMember member, List<SimMember> part) {
+  private boolean reachesAll(SimMember member, List<SimMember> part) {
     return member.host().isUndisturbed()
         && part.stream()
             .map(other -> network.link(other.host(), member.host()))
@@ -136,7 +136,7 @@ public final class SimMembership {
   }
 
   /** Descriptions of tables that a minority planned without the majority. */
-  public List<String> usurpations() {
+  public List<String> minorityPlans() {
     return minorityPlans.violations();
   }
 
@@ -205,25 +205,25 @@ public final class SimMembership {
   /** Runs one round of heartbeats. */
   private void detectFailures() {
     long now = events.nanos();
-    boolean news = false;
+    boolean changed = false;
     for (int i = 0; i < members.size(); i++) {
       for (int j = 0; j < members.size(); j++) {
         if (i != j) {
-          news |=
+          changed |=
               detectFailures(
                   suspicions.get(i).get(j), members.get(i).host(), members.get(j).host(), now);
         }
       }
     }
-    if (now >= holdUntilNanos && (news || !isWhole())) {
+    if (now >= holdUntilNanos && (changed || !isWhole())) {
       updateViews();
     }
     events.after(HEARTBEAT_NANOS, this::detectFailures);
   }
 
   private boolean detectFailures(Suspicion suspicion, SimHost from, SimHost to, long now) {
-    boolean heard = from.isRunning() && to.isRunning() && !network.link(to, from).isBlocked();
-    if (heard) {
+    boolean reachable = from.isRunning() && to.isRunning() && !network.link(to, from).isBlocked();
+    if (reachable) {
       boolean was = isSuspected(suspicion, now);
       suspicion.sinceNanos = -1;
       return was;

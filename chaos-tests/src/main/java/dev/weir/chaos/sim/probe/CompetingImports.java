@@ -92,6 +92,6 @@ final class CompetingImports extends Probe {
 
   @Override
   void report(Observations observations) {
-    observations.add(new LimitUsage("imports that have one channel", "a region", 1, mostHolders));
+    observations.add(new LimitUsage("imports granted one channel", "a region", 1, mostHolders));
   }
 }

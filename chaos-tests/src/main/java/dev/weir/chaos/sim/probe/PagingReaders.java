@@ -50,7 +50,7 @@ final class PagingReaders extends Probe {
   private final ChannelId channel;
   private final List<Message> old = new ArrayList<>();
   private final Set<Long> oldIds = new HashSet<>();
-  private final OutcomeCounter service = new OutcomeCounter("followers beside people who page");
+  private final OutcomeCounter service = new OutcomeCounter("followers while other readers page");
   private final Set<Long> seen = new HashSet<>();
   private MessageId newestOld = MessageId.MIN;
   private int filled;

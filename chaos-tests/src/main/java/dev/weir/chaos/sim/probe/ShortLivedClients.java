@@ -23,7 +23,7 @@ final class ShortLivedClients extends Probe {
   private static final long AUTHOR = 3;
 
   private final ChannelId channel;
-  private final OutcomeCounter service = new OutcomeCounter("processes that ask once");
+  private final OutcomeCounter service = new OutcomeCounter("short-lived clients");
   private Period quiet = new Period(0, 0);
 
   ShortLivedClients(SimCluster cluster) {

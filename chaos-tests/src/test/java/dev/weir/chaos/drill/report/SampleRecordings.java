@@ -1,6 +1,7 @@
 package dev.weir.chaos.drill.report;
 
-import dev.weir.chaos.checker.SessionChecker;
+import dev.weir.chaos.checker.CheckerSettings;
+import dev.weir.chaos.checker.Checkers;
 import dev.weir.chaos.drill.spec.DrillSpec;
 import dev.weir.chaos.evidence.FaultEvidence;
 import dev.weir.chaos.history.Action;
@@ -198,7 +199,7 @@ public final class SampleRecordings {
         contents,
         Optional.empty(),
         missing,
-        SessionChecker.ofSeveralRegions().check(history),
+        Checkers.sessions(history, CheckerSettings.ofSeveralRegions()),
         inconclusive,
         aborted,
         Map.of());

@@ -224,7 +224,7 @@ class SimStoreTest {
 
   @Test
   void answerThatIsLost_leavesItOpen() {
-    database.ailments(0).answerLost.set(1);
+    database.coordinatorFaults(0).answerLost.set(1);
     assertThat(failure(eu.append(new Append(CHANNEL, id, 7, Body.of("hello")), call())))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(replicasWith(id)).isEqualTo(6);

@@ -43,16 +43,16 @@ class SimNetworkTest {
     events.runUntil(events.nanos() + millis * 1_000_000);
   }
 
-  private static void say(SimTcpEndpoint stream, String text) throws IOException {
+  private static void sendText(SimTcpEndpoint stream, String text) throws IOException {
     stream.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
   }
 
-  private static String hear(SimTcpEndpoint stream) throws IOException {
-    StringBuilder heard = new StringBuilder();
+  private static String receive(SimTcpEndpoint stream) throws IOException {
+    StringBuilder received = new StringBuilder();
     for (byte[] bytes = stream.poll(); bytes != null; bytes = stream.poll()) {
-      heard.append(new String(bytes, StandardCharsets.US_ASCII));
+      received.append(new String(bytes, StandardCharsets.US_ASCII));
     }
-    return heard.toString();
+    return received.toString();
   }
 
   @Test
@@ -60,14 +60,14 @@ class SimNetworkTest {
     SimTcpEndpoint stream = connected();
     network.link(one, other).lose(0.3);
     for (int i = 0; i < 100; i++) {
-      say(stream, "%02d".formatted(i));
+      sendText(stream, "%02d".formatted(i));
     }
     pass(60_000);
     StringBuilder all = new StringBuilder();
     for (int i = 0; i < 100; i++) {
       all.append("%02d".formatted(i));
     }
-    assertThat(hear(accepted.getFirst())).isEqualTo(all.toString());
+    assertThat(receive(accepted.getFirst())).isEqualTo(all.toString());
     assertThat(network.link(one, other).lostSoFar()).isPositive();
   }
 
@@ -75,15 +75,15 @@ class SimNetworkTest {
   void cut_holdsBytesBack_oneWay() throws IOException {
     SimTcpEndpoint stream = connected();
     network.link(one, other).block();
-    say(stream, "held");
-    say(accepted.getFirst(), "heard");
+    sendText(stream, "held");
+    sendText(accepted.getFirst(), "heard");
     pass(1_000);
-    assertThat(hear(accepted.getFirst())).isEmpty();
-    assertThat(hear(stream)).isEqualTo("heard");
+    assertThat(receive(accepted.getFirst())).isEmpty();
+    assertThat(receive(stream)).isEqualTo("heard");
     assertThat(network.link(one, other).heldSoFar()).isPositive();
     network.link(one, other).open();
     pass(1_000);
-    assertThat(hear(accepted.getFirst())).isEqualTo("held");
+    assertThat(receive(accepted.getFirst())).isEqualTo("held");
   }
 
   @Test

@@ -61,7 +61,7 @@ class SimMembershipTest {
       List<ViewSeen> views = new ArrayList<>();
       SharedMap map = group.join(host);
       map.onView(views::add);
-      map.put(card(map.incarnation(), host));
+      map.put(memberRecord(map.incarnation(), host));
       hosts.add(host);
       maps.add(map);
       seen.add(views);
@@ -69,7 +69,7 @@ class SimMembershipTest {
     }
   }
 
-  private static MemberRecord card(UUID incarnation, SimHost host) {
+  private static MemberRecord memberRecord(UUID incarnation, SimHost host) {
     return new MemberRecord(
         incarnation, member(host), ADMIN, 1, MemberPhase.SERVING, Optional.empty());
   }
@@ -161,10 +161,10 @@ class SimMembershipTest {
     split();
     pass(Duration.ofSeconds(5));
     maps.getFirst().put(table(2, 0, 0, 1), 0);
-    assertThat(group.usurpations()).isEmpty();
+    assertThat(group.minorityPlans()).isEmpty();
     maps.getLast().put(table(2, 2, 2), 0);
     maps.getLast().put(table(2, 2, 2), 0);
-    assertThat(group.usurpations()).singleElement().asString().contains("2@node-2");
+    assertThat(group.minorityPlans()).singleElement().asString().contains("2@node-2");
   }
 
   @Test
@@ -179,7 +179,7 @@ class SimMembershipTest {
     pass(Duration.ofSeconds(5));
     maps.getLast().put(table(4, 0, 0, 1, 2), 0);
     maps.getLast().put(table(3, 2, 2), 0);
-    assertThat(group.usurpations()).isEmpty();
+    assertThat(group.minorityPlans()).isEmpty();
   }
 
   @Test
@@ -190,7 +190,7 @@ class SimMembershipTest {
     split();
     pass(Duration.ofSeconds(31));
     maps.getLast().put(table(2, 2, 2), 0);
-    assertThat(group.usurpations()).isEmpty();
+    assertThat(group.minorityPlans()).isEmpty();
   }
 
   /** Isolates the last member. */

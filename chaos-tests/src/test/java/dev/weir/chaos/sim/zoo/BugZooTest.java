@@ -64,16 +64,16 @@ class BugZooTest {
     }
     System.out.print(table.text());
     assertThat(table.rows().keySet())
-        .as("bugs of the table: search for those that are new, -Dweir.zoo.search=1000")
+        .as("bugs in the table; add new ones with -Dweir.zoo.search=1000")
         .containsExactlyInAnyOrderElementsOf(BugZoo.all().stream().map(PlantedBug::name).toList());
     List<Row> noticed =
         table.rows().values().stream().filter(row -> row.seed().isPresent()).toList();
     assertThat(table.rows().values().stream().filter(row -> row.seed().isEmpty()).map(Row::bug))
-        .as("noticed by no seed")
+        .as("detected by no seed")
         .isSubsetOf(RARE);
     if (SEARCHED == 0) {
       assertThat(noticed.parallelStream().filter(row -> !isNoticed(row)).map(Row::bug))
-          .as("not noticed any more")
+          .as("undetected at their recorded seeds")
           .isSubsetOf(RARE);
       assertSoundWithout(noticed);
     }
@@ -100,7 +100,7 @@ class BugZooTest {
                 .parallel()
                 .map(tried -> MutantRunner.sound().run(tried.seed, tried.length))
                 .filter(seen -> !seen.broken().isEmpty()))
-        .as("seeds that break something without a bug")
+        .as("seeds that fail without a planted bug")
         .isEmpty();
   }
 

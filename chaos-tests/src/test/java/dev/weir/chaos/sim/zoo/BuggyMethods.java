@@ -32,7 +32,7 @@ public final class BuggyMethods {
 
   private static final Map<Object, Boolean> SENT = new IdentityHashMap<>();
 
-  private static boolean somebodyLeft;
+  private static boolean waiterExpired;
   private static Object failing = "";
 
   private BuggyMethods() {}
@@ -40,7 +40,7 @@ public final class BuggyMethods {
   /** Resets the state for a new run. */
   static void forget() {
     SENT.clear();
-    somebodyLeft = false;
+    waiterExpired = false;
     failing = "";
   }
 
@@ -79,12 +79,12 @@ public final class BuggyMethods {
   public static void leave(Object flight, long nowNanos, List<?> over) {
     int before = over.size();
     ReflectiveAccess.call(flight, "expireWaiters", nowNanos, over);
-    somebodyLeft = over.size() > before;
+    waiterExpired = over.size() > before;
   }
 
   /** Abandons a flight as soon as any waiter has expired. */
   public static boolean hasLost(Object flight) {
-    return somebodyLeft || (boolean) ReflectiveAccess.call(flight, "isUnwanted");
+    return waiterExpired || (boolean) ReflectiveAccess.call(flight, "isUnwanted");
   }
 
   /** Returns the younger flight in place of the older one. */
@@ -93,9 +93,9 @@ public final class BuggyMethods {
   }
 
   /** Records the request of a failing flight. */
-  public static Object failing(Object airspace, Object channel, Object flight) {
+  public static Object failing(Object flights, Object channel, Object flight) {
     failing = ReflectiveAccess.field(flight, "request");
-    return ReflectiveAccess.call(airspace, "fail", channel, flight);
+    return ReflectiveAccess.call(flights, "fail", channel, flight);
   }
 
   /** Answers a waiter with an empty result in place of the failure. */
@@ -116,26 +116,26 @@ public final class BuggyMethods {
   }
 
   /** Gives a retried append a new id. */
-  public static CompletionStage<?> renamed(RequestHandler room, Request<?> request, Call call) {
+  public static CompletionStage<?> renamed(RequestHandler handler, Request<?> request, Call call) {
     boolean again = SENT.put(request, true) != null;
     return request instanceof Append append && again
-        ? room.handle(
+        ? handler.handle(
             new Append(
                 append.channel(),
                 new MessageId(append.id().value() + 1),
                 append.author(),
                 append.body()),
             call)
-        : room.handle(request, call);
+        : handler.handle(request, call);
   }
 
   /** Marks answers to SESSION reads as degraded. */
   public static CompletionStage<?> saidToBeDegraded(
-      RequestHandler room, Request<?> request, Call call) {
+      RequestHandler handler, Request<?> request, Call call) {
     boolean read = request.isRead();
     return read && call.level() == ReadLevel.SESSION
-        ? room.handle(request, call).thenApply(BuggyMethods::degraded)
-        : room.handle(request, call);
+        ? handler.handle(request, call).thenApply(BuggyMethods::degraded)
+        : handler.handle(request, call);
   }
 
   private static <A extends Answer> Served<A> degraded(Served<A> served) {

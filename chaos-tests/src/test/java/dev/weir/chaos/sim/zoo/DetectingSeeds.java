@@ -23,9 +23,9 @@ record DetectingSeeds(Map<String, Row> rows) {
   private static final String FILE = "first-seeds.txt";
   private static final String HEADING =
       """
-      # Which seed of how many simulated seconds first noticed each bug of the zoo, and by what.
-      # Written by: mvn -pl chaos-tests -am test -Dtest=ZooTest -Dweir.zoo.search=1000
-      # A seed of 0: none of those that were tried.
+      # Columns: planted bug, first detecting seed, simulated seconds, seeds tried, invariants.
+      # Written by: mvn -pl chaos-tests -am test -Dtest=BugZooTest -Dweir.zoo.search=1000
+      # Seed 0 means that no seed detected the bug.
       """;
 
   /**

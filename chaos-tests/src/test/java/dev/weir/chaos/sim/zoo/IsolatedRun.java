@@ -29,7 +29,7 @@ public final class IsolatedRun implements BiFunction<Long, Duration, List<String
       came.add(result.invalid().orElse(""));
       for (InvariantBreach breach : result.breaches()) {
         came.add(breach.invariant());
-        came.add(breach.told());
+        came.add(breach.description());
       }
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
       came.add("");

@@ -14,9 +14,10 @@ final class MutantRunner {
    *
    * @param invalid why the run proves nothing; empty if it is valid
    * @param broken the distinct violated invariants
-   * @param told the description of the first violation
+   * @param description the description of the first violation
    */
-  record SeedResult(long seed, Duration length, String invalid, List<String> broken, String told) {
+  record SeedResult(
+      long seed, Duration length, String invalid, List<String> broken, String description) {
 
     boolean breaksOneOf(List<String> invariants) {
       return broken.stream().anyMatch(invariants::contains);
@@ -48,7 +49,7 @@ final class MutantRunner {
           (BiFunction<Long, Duration, List<String>>)
               loader.loadClass(IsolatedRun.class.getName()).getConstructor().newInstance());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("no house for " + bug.name(), e);
+      throw new IllegalStateException("cannot plant " + bug.name(), e);
     }
   }
 

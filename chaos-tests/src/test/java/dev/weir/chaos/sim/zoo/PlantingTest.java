@@ -19,8 +19,8 @@ class PlantingTest {
   @ParameterizedTest
   @MethodSource("bugs")
   void mutationsFit(PlantedBug bug) {
-    MutantLoader house = new MutantLoader(PlantingTest.class.getClassLoader(), bug.mutations());
-    assertThatCode(house::mutate).as(bug.name()).doesNotThrowAnyException();
+    MutantLoader loader = new MutantLoader(PlantingTest.class.getClassLoader(), bug.mutations());
+    assertThatCode(loader::mutate).as(bug.name()).doesNotThrowAnyException();
     assertThat(bug.mutations()).isNotEmpty();
     assertThat(bug.expected()).isNotEmpty();
   }

@@ -22,9 +22,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Small histories with each kind of session violation. Session 1 writes and session 2 reads. */
-class SessionCheckerTest {
+class SessionGuaranteesCheckTest {
 
-  private static final SessionChecker CHECKER = new SessionChecker(Duration.ofSeconds(1));
+  private static final CheckerSettings ONE_REGION =
+      CheckerSettings.ofOneRegion(Duration.ofSeconds(1));
   private static final int DELETED = VersionedContent.DELETED;
 
   private static final ResponseMetadata DEGRADED =
@@ -211,7 +212,9 @@ class SessionCheckerTest {
   @Test
   void violation_namesBothOperations() {
     Violation violation =
-        CHECKER.check(told.write(1, 10, 0).read(1, ALL).done()).violations().getFirst();
+        Checkers.sessions(told.write(1, 10, 0).read(1, ALL).done(), ONE_REGION)
+            .violations()
+            .getFirst();
     assertThat(violation.operations().stream().map(Operation::action))
         .containsExactly(page(), new Action.Write(10, 0));
     assertThat(violation.toString()).contains("I4", "message 10");
@@ -221,7 +224,7 @@ class SessionCheckerTest {
   void degradedAnswer_mayLackWhatItsSessionKnows_andIsCounted() {
     HistoryBuilder lacking = told.write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, DEGRADED));
     assertClean(lacking);
-    assertThat(CHECKER.check(lacking.done()).seen().degraded()).isEqualTo(1);
+    assertThat(Checkers.sessions(lacking.done(), ONE_REGION).seen().degraded()).isEqualTo(1);
     assertViolates(
         Invariant.READ_YOUR_WRITES,
         new HistoryBuilder()
@@ -290,21 +293,23 @@ class SessionCheckerTest {
   void whatIsLongAgo_saysNothingToAnotherRegion() {
     HistoryBuilder old = told.write(1, 10, 0).pause(2_000).read(2, ALL);
     assertViolates(Invariant.WHOLE_PAGE, old);
-    assertThat(SessionChecker.ofSeveralRegions().check(old.done()).isClean()).isTrue();
+    assertThat(Checkers.sessions(old.done(), CheckerSettings.ofSeveralRegions()).isClean())
+        .isTrue();
   }
 
   @Test
   void editOfWhatIsOnItsWayHere_saysNothing_ofAMessageThatItsSessionNeverSaw() {
     HistoryBuilder blind = told.write(1, 10, 0).write(2, 10, 1).read(2, ALL);
     assertViolates(Invariant.READ_YOUR_WRITES, blind);
-    assertThat(SessionChecker.ofSeveralRegions().check(blind.done()).isClean()).isTrue();
+    assertThat(Checkers.sessions(blind.done(), CheckerSettings.ofSeveralRegions()).isClean())
+        .isTrue();
   }
 
   @Test
   void editOfWhatItsSessionSaw_isThere_inAnyRegion() {
     HistoryBuilder seeing =
         told.write(1, 10, 0).read(2, ALL, at(10, 0)).write(2, 10, 1).read(2, ALL);
-    assertThat(SessionChecker.ofSeveralRegions().check(seeing.done()).violations())
+    assertThat(Checkers.sessions(seeing.done(), CheckerSettings.ofSeveralRegions()).violations())
         .extracting(Violation::invariant)
         .contains(Invariant.READ_YOUR_WRITES);
   }
@@ -324,7 +329,7 @@ class SessionCheckerTest {
   @Test
   void verdict_saysWhatWasSeen() {
     Verdict verdict =
-        CHECKER.check(
+        Checkers.sessions(
             told.write(1, 10, 0)
                 .read(2, ALL, at(10, 0))
                 .write(1, 10, 1)
@@ -332,7 +337,8 @@ class SessionCheckerTest {
                 .pause(100)
                 .write(1, 10, DELETED)
                 .read(2, ALL)
-                .done());
+                .done(),
+            ONE_REGION);
     assertThat(verdict.isClean()).isTrue();
     assertThat(verdict.seen()).isEqualTo(new Verdict.ReadCoverage(3, 2, 1, 1, 1, 0, 0));
   }
@@ -342,12 +348,12 @@ class SessionCheckerTest {
   }
 
   private static void assertViolates(Invariant invariant, HistoryBuilder history) {
-    Verdict verdict = CHECKER.check(history.done());
+    Verdict verdict = Checkers.sessions(history.done(), ONE_REGION);
     assertThat(verdict.violations()).extracting(Violation::invariant).contains(invariant);
   }
 
   private static void assertClean(HistoryBuilder history) {
-    Verdict verdict = CHECKER.check(history.done());
+    Verdict verdict = Checkers.sessions(history.done(), ONE_REGION);
     assertThat(verdict.describe()).isEmpty();
     assertThat(verdict.violated()).isZero();
   }
