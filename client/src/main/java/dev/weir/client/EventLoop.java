@@ -151,7 +151,7 @@ final class EventLoop implements Ground.Turns {
     try {
       recovery.expire(inbox, cause);
     } catch (RuntimeException | Error e) {
-      // The turn's failure is already reported. The next failed turn tries onFailure.
+      // The turn's failure is already reported. The next failed turn tries again.
       failed = true;
     }
   }

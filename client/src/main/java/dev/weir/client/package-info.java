@@ -19,8 +19,8 @@
  * dev.weir.client.Ground}. Only the {@code System…} classes use the real ones, so a simulator can
  * replace them. {@code TlsPlatform} adds TLS underneath all other classes.
  *
- * <p>Threads: the caller encodes the request. Everything after that runs serially on the {@code
- * EventLoop}. Results complete on the configured executor.
+ * <p>Threads: the caller encodes the request and takes an in-flight permit. Everything after that
+ * runs serially on the {@code EventLoop}. Results complete on the configured executor.
  */
 @NullMarked
 package dev.weir.client;

@@ -37,7 +37,7 @@ public sealed interface Request<A extends Answer>
   Kind kind();
 
   /**
-   * Whether the request reads one channel's messages. Only such requests are coalesced or hedged.
+   * Whether the request reads one channel's messages. Nodes coalesce or hedge only such requests.
    */
   default boolean isRead() {
     return switch (kind()) {

@@ -190,7 +190,7 @@ final class FailoverChecks {
   }
 
   /** Region us holds its own and all EVERY_REGION writes. After the heal, both hold everything. */
-  void durability(DrillRecording run) {
+  void durability(DrillRecording run, int channels) {
     require(run.survivor().isPresent(), "us was unreadable during the outage");
     run.survivor()
         .ifPresent(us -> {
@@ -202,13 +202,16 @@ final class FailoverChecks {
           add(noneMissing("that us acknowledged", own));
           note("in us without eu: " + losses);
         });
-    boolean read = !run.contents().isEmpty();
+    boolean read = run.contents().size() == channels;
     add(holds("strong reads succeed when eu is back", read, read ? "yes" : "no"));
     LostWrites strong =
         LostWrites.of(run.history(), each -> run.contents().getOrDefault(each, Map.of()));
     add(none("missing then, by strong reads", strong.missing()));
     run.missingAfter()
-        .forEach((region, count) -> add(none("missing then, in " + region + " alone", count)));
+        .forEach((region, count) -> {
+          String what = "missing then, in " + region + " alone";
+          add(count < 0 ? holds(what, false, "unreadable") : none(what, count));
+        });
   }
 
   private static ObjectiveResult noneMissing(String which, LostWrites.Count count) {

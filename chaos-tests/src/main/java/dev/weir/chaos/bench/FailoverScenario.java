@@ -66,7 +66,8 @@ final class FailoverScenario {
     DrillSpec spec = drill.spec(overrides);
     progress.accept(spec.name() + ": " + spec.about());
     FailoverChecks checks = new FailoverChecks();
-    try (var injector = new LocalFaultInjector(spec, regions, ticker)) {
+    var injector = new LocalFaultInjector(spec, regions, ticker);
+    try {
       switch (drill) {
         case DATABASE_KILLED, DATABASE_FROZEN -> {
           DrillRecording recording = record(injector, checks, _ -> {});
@@ -76,7 +77,8 @@ final class FailoverScenario {
           }
         }
         case NODES_KILLED -> checks.nodeOutage(record(injector, checks, _ -> {}));
-        case DURABILITY -> checks.durability(record(injector, checks, _ -> {}));
+        case DURABILITY ->
+            checks.durability(record(injector, checks, _ -> {}), spec.load().channels());
         case HOT_CHANNEL -> {
           try (var probe = new HotChannelProbe(regions, spec, checks, ticker)) {
             record(injector, checks, probe::onPhase);
@@ -90,6 +92,9 @@ final class FailoverScenario {
       }
     } catch (WeirException | IllegalStateException e) {
       checks.require(false, "the drill stopped: " + e.getMessage());
+    } finally {
+      // A failed heal ends the benchmark, because later drills would meet a broken cluster.
+      injector.close();
     }
     return checks.result(drill);
   }

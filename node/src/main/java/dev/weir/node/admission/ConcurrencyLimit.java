@@ -90,6 +90,9 @@ final class ConcurrencyLimit {
 
   /** Ignores failures that are faster than the mean, because they say nothing about load. */
   void unanswered(long nowNanos, long tookNanos, int inFlight) {
+    if (min == max) {
+      return;
+    }
     synchronized (lock) {
       if (tookNanos >= meanNanos) {
         sample(nowNanos, tookNanos, inFlight);

@@ -75,7 +75,8 @@ public record FailoverSettings(
                   + " fails in a healthy region.");
   private static final ConfigKey<Integer> RETRY_CREDIT =
       KEYS.number("failover.retry-credit", 1_000, 0, 1_000_000, "retries")
-          .help("The initial budget of retries and hedges. Every ten requests earn one more.");
+          .help(
+              "The largest burst of retries and hedges; 0 disables both. Ten requests refill one.");
 
   public static final FailoverSettings DEFAULT = read(Settings.defaults(), Durability.REGION);
 

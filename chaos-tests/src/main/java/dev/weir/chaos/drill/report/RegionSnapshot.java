@@ -24,7 +24,8 @@ public record RegionSnapshot(long nanos, Map<Integer, Map<Long, Integer>> conten
       if (each.action() instanceof Action.Write write) {
         if (each.isOk() && each.span().endedNanos() - cutOffNanos < 0) {
           earlier.add(each);
-        } else if (write.version() == VersionedContent.DELETED) {
+        } else if (write.version() == VersionedContent.DELETED
+            && each.outcome() != Outcome.FAILED) {
           // A later deletion may already have removed the message.
           earlier.add(
               new Operation(
