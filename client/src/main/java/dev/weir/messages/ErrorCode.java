@@ -98,9 +98,9 @@ public enum ErrorCode {
   WORKERS_EXHAUSTED(
       304,
       false,
-      "Every worker id of the region is leased.",
+      "Every worker number of the region is leased.",
       "Share one client per process. Writes still work: nodes generate the message ids for a"
-          + " client without a worker id."),
+          + " client without a worker number."),
   EVACUATION_REFUSED(
       305,
       false,
