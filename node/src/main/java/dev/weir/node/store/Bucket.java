@@ -1,6 +1,7 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.MessageId;
+import dev.weir.topology.ChannelId;
 
 /**
  * A ten-day period of a channel, stored as one partition. Buckets keep the partitions of old
@@ -40,5 +41,37 @@ record Bucket(int number) implements Comparable<Bucket> {
   @Override
   public int compareTo(Bucket other) {
     return Integer.compare(number, other.number);
+  }
+
+  /** The partition key of the messages table. */
+  record Key(ChannelId channel, Bucket bucket) {}
+
+  /** An inclusive range of message ids within one bucket. */
+  record Range(Bucket bucket, long low, long high) {
+
+    /** The ids of one millisecond. Ranges are not split further. */
+    static final long SMALLEST_SPAN = 1L << 22;
+
+    boolean isEmpty() {
+      return low > high;
+    }
+
+    /** Whether the range covers its whole bucket. */
+    boolean isBucket() {
+      return low == bucket.first() && high == bucket.last();
+    }
+
+    /** The number of ids in the range. */
+    long span() {
+      return high - low + 1;
+    }
+
+    Range from(long id) {
+      return new Range(bucket, id, high);
+    }
+
+    Range upTo(long id) {
+      return new Range(bucket, low, id);
+    }
   }
 }

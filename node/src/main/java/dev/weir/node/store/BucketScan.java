@@ -35,7 +35,17 @@ final class BucketScan {
   private static final int NARROWING = 4;
 
   /** The minimum timeout for which a further read is started. */
-  private static final long LEAST_NANOS = 1_000_000;
+  private static final long MIN_TIMEOUT_NANOS = 1_000_000;
+
+  /** The collaborators that all scans share. */
+  record Context(
+      CqlExecutor database,
+      MessageTable messages,
+      ScanSplitPoints splitPoints,
+      EmptyBucketCleanup cleanup,
+      OrphanEditScrubber scrubber,
+      ReadLimits limits,
+      StoreEvents events) {}
 
   /**
    * What a scan covers.
@@ -56,30 +66,30 @@ final class BucketScan {
     }
 
     /** The part of a bucket within these bounds. */
-    IdRange window(Bucket bucket) {
+    Bucket.Range range(Bucket bucket) {
       return direction.within(bucket, from, to);
     }
   }
 
   /** A range that is still to be scanned, with its read if that has started. */
   private static final class Segment {
-    final IdRange range;
+    final Bucket.Range range;
     final boolean removable;
-    @Nullable CompletionStage<SelectMessages.Rows> read;
+    @Nullable CompletionStage<MessageTable.Rows> read;
 
     /**
      * {@code removable}: the bucket may leave the index if empty, because the scan covers it and a
      * newer one is indexed.
      */
-    Segment(IdRange range, boolean removable) {
+    Segment(Bucket.Range range, boolean removable) {
       this.range = range;
       this.removable = removable;
     }
   }
 
-  private final ReadContext context;
+  private final Context context;
   private final Bounds bounds;
-  private final PageBuilder builder;
+  private final ScanResult.Builder builder;
   private final Deque<Segment> segments = new ArrayDeque<>();
   private int readsLeft;
   private int rowsLeft;
@@ -102,7 +112,7 @@ final class BucketScan {
   private @Nullable Bucket first;
 
   /** Creates a scan that may use {@code 1 / shares} of the request's read limits. */
-  BucketScan(ReadContext context, Bounds bounds, PageBuilder builder, int shares) {
+  BucketScan(Context context, Bounds bounds, ScanResult.Builder builder, int shares) {
     this.context = context;
     this.bounds = bounds;
     this.builder = builder;
@@ -117,7 +127,7 @@ final class BucketScan {
    * extra read.
    */
   void prefetch(Bucket likely) {
-    Segment segment = new Segment(bounds.window(likely), false);
+    Segment segment = new Segment(bounds.range(likely), false);
     if (canBeWhole(segment.range) && read(segment) != null) {
       readsLeft++;
       prefetched = segment;
@@ -137,7 +147,7 @@ final class BucketScan {
   CompletionStage<ScanResult> run(List<Bucket> buckets, boolean indexHasMore) {
     this.indexHasMore = indexHasMore;
     for (int i = 0; i < buckets.size(); i++) {
-      IdRange range = bounds.window(buckets.get(i));
+      Bucket.Range range = bounds.range(buckets.get(i));
       boolean removable =
           switch (bounds.direction()) {
             case DOWN -> i > 0 && range.low() == buckets.get(i).first();
@@ -164,7 +174,7 @@ final class BucketScan {
     if (segments.isEmpty()) {
       return end(ScanResult.End.CUT);
     }
-    CompletionStage<SelectMessages.Rows> read = readHead();
+    CompletionStage<MessageTable.Rows> read = readHead();
     if (read == null) {
       return stopOr(lastFailure);
     }
@@ -175,13 +185,13 @@ final class BucketScan {
   }
 
   /** Reads the next segment up to its first split point. Returns null if a limit is reached. */
-  private @Nullable CompletionStage<SelectMessages.Rows> readHead() {
+  private @Nullable CompletionStage<MessageTable.Rows> readHead() {
     Segment head = segments.getFirst();
     if (head.read != null) {
       return head.read;
     }
-    IdRange range = head.range;
-    IdRange part = readable(range);
+    Bucket.Range range = head.range;
+    Bucket.Range part = readable(range);
     if (!part.equals(range)) {
       cut = true;
       segments.removeFirst();
@@ -210,37 +220,34 @@ final class BucketScan {
   }
 
   /** The first part of a range that the database can probably read at once. */
-  private IdRange readable(IdRange range) {
-    return context.borders().first(bounds.channel(), range, bounds.direction());
+  private Bucket.Range readable(Bucket.Range range) {
+    return context.splitPoints().first(bounds.channel(), range, bounds.direction());
   }
 
-  private boolean canBeWhole(IdRange range) {
+  private boolean canBeWhole(Bucket.Range range) {
     return readable(range).equals(range);
   }
 
-  private @Nullable CompletionStage<SelectMessages.Rows> read(Segment segment) {
+  private @Nullable CompletionStage<MessageTable.Rows> read(Segment segment) {
     int limit = Math.min(Math.min(context.limits().fetchRows(), builder.missing() + 1), rowsLeft);
     boolean further = progressed || lastFailure != null;
     long left = context.database().leftNanos(bounds.call());
     long nanos = further ? left / 2 : left;
-    if (readsLeft == 0 || limit < 1 || (further && nanos < LEAST_NANOS)) {
+    if (readsLeft == 0 || limit < 1 || (further && nanos < MIN_TIMEOUT_NANOS)) {
       return null;
     }
     readsLeft--;
-    CompletionStage<SelectMessages.Rows> read =
+    CompletionStage<MessageTable.Rows> read =
         context
-            .windows()
-            .execute(
-                context.windows().bind(bounds.channel(), segment.range, bounds.direction(), limit),
-                limit,
-                bounds.call(),
-                nanos);
+            .messages()
+            .select(
+                bounds.channel(), segment.range, bounds.direction(), limit, bounds.call(), nanos);
     segment.read = read;
     return read;
   }
 
-  private CompletionStage<ScanResult> onRows(Segment segment, SelectMessages.Rows read) {
-    IdRange range = segment.range;
+  private CompletionStage<ScanResult> onRows(Segment segment, MessageTable.Rows read) {
+    Bucket.Range range = segment.range;
     if (read.rows().isEmpty() && !read.complete()) {
       return narrowed(segment, new IllegalStateException("only deleted rows were found"), true);
     }
@@ -275,15 +282,15 @@ final class BucketScan {
     return next();
   }
 
-  private void beginBucket(IdRange range) {
+  private void beginBucket(Bucket.Range range) {
     if (!range.bucket().equals(bucket)) {
       bucket = range.bucket();
-      bucketUntouched = bounds.direction().isWhole(range);
+      bucketUntouched = bounds.direction().startsBucket(range);
     }
   }
 
   private void endBucket(Segment segment) {
-    IdRange range = segment.range;
+    Bucket.Range range = segment.range;
     boolean bucketDone =
         segments.isEmpty() || !segments.getFirst().range.bucket().equals(range.bucket());
     if (bucketDone
@@ -308,17 +315,17 @@ final class BucketScan {
   private CompletionStage<ScanResult> narrowed(
       Segment segment, Throwable error, boolean isOfDeletedRows) {
     lastFailure = error;
-    if (segment.range.span() <= IdRange.SMALLEST_SPAN) {
+    if (segment.range.span() <= Bucket.Range.SMALLEST_SPAN) {
       return stopOr(error);
     }
     context.events().record(StoreEvent.READ_NARROWED);
-    long span = Math.max(IdRange.SMALLEST_SPAN, segment.range.span() / NARROWING);
+    long span = Math.max(Bucket.Range.SMALLEST_SPAN, segment.range.span() / NARROWING);
     context
-        .borders()
+        .splitPoints()
         .add(
             bounds.channel(),
             segment.range.bucket(),
-            bounds.direction().border(bounds.direction().part(segment.range, span)),
+            bounds.direction().splitPoint(segment.range, span),
             isOfDeletedRows ? ScanSplitPoints.Cause.DELETED_ROWS : ScanSplitPoints.Cause.SLOWNESS);
     segments.addFirst(new Segment(segment.range, segment.removable));
     return next();
@@ -332,6 +339,6 @@ final class BucketScan {
   }
 
   private CompletionStage<ScanResult> end(ScanResult.End end) {
-    return CompletableFuture.completedStage(new ScanResult(builder.messages(), end, edge));
+    return CompletableFuture.completedStage(builder.build(end, edge));
   }
 }

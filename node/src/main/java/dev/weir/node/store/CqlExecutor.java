@@ -4,15 +4,20 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchType;
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.Metadata;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +25,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +39,9 @@ final class CqlExecutor implements AutoCloseable {
       Set.of(DefaultConsistencyLevel.ALL, DefaultConsistencyLevel.EACH_QUORUM);
 
   private static final Duration BACK_OFF = Duration.ofMillis(500);
+
+  /** ScyllaDB rejects an IN with more keys. */
+  static final int MAX_IN_KEYS = 100;
 
   private final CrossRegionLimit crossRegion;
   private final CqlSessions sessions;
@@ -78,6 +89,27 @@ final class CqlExecutor implements AutoCloseable {
     return collected(statement, call, new ArrayList<>());
   }
 
+  /** Runs a read whose last bind marker is {@code channel_id IN ?}, in concurrent parts. */
+  CompletionStage<List<Row>> rowsIn(
+      Supplier<BoundStatement> select, List<ChannelId> channels, Call call) {
+    CompletionStage<List<Row>> all = CompletableFuture.completedStage(List.of());
+    for (List<Long> part :
+        chunks(channels.stream().map(ChannelId::value).distinct(), MAX_IN_KEYS)) {
+      BoundStatement statement = select.get();
+      // A full page would be followed by a read of an empty one.
+      statement =
+          statement.setList(statement.size() - 1, part, Long.class).setPageSize(MAX_IN_KEYS + 1);
+      all =
+          all.thenCombine(
+              rows(statement, call), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
+    }
+    return all;
+  }
+
+  static <T> List<List<T>> chunks(Stream<T> all, int size) {
+    return all.gather(Gatherers.windowFixed(size)).toList();
+  }
+
   private <T extends Statement<T>> CompletionStage<List<Row>> collected(
       T statement, Call call, List<Row> rows) {
     return read(statement, call)
@@ -122,6 +154,13 @@ final class CqlExecutor implements AutoCloseable {
           case EVERY_REGION -> DefaultConsistencyLevel.EACH_QUORUM;
         };
     return run(statement, level, call.deadline().leftNanos(ticker), DriverErrors::ofWrite);
+  }
+
+  /** Writes rows as one unlogged batch, or a single row as it is. */
+  CompletionStage<AsyncResultSet> writeBatch(List<BoundStatement> rows, Call call) {
+    return rows.size() == 1
+        ? write(rows.getFirst(), call)
+        : write(BatchStatement.newInstance(BatchType.UNLOGGED).addAll(rows), call);
   }
 
   Durability durability(Call call) {
@@ -224,8 +263,9 @@ final class CqlExecutor implements AutoCloseable {
     }
   }
 
-  DatabaseAvailability condition(String keyspace) {
-    return new DatabaseAvailability(sessions.first(), keyspace);
+  /** The driver's current view of the schema and the cluster. */
+  Metadata metadata() {
+    return sessions.first().getMetadata();
   }
 
   long connectedNodes() {

@@ -1,6 +1,7 @@
 package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.DriverException;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
@@ -29,10 +30,10 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.overrides.OverrideStore;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -44,25 +45,21 @@ import java.util.function.Supplier;
  */
 public final class CqlStore implements Store, AutoCloseable {
 
-  private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(1);
-
   private final CqlExecutor database;
   private final Ticker ticker;
   private final FutureTimestampCheck timestamps;
   private final HistoryReader history;
-  private final SelectMessage selectMessage;
-  private final SelectChannels selectChannels;
-  private final UpdateBody updateBody;
+  private final MessageTable messages;
+  private final BucketIndex index;
   private final MessageAppender appender;
   private final MessageDeleter deleter;
   private final DeletionLog deletionLog;
-  private final ImportClaimTable importClaims;
+  private final ImportClaimProtocol importClaims;
   private final ImportProgressTable imports;
   private final ChannelNameTable names;
   private final OrphanEditScrubber scrubber;
-  private final SelectProbe probe;
   private final DatabaseAvailability availability;
-  private final SelectClock clock;
+  private final PreparedStatement selectClock;
 
   private CqlStore(
       CqlExecutor database,
@@ -73,32 +70,25 @@ public final class CqlStore implements Store, AutoCloseable {
     this.database = database;
     this.ticker = ticker;
     this.timestamps = new FutureTimestampCheck(wall, settings.clockDrift());
-    this.scrubber = new OrphanEditScrubber(database, wall, settings.scrubAfter(), events);
-    EmptyBucketCleanup marks =
-        new EmptyBucketCleanup(database, wall, settings.clockDrift(), events);
-    SelectBuckets index = new SelectBuckets(database, events);
-    ReadContext context =
-        new ReadContext(
-            database,
-            new SelectMessages(database, events),
-            new ScanSplitPoints(ticker),
-            marks,
-            scrubber,
-            settings.reads(),
-            events);
+    this.messages = new MessageTable(database, events);
+    this.index = new BucketIndex(database, events);
+    this.scrubber = new OrphanEditScrubber(database, messages, wall, settings.scrubAfter(), events);
+    var cleanup = new EmptyBucketCleanup(messages, index, wall, settings.clockDrift(), events);
+    var splitPoints = new ScanSplitPoints(ticker);
+    var context =
+        new BucketScan.Context(
+            database, messages, splitPoints, cleanup, scrubber, settings.reads(), events);
     this.history = new HistoryReader(context, index, wall, settings.clockDrift());
-    this.selectMessage = new SelectMessage(database, events);
-    this.selectChannels = new SelectChannels(database);
-    this.updateBody = new UpdateBody(database);
-    this.appender = new MessageAppender(database, settings.writes(), wall, events);
+    WriteLimits writes = settings.writes();
+    this.appender = new MessageAppender(database, messages, index, writes, wall, events);
     this.deletionLog = new DeletionLog(database);
-    this.deleter = new MessageDeleter(database, index, marks, deletionLog, settings.writes());
-    this.importClaims = new ImportClaimTable(database, settings.writes(), wall);
-    this.imports = new ImportProgressTable(database, importClaims);
-    this.names = new ChannelNameTable(database, settings.writes(), wall);
-    this.probe = new SelectProbe(database);
-    this.availability = database.condition(settings.connection().keyspace());
-    this.clock = new SelectClock(database);
+    this.deleter = new MessageDeleter(database, messages, index, cleanup, deletionLog, writes);
+    var claims = new ImportClaimTable(database, writes, wall);
+    this.importClaims = new ImportClaimProtocol(claims);
+    this.imports = new ImportProgressTable(database, claims);
+    this.names = new ChannelNameTable(database, writes, wall);
+    this.availability = new DatabaseAvailability(database, settings.connection().keyspace());
+    this.selectClock = database.prepare("SELECT toTimestamp(now()) FROM system.local");
   }
 
   /**
@@ -146,8 +136,8 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public CompletionStage<Found> get(Get request, Call call) {
     return answer(() ->
-        selectMessage
-            .execute(request.channel(), request.id(), call)
+        messages
+            .selectOne(request.channel(), request.id(), call)
             .thenApply(row -> {
               row.ifPresent(found -> scrubber.found(request.channel(), found));
               return new Found(row.flatMap(StoredRow::message));
@@ -168,7 +158,8 @@ public final class CqlStore implements Store, AutoCloseable {
       request.messages().forEach(message -> timestamps.check(message.id()));
       return appender
           .appendAll(request, call)
-          .thenCompose(kept -> deleter.reapplyRangeDeletion(request, call).thenApply(done -> kept));
+          .thenCompose(kept ->
+              deleter.reapplyRangeDeletions(List.of(request), call).thenApply(done -> kept));
     });
   }
 
@@ -176,7 +167,7 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return database.write(updateBody.bind(request), call).thenApply(done -> new Acknowledged());
+      return database.write(messages.update(request), call).thenApply(done -> new Acknowledged());
     });
   }
 
@@ -198,7 +189,7 @@ public final class CqlStore implements Store, AutoCloseable {
 
   @Override
   public CompletionStage<ChannelPage> channels(Channels request, Call call) {
-    return answer(() -> selectChannels.execute(request, call));
+    return answer(() -> index.channels(request, call));
   }
 
   @Override
@@ -223,12 +214,16 @@ public final class CqlStore implements Store, AutoCloseable {
 
   @Override
   public CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return answer(() -> importClaims.claim(request, atQuorum(call)));
+    return answer(() ->
+        importClaims
+            .claim(request, atQuorum(call))
+            .thenCompose(done -> deletionLog.bounds(request.channels(), call))
+            .thenApply(found -> new ChannelPage(List.copyOf(found.keySet()), Optional.empty())));
   }
 
   @Override
   public CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
-    return answer(() -> imports.note(request, atQuorum(call)));
+    return answer(() -> imports.update(request, atQuorum(call)));
   }
 
   /** Import claims need a quorum, whatever the caller's read level. */
@@ -247,17 +242,20 @@ public final class CqlStore implements Store, AutoCloseable {
 
   /** Opens the table of region overrides. Blocks. */
   public OverrideStore regionOrders() {
-    return new CqlOverrides(database, ticker, ORDER_TIMEOUT);
+    return new CqlOverrides(database, ticker);
   }
 
   /** Reads the clock of a database node; successive calls reach different nodes. */
   public CompletionStage<Instant> clock(Deadline deadline) {
-    return answer(() -> clock.execute(Call.by(deadline)));
+    return answer(() ->
+        database
+            .rows(selectClock.bind(), Call.by(deadline))
+            .thenApply(rows -> Objects.requireNonNull(rows.getFirst().getInstant(0))));
   }
 
   @Override
   public CompletionStage<?> probe(Deadline deadline) {
-    return answer(() -> probe.execute(Call.by(deadline)))
+    return answer(() -> availability.probe(Call.by(deadline)))
         .whenComplete((found, failure) -> availability.probed(failure));
   }
 

@@ -1,9 +1,14 @@
 package dev.weir.node.store;
 
-import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
+import dev.weir.messages.Call;
+import dev.weir.messages.MessageId;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,16 +17,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class DatabaseAvailability {
 
-  private final CqlSession session;
+  private final CqlExecutor database;
   private final String keyspace;
+  private final PreparedStatement probe;
+  private final AtomicInteger probes = new AtomicInteger();
   private volatile Optional<String> shortage = Optional.empty();
 
   /** Tells a dropped keyspace from metadata that the driver never loaded. */
   private volatile boolean wasThere;
 
-  DatabaseAvailability(CqlSession session, String keyspace) {
-    this.session = session;
+  DatabaseAvailability(CqlExecutor database, String keyspace) {
+    this.database = database;
     this.keyspace = keyspace;
+    probe = database.prepare("SELECT worker FROM worker_leases WHERE region = 0 AND worker = ?");
+  }
+
+  /**
+   * Reads a small row, which need not exist. The partition rotates, so that one dead replica set
+   * does not fail every probe.
+   */
+  CompletionStage<Integer> probe(Call call) {
+    int worker = Integer.remainderUnsigned(probes.getAndIncrement(), MessageId.MAX_WORKER + 1);
+    return database.read(probe.bind(worker), call).thenApply(AsyncResultSet::remaining);
   }
 
   /** Records a probe's result. A timeout says nothing about the replica count and is ignored. */
@@ -40,7 +57,7 @@ final class DatabaseAvailability {
 
   /** Describes a missing keyspace or table, according to the driver's live metadata. */
   Optional<String> missing() {
-    Optional<KeyspaceMetadata> known = session.getMetadata().getKeyspace(keyspace);
+    Optional<KeyspaceMetadata> known = database.metadata().getKeyspace(keyspace);
     if (known.isEmpty()) {
       return wasThere
           ? Optional.of("keyspace '%s' is missing".formatted(keyspace))

@@ -1,9 +1,6 @@
 package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
-import com.datastax.oss.driver.api.core.cql.BatchStatement;
-import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
-import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.messages.Call;
@@ -12,8 +9,9 @@ import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.topology.ChannelId;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -37,7 +35,7 @@ final class DeletionLog {
             "UPDATE deleted_imports USING TIMESTAMP ? SET below = ? WHERE channel_id = ?");
     selectBelow =
         database.prepare(
-            "SELECT DISTINCT channel_id, below FROM deleted_imports WHERE channel_id = ?");
+            "SELECT DISTINCT channel_id, below FROM deleted_imports WHERE channel_id IN ?");
     select =
         database.prepare(
             "SELECT message_id FROM deleted_imports"
@@ -45,19 +43,13 @@ final class DeletionLog {
   }
 
   /** Records the ids. Completes once both the record and {@code deletion} are stored. */
-  <A> CompletionStage<A> with(
+  <A> CompletionStage<A> record(
       ChannelId channel, List<MessageId> ids, CompletionStage<A> deletion, Call call) {
-    CompletionStage<?> record = keep(channel, ids, call);
+    CompletionStage<?> record =
+        database.writeBatch(
+            ids.stream().map(id -> insert.bind(channel.value(), id.value())).toList(), call);
     return StatementGroup.all(List.of(() -> deletion, () -> record), 2)
         .thenCompose(done -> deletion);
-  }
-
-  private CompletionStage<AsyncResultSet> keep(ChannelId channel, List<MessageId> ids, Call call) {
-    BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
-    for (MessageId id : ids) {
-      batch.addStatement(insert.bind().setLong(0, channel.value()).setLong(1, id.value()));
-    }
-    return database.write(batch.build(), call);
   }
 
   /**
@@ -65,49 +57,40 @@ final class DeletionLog {
    * never decreases, and imports skip all ids below it. The write goes to every region, because
    * imports may run anywhere.
    */
-  CompletionStage<AsyncResultSet> keepBelow(ChannelId channel, MessageId bound, Call call) {
+  CompletionStage<AsyncResultSet> recordBelow(ChannelId channel, MessageId bound, Call call) {
     return database.write(
-        raise
-            .bind()
-            .setLong(0, bound.unixMicros())
-            .setLong(1, bound.value())
-            .setLong(2, channel.value()),
+        raise.bind(bound.unixMicros(), bound.value(), channel.value()),
         call.kept(Durability.EVERY_REGION));
   }
 
-  /** Reads the id below which everything was deleted, if any. */
-  CompletionStage<Optional<MessageId>> below(ChannelId channel, Call call) {
+  /**
+   * Finds the channels that have deletions, each with the id below which everything was deleted, if
+   * any.
+   */
+  CompletionStage<Map<ChannelId, Optional<MessageId>>> bounds(List<ChannelId> channels, Call call) {
     return database
-        .read(selectBelow.bind().setLong(0, channel.value()), call.at(ReadLevel.SESSION))
-        .thenApply(DeletionLog::bound);
+        .rowsIn(selectBelow::bind, channels, call.at(ReadLevel.SESSION))
+        .thenApply(rows -> {
+          Map<ChannelId, Optional<MessageId>> bounds = new LinkedHashMap<>();
+          for (Row row : rows) {
+            bounds.put(
+                new ChannelId(row.getLong(0)),
+                row.isNull(1) ? Optional.empty() : Optional.of(new MessageId(row.getLong(1))));
+          }
+          return bounds;
+        });
   }
 
   /** Reads one page of deletions, starting at an id. */
   CompletionStage<ImportDeletions> from(ChannelId channel, MessageId from, Call call) {
-    CompletionStage<AsyncResultSet> below =
-        database.read(selectBelow.bind().setLong(0, channel.value()), call);
+    int limit = ImportDeletions.MAX_IDS;
     return database
-        .read(
-            select
-                .bind()
-                .setLong(0, channel.value())
-                .setLong(1, from.value())
-                .setInt(2, ImportDeletions.MAX_IDS)
-                .setPageSize(ImportDeletions.MAX_IDS),
-            call)
-        .thenCombine(below, DeletionLog::deletions);
-  }
-
-  private static ImportDeletions deletions(AsyncResultSet found, AsyncResultSet bound) {
-    List<MessageId> ids = new ArrayList<>();
-    found.currentPage().forEach(row -> ids.add(new MessageId(row.getLong(0))));
-    return new ImportDeletions(bound(bound), ids);
-  }
-
-  private static Optional<MessageId> bound(AsyncResultSet found) {
-    Row row = found.one();
-    return row == null || row.isNull("below")
-        ? Optional.empty()
-        : Optional.of(new MessageId(row.getLong("below")));
+        .rows(select.bind(channel.value(), from.value(), limit).setPageSize(limit), call)
+        .thenCombine(
+            bounds(List.of(channel), call),
+            (rows, bounds) ->
+                new ImportDeletions(
+                    bounds.getOrDefault(channel, Optional.empty()),
+                    rows.stream().map(row -> new MessageId(row.getLong(0))).toList()));
   }
 }

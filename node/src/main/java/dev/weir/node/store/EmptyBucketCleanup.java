@@ -29,17 +29,21 @@ final class EmptyBucketCleanup {
 
   private static final long MICROS_PER_MILLI = 1_000;
 
-  private final SelectFromAllReplicas everywhere;
-  private final DeleteBucket deleteBucket;
+  private final MessageTable messages;
+  private final BucketIndex index;
   private final InstantSource wall;
   private final Duration clockDrift;
   private final StoreEvents events;
-  private final BackgroundLimiter<BucketKey> limiter;
+  private final BackgroundLimiter<Bucket.Key> limiter;
 
   EmptyBucketCleanup(
-      CqlExecutor database, InstantSource wall, Duration clockDrift, StoreEvents events) {
-    this.everywhere = new SelectFromAllReplicas(database, events);
-    this.deleteBucket = new DeleteBucket(database);
+      MessageTable messages,
+      BucketIndex index,
+      InstantSource wall,
+      Duration clockDrift,
+      StoreEvents events) {
+    this.messages = messages;
+    this.index = index;
     this.wall = wall;
     this.clockDrift = clockDrift;
     this.events = events;
@@ -51,14 +55,14 @@ final class EmptyBucketCleanup {
    * newest entry always stays.
    */
   void foundEmpty(ChannelId channel, Bucket bucket) {
-    if (hasLongEnded(bucket) && limiter.tryAcquire(new BucketKey(channel, bucket))) {
+    if (hasLongEnded(bucket) && limiter.tryAcquire(new Bucket.Key(channel, bucket))) {
       long startMillis = wall.millis();
       finish(
-          everywhere
-              .isEmpty(channel, bucket)
+          messages
+              .isEmptyOnAllReplicas(channel, bucket)
               .thenCompose(empty ->
                   empty
-                      ? mark(channel, bucket, startMillis)
+                      ? remove(channel, bucket, startMillis)
                       : CompletableFuture.completedStage(false)));
     }
   }
@@ -67,15 +71,15 @@ final class EmptyBucketCleanup {
    * Reports a bucket that a range tombstone covers entirely. The index must hold a newer bucket.
    */
   void purged(ChannelId channel, Bucket bucket) {
-    if (hasLongEnded(bucket) && limiter.tryAcquire(new BucketKey(channel, bucket))) {
-      finish(mark(channel, bucket, wall.millis()));
+    if (hasLongEnded(bucket) && limiter.tryAcquire(new Bucket.Key(channel, bucket))) {
+      finish(remove(channel, bucket, wall.millis()));
     }
   }
 
   /** Deletes the index entry, unless it was written after {@code startMillis} minus the drift. */
-  CompletionStage<Boolean> mark(ChannelId channel, Bucket bucket, long startMillis) {
+  CompletionStage<Boolean> remove(ChannelId channel, Bucket bucket, long startMillis) {
     long atMicros = (startMillis - clockDrift.toMillis()) * MICROS_PER_MILLI - 1;
-    return deleteBucket.execute(channel, bucket, atMicros).thenApply(done -> true);
+    return index.delete(channel, bucket, atMicros).thenApply(done -> true);
   }
 
   private boolean hasLongEnded(Bucket bucket) {
@@ -84,11 +88,11 @@ final class EmptyBucketCleanup {
 
   private void finish(CompletionStage<Boolean> work) {
     var _ =
-        work.whenComplete((marked, error) -> {
+        work.whenComplete((removed, error) -> {
           limiter.release();
           if (error != null) {
             events.record(StoreEvent.MARK_FAILED);
-          } else if (marked) {
+          } else if (removed) {
             events.record(StoreEvent.BUCKET_MARKED_EMPTY);
           }
         });

@@ -23,8 +23,8 @@ final class HistoryReader {
 
   private static final Bucket LAST_BUCKET = Bucket.of(MessageId.MAX);
 
-  private final ReadContext context;
-  private final SelectBuckets index;
+  private final BucketScan.Context context;
+  private final BucketIndex index;
   private final NewestBucketHints newest;
   private final InstantSource wall;
   private final Duration clockDrift;
@@ -37,7 +37,8 @@ final class HistoryReader {
    */
   private record Budget(int limit, int bytes, int shares) {}
 
-  HistoryReader(ReadContext context, SelectBuckets index, InstantSource wall, Duration clockDrift) {
+  HistoryReader(
+      BucketScan.Context context, BucketIndex index, InstantSource wall, Duration clockDrift) {
     this.context = context;
     this.index = index;
     this.newest = new NewestBucketHints(wall);
@@ -52,12 +53,12 @@ final class HistoryReader {
         switch (request.slice()) {
           case Slice.Newest() ->
               side(new BucketScan.Bounds(channel, ScanDirection.DOWN, Long.MAX_VALUE, call), all)
-                  .thenApply(side -> followable(PageCursors.newest(side.result)));
+                  .thenApply(side -> followable(ScanResult.newestPage(side.result)));
           case Slice.Before(MessageId id) -> before(channel, id, all, call);
           case Slice.After(MessageId id) ->
               above(channel, id, all, call)
-                  .thenCompose(
-                      side -> unlessEmpty(channel, side, PageCursors.after(id, side.result), call));
+                  .thenCompose(side ->
+                      unlessEmpty(channel, side, ScanResult.pageAfter(id, side.result), call));
           case Slice.Since(MessageId id) -> since(channel, id, all, call);
           case Slice.Around(MessageId id) -> around(request, id, call);
         };
@@ -71,7 +72,7 @@ final class HistoryReader {
             : side(
                 new BucketScan.Bounds(channel, ScanDirection.DOWN, id.value() - 1, call), budget);
     return side.thenCompose(found ->
-        unlessEmpty(channel, found, followable(PageCursors.before(id, found.result)), call));
+        unlessEmpty(channel, found, followable(ScanResult.pageBefore(id, found.result)), call));
   }
 
   /**
@@ -79,18 +80,18 @@ final class HistoryReader {
    * skip messages that still arrive in the current bucket.
    */
   private Page followable(Page page) {
-    MessageId settled = settled();
+    MessageId horizon = horizon();
     boolean ahead =
         page.messages().isEmpty()
-            && page.newer().filter(newer -> newer.id().compareTo(settled) > 0).isPresent();
+            && page.newer().filter(newer -> newer.id().compareTo(horizon) > 0).isPresent();
     return ahead
         ? new Page(
-            page.messages(), page.older(), Optional.of(new Slice.After(settled)), page.partial())
+            page.messages(), page.older(), Optional.of(new Slice.After(horizon)), page.partial())
         : page;
   }
 
   /** The id up to which no live append can still arrive. */
-  private MessageId settled() {
+  private MessageId horizon() {
     return MessageId.floor(wall.millis() - clockDrift.toMillis());
   }
 
@@ -102,13 +103,13 @@ final class HistoryReader {
     if (id.value() == Long.MAX_VALUE) {
       return nothing(id)
           .thenCompose(
-              side -> unlessEmpty(channel, side, PageCursors.since(id, side.result), call));
+              side -> unlessEmpty(channel, side, ScanResult.pageSince(id, side.result), call));
     }
     return side(
             new BucketScan.Bounds(
                 channel, ScanDirection.DOWN, Long.MAX_VALUE, id.value() + 1, call),
             budget)
-        .thenApply(side -> side.indexed ? PageCursors.since(id, side.result) : Page.EMPTY);
+        .thenApply(side -> side.indexed ? ScanResult.pageSince(id, side.result) : Page.EMPTY);
   }
 
   private CompletionStage<Page> around(History request, MessageId id, Call call) {
@@ -130,7 +131,7 @@ final class HistoryReader {
                 unlessEmpty(
                     request.channel(),
                     new Side(lower.result, lower.indexed || upper.indexed),
-                    PageCursors.around(id, lower.result, upper.result),
+                    ScanResult.pageAround(id, lower.result, upper.result),
                     call))
         .thenCompose(page -> page);
   }
@@ -153,7 +154,7 @@ final class HistoryReader {
 
   /** Scans only the newest bucket, and falls back to the index if that is not enough. */
   private CompletionStage<Side> within(Bucket only, BucketScan.Bounds bounds, Budget budget) {
-    BucketScan scan = walk(bounds, budget);
+    BucketScan scan = newScan(bounds, budget);
     return scan.run(List.of(only), false)
         .thenCompose(result -> {
           if (result.end() == ScanResult.End.NOTHING_FURTHER
@@ -170,31 +171,31 @@ final class HistoryReader {
   private CompletionStage<Side> byIndex(BucketScan.Bounds bounds, Budget budget) {
     int buckets = context.limits().maxBucketReads() / budget.shares;
     CompletionStage<List<Bucket>> indexed =
-        index.execute(
+        index.buckets(
             bounds.channel(),
             Bucket.of(bounds.from()),
             bounds.direction(),
             buckets + 1,
             bounds.call());
-    BucketScan scan = walk(bounds, budget);
+    BucketScan scan = newScan(bounds, budget);
     if (bounds.isWhole()) {
       scan.prefetch(newest.likely(bounds.channel()));
     }
     return indexed.thenCompose(found -> {
       List<Bucket> ahead =
-          found.stream().filter(bucket -> !bounds.window(bucket).isEmpty()).toList();
+          found.stream().filter(bucket -> !bounds.range(bucket).isEmpty()).toList();
       List<Bucket> first = ahead.subList(0, Math.min(buckets, ahead.size()));
       return scan.run(first, ahead.size() > buckets)
           .thenApply(result -> {
             if (!found.isEmpty()) {
-              update(bounds, found, scan, budget.limit, found.size() > buckets);
+              updateHints(bounds, found, scan, budget.limit, found.size() > buckets);
             }
             return new Side(result, !found.isEmpty());
           });
     });
   }
 
-  private void update(
+  private void updateHints(
       BucketScan.Bounds bounds,
       List<Bucket> found,
       BucketScan scan,
@@ -209,9 +210,9 @@ final class HistoryReader {
     }
   }
 
-  private BucketScan walk(BucketScan.Bounds bounds, Budget budget) {
+  private BucketScan newScan(BucketScan.Bounds bounds, Budget budget) {
     return new BucketScan(
-        context, bounds, new PageBuilder(budget.limit, budget.bytes), budget.shares);
+        context, bounds, new ScanResult.Builder(budget.limit, budget.bytes), budget.shares);
   }
 
   /**
@@ -222,10 +223,10 @@ final class HistoryReader {
     if (!up.isCut()) {
       return up;
     }
-    long settled = settled().value();
+    long horizon = horizon().value();
     MessageId seen = up.messages().isEmpty() ? from : up.messages().getLast().id();
     return new ScanResult(
-        up.messages(), up.end(), Math.max(seen.value(), Math.min(up.edge(), settled)));
+        up.messages(), up.end(), Math.max(seen.value(), Math.min(up.edge(), horizon)));
   }
 
   /** The page, or the empty one if the channel has never held a message. */
@@ -234,7 +235,7 @@ final class HistoryReader {
       return CompletableFuture.completedStage(page);
     }
     return index
-        .execute(channel, LAST_BUCKET, ScanDirection.DOWN, 1, call)
+        .buckets(channel, LAST_BUCKET, ScanDirection.DOWN, 1, call)
         .thenApply(buckets -> buckets.isEmpty() ? Page.EMPTY : page);
   }
 

@@ -57,7 +57,7 @@ final class ImportProgressTable {
         mayYield ? YIELDING : Duration.ZERO);
   }
 
-  CompletionStage<Acknowledged> note(ImportProgress request, Call call) {
+  CompletionStage<Acknowledged> update(ImportProgress request, Call call) {
     if (request.previous().isEmpty()) {
       return write(request, call).thenApply(done -> new Acknowledged());
     }
@@ -88,18 +88,12 @@ final class ImportProgressTable {
     UUID id = request.importId();
     CompletionStage<?> listed =
         request.running() ? claims.running(id, call) : claims.ended(id, call);
-    return keep(request, call).thenCombine(listed, (kept, done) -> kept);
+    return save(request, call).thenCombine(listed, (kept, done) -> kept);
   }
 
-  private CompletionStage<AsyncResultSet> keep(ImportProgress request, Call call) {
+  private CompletionStage<AsyncResultSet> save(ImportProgress request, Call call) {
     return request.running() || request.done() > 0
-        ? database.write(
-            insert
-                .bind()
-                .setUuid(0, request.importId())
-                .setLong(1, request.done())
-                .setLong(2, claims.nowMicros()),
-            call)
+        ? database.write(insert.bind(request.importId(), request.done(), claims.nowMicros()), call)
         : forget(request.importId(), call);
   }
 

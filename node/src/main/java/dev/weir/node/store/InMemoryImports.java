@@ -15,7 +15,7 @@ final class InMemoryImports {
   private static final long LIFE_NANOS =
       Duration.ofSeconds(ImportProgressTable.LIFE_SECONDS).toNanos();
 
-  private record Run(long done, boolean running, long heardNanos) {}
+  private record Run(long done, boolean running, long heartbeatNanos) {}
 
   private final Map<UUID, Run> runs = new HashMap<>();
   private final Map<ChannelId, UUID> holders = new HashMap<>();
@@ -36,7 +36,7 @@ final class InMemoryImports {
     channels.forEach(channel -> holders.put(channel, importId));
   }
 
-  void note(ImportProgress request) {
+  void update(ImportProgress request) {
     request
         .previous()
         .ifPresent(previous -> {
@@ -60,6 +60,6 @@ final class InMemoryImports {
 
   private boolean isRunning(UUID importId) {
     Run run = runs.get(importId);
-    return run != null && run.running && ticker.nanos() - run.heardNanos < LIFE_NANOS;
+    return run != null && run.running && ticker.nanos() - run.heartbeatNanos < LIFE_NANOS;
   }
 }

@@ -34,14 +34,15 @@ public final class InMemoryPaging {
     }
     int limit = request.limit();
     return switch (request.slice()) {
-      case Slice.Newest() -> PageCursors.newest(down(rows, Long.MAX_VALUE, limit, Page.MAX_BYTES));
-      case Slice.Before(MessageId id) -> PageCursors.before(id, below(rows, id.value(), limit));
+      case Slice.Newest() ->
+          ScanResult.newestPage(down(rows, Long.MAX_VALUE, limit, Page.MAX_BYTES));
+      case Slice.Before(MessageId id) -> ScanResult.pageBefore(id, below(rows, id.value(), limit));
       case Slice.After(MessageId id) ->
-          PageCursors.after(id, above(rows, id.value(), limit, Page.MAX_BYTES));
-      case Slice.Since(MessageId id) -> PageCursors.since(id, downTo(rows, id.value(), limit));
+          ScanResult.pageAfter(id, above(rows, id.value(), limit, Page.MAX_BYTES));
+      case Slice.Since(MessageId id) -> ScanResult.pageSince(id, downTo(rows, id.value(), limit));
       case Slice.Around(MessageId id) -> {
         int atOrBelow = (limit + 1) / 2;
-        yield PageCursors.around(
+        yield ScanResult.pageAround(
             id,
             down(rows, id.value(), atOrBelow, HALF_PAGE_BYTES),
             above(rows, id.value(), limit - atOrBelow, HALF_PAGE_BYTES));
@@ -56,40 +57,40 @@ public final class InMemoryPaging {
   private static ScanResult above(Rows rows, long id, int limit, int maxBytes) {
     return id == Long.MAX_VALUE
         ? nothing(id)
-        : walk(rows.up(id + 1), id + 1, Long.MIN_VALUE, new PageBuilder(limit, maxBytes));
+        : scan(rows.up(id + 1), id + 1, Long.MIN_VALUE, new ScanResult.Builder(limit, maxBytes));
   }
 
   private static ScanResult down(Rows rows, long from, int limit, int maxBytes) {
-    return walk(rows.down(from), from, Long.MIN_VALUE, new PageBuilder(limit, maxBytes));
+    return scan(rows.down(from), from, Long.MIN_VALUE, new ScanResult.Builder(limit, maxBytes));
   }
 
   private static ScanResult downTo(Rows rows, long bound, int limit) {
-    PageBuilder builder = new PageBuilder(limit, Page.MAX_BYTES);
+    ScanResult.Builder builder = new ScanResult.Builder(limit, Page.MAX_BYTES);
     return bound == Long.MAX_VALUE
         ? nothing(bound)
-        : walk(rows.down(Long.MAX_VALUE), Long.MAX_VALUE, bound + 1, builder);
+        : scan(rows.down(Long.MAX_VALUE), Long.MAX_VALUE, bound + 1, builder);
   }
 
   private static ScanResult nothing(long edge) {
     return new ScanResult(List.of(), ScanResult.End.NOTHING_FURTHER, edge);
   }
 
-  private static ScanResult walk(
-      Iterator<Message> messages, long from, long least, PageBuilder builder) {
+  private static ScanResult scan(
+      Iterator<Message> messages, long from, long least, ScanResult.Builder builder) {
     long edge = from;
     while (messages.hasNext()) {
       Message message = messages.next();
       if (message.id().value() < least) {
         break;
       }
-      PageBuilder.Outcome outcome = builder.offer(message);
-      if (outcome != PageBuilder.Outcome.TAKEN) {
+      ScanResult.Builder.Outcome outcome = builder.offer(message);
+      if (outcome != ScanResult.Builder.Outcome.TAKEN) {
         ScanResult.End end =
-            outcome == PageBuilder.Outcome.FULL ? ScanResult.End.FULL : ScanResult.End.CUT;
-        return new ScanResult(builder.messages(), end, edge);
+            outcome == ScanResult.Builder.Outcome.FULL ? ScanResult.End.FULL : ScanResult.End.CUT;
+        return builder.build(end, edge);
       }
       edge = message.id().value();
     }
-    return new ScanResult(builder.messages(), ScanResult.End.NOTHING_FURTHER, edge);
+    return builder.build(ScanResult.End.NOTHING_FURTHER, edge);
   }
 }

@@ -210,7 +210,7 @@ public final class InMemoryStore implements Store {
     return answer(
         call,
         () -> {
-          imports.note(request);
+          imports.update(request);
           return new Acknowledged();
         });
   }

@@ -19,7 +19,7 @@ final class IndexedBucketCache {
   /** Entries are rewritten at this interval, in case the database has lost one. */
   private static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
 
-  private final LruCache<BucketKey, Long> writtenAtMillis;
+  private final LruCache<Bucket.Key, Long> writtenAtMillis;
   private final InstantSource wall;
 
   IndexedBucketCache(int maxSize, InstantSource wall) {
@@ -31,14 +31,14 @@ final class IndexedBucketCache {
     if (!isTrusted(bucket)) {
       return false;
     }
-    Optional<Long> written = writtenAtMillis.get(new BucketKey(channel, bucket));
+    Optional<Long> written = writtenAtMillis.get(new Bucket.Key(channel, bucket));
     return written.isPresent() && wall.millis() - written.get() < REFRESHED_AFTER.toMillis();
   }
 
   /** Records an acknowledged index entry. */
   void wrote(ChannelId channel, Bucket bucket, long sentAtMillis) {
     if (isTrusted(bucket)) {
-      writtenAtMillis.put(new BucketKey(channel, bucket), sentAtMillis);
+      writtenAtMillis.put(new Bucket.Key(channel, bucket), sentAtMillis);
     }
   }
 

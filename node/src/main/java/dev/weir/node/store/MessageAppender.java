@@ -33,8 +33,8 @@ final class MessageAppender {
   private static final int ROW_BYTES = 64;
 
   private final CqlExecutor database;
-  private final InsertMessage insertMessage;
-  private final InsertBucket insertBucket;
+  private final MessageTable table;
+  private final BucketIndex index;
 
   /** The buckets known to be indexed in the local region, and those indexed in every region. */
   private final Map<Durability, IndexedBucketCache> known = new EnumMap<>(Durability.class);
@@ -44,10 +44,15 @@ final class MessageAppender {
   private final StoreEvents events;
 
   MessageAppender(
-      CqlExecutor database, WriteLimits limits, InstantSource wall, StoreEvents events) {
+      CqlExecutor database,
+      MessageTable table,
+      BucketIndex index,
+      WriteLimits limits,
+      InstantSource wall,
+      StoreEvents events) {
     this.database = database;
-    this.insertMessage = new InsertMessage(database);
-    this.insertBucket = new InsertBucket(database, wall, events);
+    this.table = table;
+    this.index = index;
     for (Durability durability : Durability.values()) {
       known.put(durability, new IndexedBucketCache(limits.knownBuckets(), wall));
     }
@@ -60,8 +65,7 @@ final class MessageAppender {
     Bucket bucket = Bucket.of(request.id());
     CompletionStage<?> message =
         database.write(
-            insertMessage.bind(request.channel(), request.id(), request.author(), request.body()),
-            call);
+            table.insert(request.channel(), request.id(), request.author(), request.body()), call);
     CompletionStage<?> kept =
         isKnown(request.channel(), bucket, call)
             ? message
@@ -93,8 +97,8 @@ final class MessageAppender {
 
   private CompletionStage<?> index(ChannelId channel, Bucket bucket, Call call) {
     long sentAtMillis = wall.millis();
-    return insertBucket
-        .execute(channel, bucket, call)
+    return database
+        .write(index.insert(new Bucket.Key(channel, bucket), sentAtMillis), call)
         .thenAccept(done ->
             known.forEach((durability, buckets) -> {
               if (durability.compareTo(database.durability(call)) <= 0) {
@@ -131,7 +135,7 @@ final class MessageAppender {
         piece = new ArrayList<>();
         bytes = 0;
       }
-      piece.add(insertMessage.bind(channel, message.id(), message.author(), message.body()));
+      piece.add(table.insert(channel, message.id(), message.author(), message.body()));
       bytes += size;
     }
     pieces.add(piece);

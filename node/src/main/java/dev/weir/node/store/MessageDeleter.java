@@ -39,28 +39,25 @@ import java.util.function.Supplier;
  */
 final class MessageDeleter {
 
-  private static final int IDS_PER_STATEMENT = 100;
-
   private final CqlExecutor database;
-  private final SelectBuckets index;
-  private final DeleteMessages deleteMessages;
-  private final DeleteBelow deleteBelow;
+  private final BucketIndex index;
+  private final MessageTable messages;
   private final EmptyBucketCleanup cleanup;
-  private final DeletionLog imports;
+  private final DeletionLog log;
   private final WriteLimits limits;
 
   MessageDeleter(
       CqlExecutor database,
-      SelectBuckets index,
+      MessageTable messages,
+      BucketIndex index,
       EmptyBucketCleanup cleanup,
-      DeletionLog imports,
+      DeletionLog log,
       WriteLimits limits) {
     this.database = database;
     this.index = index;
-    this.deleteMessages = new DeleteMessages(database);
-    this.deleteBelow = new DeleteBelow(database);
+    this.messages = messages;
     this.cleanup = cleanup;
-    this.imports = imports;
+    this.log = log;
     this.limits = limits;
   }
 
@@ -68,40 +65,35 @@ final class MessageDeleter {
     List<MessageId> ids = List.of(request.id());
     CompletionStage<Acknowledged> deletion =
         database
-            .write(
-                deleteMessages.bind(
-                    request.channel(), Bucket.of(request.id()), ids, request.atMicros()),
-                call)
+            .write(messages.delete(request.channel(), ids, request.atMicros()), call)
             .thenApply(done -> new Acknowledged());
-    return imports.with(request.channel(), ids, deletion, call);
+    return log.record(request.channel(), ids, deletion, call);
   }
 
   CompletionStage<BulkProgress> bulk(DeleteBulk request, Call call) {
     return switch (request.selection()) {
       case DeleteBulk.Ids some ->
-          imports.with(
+          log.record(
               request.channel(),
               some.ids(),
-              some(request.channel(), some.ids(), request.atMicros(), call),
+              byIds(request.channel(), some.ids(), request.atMicros(), call),
               call);
       case DeleteBulk.Before before -> below(request, before.id(), call);
     };
   }
 
-  private CompletionStage<BulkProgress> some(
+  private CompletionStage<BulkProgress> byIds(
       ChannelId channel, List<MessageId> ids, long atMicros, Call call) {
     Map<Bucket, List<MessageId>> buckets = new TreeMap<>();
     for (MessageId id : ids) {
       buckets.computeIfAbsent(Bucket.of(id), _ -> new ArrayList<>()).add(id);
     }
     List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
-    buckets.forEach((bucket, all) -> {
-      for (int from = 0; from < all.size(); from += IDS_PER_STATEMENT) {
-        List<MessageId> part = all.subList(from, Math.min(from + IDS_PER_STATEMENT, all.size()));
-        statements.add(
-            () -> database.write(deleteMessages.bind(channel, bucket, part, atMicros), call));
+    for (List<MessageId> inBucket : buckets.values()) {
+      for (List<MessageId> part : CqlExecutor.chunks(inBucket.stream(), CqlExecutor.MAX_IN_KEYS)) {
+        statements.add(() -> database.write(messages.delete(channel, part, atMicros), call));
       }
-    });
+    }
     return StatementGroup.all(statements, limits.concurrency())
         .thenApply(done -> new BulkProgress(Optional.empty()));
   }
@@ -113,10 +105,9 @@ final class MessageDeleter {
     Set<Bucket> deleted = new TreeSet<>();
     return sweep(request, bound, deleted, call)
         .thenCompose(done ->
-            imports
-                .keepBelow(request.channel(), bound, call)
+            log.recordBelow(request.channel(), bound, call)
                 .thenCompose(kept -> sweep(request, bound, deleted, call))
-                .exceptionallyCompose(error -> CompletableFuture.failedStage(notKept(error))))
+                .exceptionallyCompose(error -> CompletableFuture.failedStage(notLogged(error))))
         .thenApply(found -> progress(request, found));
   }
 
@@ -134,7 +125,7 @@ final class MessageDeleter {
       DeleteBulk request, MessageId bound, Set<Bucket> deleted, Call call) {
     Bucket newest = Bucket.of(bound.value() - 1);
     return index
-        .execute(
+        .buckets(
             request.channel(),
             newest,
             ScanDirection.DOWN,
@@ -161,7 +152,7 @@ final class MessageDeleter {
     List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
     for (Bucket bucket : buckets) {
       statements.add(
-          () -> database.write(deleteBelow.bind(channel, bucket, bound, atMicros), call));
+          () -> database.write(messages.deleteBelow(channel, bucket, bound, atMicros), call));
     }
     return StatementGroup.all(statements, limits.concurrency());
   }
@@ -170,18 +161,16 @@ final class MessageDeleter {
    * Deletes imported messages below the channel's deletion bound. The tombstone has the bound's
    * timestamp, which covers every lower id.
    */
-  CompletionStage<Void> reapplyRangeDeletion(AppendAll imported, Call call) {
-    List<MessageId> ids = imported.messages().stream().map(Message::id).toList();
-    return imports
-        .below(imported.channel(), call)
-        .thenCompose(below -> {
-          if (below.isEmpty()) {
-            return CompletableFuture.<Void>completedStage(null);
+  CompletionStage<Void> reapplyRangeDeletions(List<AppendAll> imported, Call call) {
+    return log.bounds(imported.stream().map(AppendAll::channel).toList(), call)
+        .thenCompose(bounds -> {
+          List<Supplier<CompletionStage<?>>> deletions = new ArrayList<>();
+          for (AppendAll batch : imported) {
+            bounds
+                .getOrDefault(batch.channel(), Optional.empty())
+                .ifPresent(bound -> deletions.add(() -> reapply(batch, bound, call)));
           }
-          MessageId bound = below.get();
-          Set<Bucket> buckets = new TreeSet<>();
-          ids.stream().filter(id -> id.compareTo(bound) < 0).map(Bucket::of).forEach(buckets::add);
-          return deleteBelow(imported.channel(), buckets, bound, bound.unixMicros(), call);
+          return StatementGroup.all(deletions, 1);
         })
         .exceptionallyCompose(error ->
             CompletableFuture.failedStage(
@@ -190,7 +179,17 @@ final class MessageDeleter {
                     DriverErrors.unwrap(error))));
   }
 
-  private static WeirException notKept(Throwable error) {
+  private CompletionStage<Void> reapply(AppendAll batch, MessageId bound, Call call) {
+    Set<Bucket> buckets = new TreeSet<>();
+    for (Message message : batch.messages()) {
+      if (message.id().compareTo(bound) < 0) {
+        buckets.add(Bucket.of(message.id()));
+      }
+    }
+    return deleteBelow(batch.channel(), buckets, bound, bound.unixMicros(), call);
+  }
+
+  private static WeirException notLogged(Throwable error) {
     return DriverErrors.unknown(
         "the messages were deleted, but an import may bring them back", DriverErrors.unwrap(error));
   }

@@ -60,7 +60,7 @@ final class NewestBucketHints {
     boolean fills =
         bounds.from() == Long.MAX_VALUE && seen.bucket.equals(present) && seen.messages > limit;
     return bounds.from() >= present.first()
-            && !bounds.window(present).isEmpty()
+            && !bounds.range(present).isEmpty()
             && (fills || endsWithin(present, bounds))
             && isNewest(present)
         ? Optional.of(present)

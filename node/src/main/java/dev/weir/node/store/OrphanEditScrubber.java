@@ -21,24 +21,26 @@ import java.util.concurrent.CompletionStage;
 final class OrphanEditScrubber {
 
   /** With more orphan edits than this, entries may be evicted before they are old enough. */
-  private static final int MAX_SIGHTINGS = 10_000;
+  private static final int MAX_TRACKED = 10_000;
 
   private record OrphanEdit(ChannelId channel, MessageId id, long editedAtMicros) {}
 
   private final CqlExecutor database;
-  private final SelectFromAllReplicas everywhere;
-  private final DeleteMessages deleteMessages;
+  private final MessageTable messages;
   private final InstantSource wall;
   private final Duration scrubAfter;
   private final StoreEvents events;
-  private final LruCache<OrphanEdit, Long> firstSeenMillis = new LruCache<>(MAX_SIGHTINGS);
+  private final LruCache<OrphanEdit, Long> firstSeenMillis = new LruCache<>(MAX_TRACKED);
   private final BackgroundLimiter<OrphanEdit> limiter;
 
   OrphanEditScrubber(
-      CqlExecutor database, InstantSource wall, Duration scrubAfter, StoreEvents events) {
+      CqlExecutor database,
+      MessageTable messages,
+      InstantSource wall,
+      Duration scrubAfter,
+      StoreEvents events) {
     this.database = database;
-    this.everywhere = new SelectFromAllReplicas(database, events);
-    this.deleteMessages = new DeleteMessages(database);
+    this.messages = messages;
     this.wall = wall;
     this.scrubAfter = scrubAfter;
     this.events = events;
@@ -51,16 +53,16 @@ final class OrphanEditScrubber {
     if (edited.isEmpty()) {
       return false;
     }
-    OrphanEdit half = new OrphanEdit(channel, row.id(), edited.getAsLong());
+    OrphanEdit orphan = new OrphanEdit(channel, row.id(), edited.getAsLong());
     long now = wall.millis();
-    boolean known = now - firstSeenMillis.getOrPut(half, now) >= scrubAfter.toMillis();
-    if (!known || !limiter.tryAcquire(half)) {
+    boolean known = now - firstSeenMillis.getOrPut(orphan, now) >= scrubAfter.toMillis();
+    if (!known || !limiter.tryAcquire(orphan)) {
       return false;
     }
     var _ =
-        everywhere
+        messages
             .orphanEditMicros(channel, row.id())
-            .thenCompose(written -> remove(half, written))
+            .thenCompose(written -> remove(orphan, written))
             .whenComplete((removed, error) -> {
               limiter.release();
               if (error != null) {
@@ -72,14 +74,13 @@ final class OrphanEditScrubber {
     return true;
   }
 
-  private CompletionStage<Boolean> remove(OrphanEdit half, OptionalLong writtenMicros) {
-    if (writtenMicros.isEmpty() || writtenMicros.getAsLong() != half.editedAtMicros) {
+  private CompletionStage<Boolean> remove(OrphanEdit orphan, OptionalLong writtenMicros) {
+    if (writtenMicros.isEmpty() || writtenMicros.getAsLong() != orphan.editedAtMicros) {
       return CompletableFuture.completedStage(false);
     }
     return database
         .writeInBackground(
-            deleteMessages.bind(
-                half.channel, Bucket.of(half.id), List.of(half.id), half.editedAtMicros))
+            messages.delete(orphan.channel, List.of(orphan.id), orphan.editedAtMicros))
         .thenApply(done -> true);
   }
 }

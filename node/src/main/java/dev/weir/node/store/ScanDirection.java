@@ -2,121 +2,53 @@ package dev.weir.node.store;
 
 import java.util.NavigableSet;
 
-/** The order in which a scan reads a channel. */
+/** The order in which a scan reads a channel, and the arithmetic on ranges that depends on it. */
 enum ScanDirection {
   /** Newest first. */
-  DOWN {
-    @Override
-    long farthest() {
-      return Long.MIN_VALUE;
-    }
-
-    @Override
-    IdRange within(Bucket bucket, long from, long to) {
-      return new IdRange(bucket, Math.max(to, bucket.first()), Math.min(from, bucket.last()));
-    }
-
-    @Override
-    IdRange part(IdRange range, long span) {
-      return new IdRange(range.bucket(), range.high() - span + 1, range.high());
-    }
-
-    @Override
-    IdRange first(IdRange range, NavigableSet<Long> borders) {
-      Long border = borders.floor(range.high());
-      return border == null || border <= range.low()
-          ? range
-          : new IdRange(range.bucket(), border, range.high());
-    }
-
-    @Override
-    long border(IdRange range) {
-      return range.low();
-    }
-
-    @Override
-    IdRange beyond(IdRange range, long edge) {
-      return new IdRange(range.bucket(), range.low(), edge - 1);
-    }
-
-    @Override
-    long end(IdRange range) {
-      return range.low();
-    }
-
-    @Override
-    boolean isWhole(IdRange range) {
-      return range.high() == range.bucket().last();
-    }
-  },
-
+  DOWN,
   /** Oldest first. */
-  UP {
-    @Override
-    long farthest() {
-      return Long.MAX_VALUE;
-    }
+  UP;
 
-    @Override
-    IdRange within(Bucket bucket, long from, long to) {
-      return new IdRange(bucket, Math.max(from, bucket.first()), Math.min(to, bucket.last()));
-    }
-
-    @Override
-    IdRange part(IdRange range, long span) {
-      return new IdRange(range.bucket(), range.low(), range.low() + span - 1);
-    }
-
-    @Override
-    IdRange first(IdRange range, NavigableSet<Long> borders) {
-      Long border = borders.higher(range.low());
-      return border == null || border > range.high()
-          ? range
-          : new IdRange(range.bucket(), range.low(), border - 1);
-    }
-
-    @Override
-    long border(IdRange range) {
-      return range.high() + 1;
-    }
-
-    @Override
-    IdRange beyond(IdRange range, long edge) {
-      return new IdRange(range.bucket(), edge + 1, range.high());
-    }
-
-    @Override
-    long end(IdRange range) {
-      return range.high();
-    }
-
-    @Override
-    boolean isWhole(IdRange range) {
-      return range.low() == range.bucket().first();
-    }
-  };
-
-  /** The last possible id in this direction. */
-  abstract long farthest();
+  /** The last possible id. */
+  long farthest() {
+    return this == DOWN ? Long.MIN_VALUE : Long.MAX_VALUE;
+  }
 
   /** The part of a bucket between two ids, both inclusive; may be empty. */
-  abstract IdRange within(Bucket bucket, long from, long to);
+  Bucket.Range within(Bucket bucket, long from, long to) {
+    long low = this == DOWN ? to : from;
+    long high = this == DOWN ? from : to;
+    return new Bucket.Range(bucket, Math.max(low, bucket.first()), Math.min(high, bucket.last()));
+  }
 
-  /** The first {@code span} ids of a range. */
-  abstract IdRange part(IdRange range, long span);
+  /** The split point after the first {@code span} ids: the lowest id of the upper part. */
+  long splitPoint(Bucket.Range range, long span) {
+    return this == DOWN ? range.high() - span + 1 : range.low() + span;
+  }
 
   /** The range up to its first split point, or all of it. */
-  abstract IdRange first(IdRange range, NavigableSet<Long> borders);
-
-  /** The split point between this range and the next: the lowest id of the upper one. */
-  abstract long border(IdRange range);
+  Bucket.Range first(Bucket.Range range, NavigableSet<Long> splitPoints) {
+    Long point = this == DOWN ? splitPoints.floor(range.high()) : splitPoints.higher(range.low());
+    if (point == null || point <= range.low() || point > range.high()) {
+      return range;
+    }
+    return this == DOWN ? range.from(point) : range.upTo(point - 1);
+  }
 
   /** The rest of a range after {@code edge}. */
-  abstract IdRange beyond(IdRange range, long edge);
+  Bucket.Range beyond(Bucket.Range range, long edge) {
+    return this == DOWN ? range.upTo(edge - 1) : range.from(edge + 1);
+  }
 
-  /** The last id of a range in this direction. */
-  abstract long end(IdRange range);
+  /** The last id of a range. */
+  long end(Bucket.Range range) {
+    return this == DOWN ? range.low() : range.high();
+  }
 
-  /** Whether the range starts where its bucket starts, in this direction. */
-  abstract boolean isWhole(IdRange range);
+  /** Whether the range starts where its bucket starts. */
+  boolean startsBucket(Bucket.Range range) {
+    return this == DOWN
+        ? range.high() == range.bucket().last()
+        : range.low() == range.bucket().first();
+  }
 }

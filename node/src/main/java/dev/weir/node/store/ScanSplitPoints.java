@@ -29,12 +29,12 @@ final class ScanSplitPoints {
   }
 
   private static final int MAX_BUCKETS = 1_024;
-  private static final int MAX_BORDERS = 256;
+  private static final int MAX_POINTS = 256;
 
   private final Ticker ticker;
 
   /** For each bucket: split point to expiry time, in ticker nanoseconds. */
-  private final LruCache<BucketKey, ConcurrentSkipListMap<Long, Long>> buckets =
+  private final LruCache<Bucket.Key, ConcurrentSkipListMap<Long, Long>> buckets =
       new LruCache<>(MAX_BUCKETS);
 
   ScanSplitPoints(Ticker ticker) {
@@ -42,28 +42,28 @@ final class ScanSplitPoints {
   }
 
   /** The range up to its first split point, or all of it. */
-  IdRange first(ChannelId channel, IdRange range, ScanDirection direction) {
+  Bucket.Range first(ChannelId channel, Bucket.Range range, ScanDirection direction) {
     return buckets
-        .get(new BucketKey(channel, range.bucket()))
-        .map(borders -> {
+        .get(new Bucket.Key(channel, range.bucket()))
+        .map(points -> {
           long now = ticker.nanos();
-          borders.values().removeIf(end -> end - now <= 0);
-          return direction.first(range, borders.navigableKeySet());
+          points.values().removeIf(end -> end - now <= 0);
+          return direction.first(range, points.navigableKeySet());
         })
         .orElse(range);
   }
 
-  void add(ChannelId channel, Bucket bucket, long border, Cause cause) {
-    ConcurrentSkipListMap<Long, Long> borders =
-        buckets.getOrPut(new BucketKey(channel, bucket), new ConcurrentSkipListMap<>());
-    borders.put(border, ticker.nanos() + cause.lasts.toNanos());
-    if (borders.size() > MAX_BORDERS) {
+  void add(ChannelId channel, Bucket bucket, long point, Cause cause) {
+    ConcurrentSkipListMap<Long, Long> points =
+        buckets.getOrPut(new Bucket.Key(channel, bucket), new ConcurrentSkipListMap<>());
+    points.put(point, ticker.nanos() + cause.lasts.toNanos());
+    if (points.size() > MAX_POINTS) {
       // Never evict the new split point, or the scan would fail there again.
-      Map.Entry<Long, Long> lowest = borders.firstEntry();
+      Map.Entry<Long, Long> lowest = points.firstEntry();
       var _ =
-          lowest != null && lowest.getKey() == border
-              ? borders.pollLastEntry()
-              : borders.pollFirstEntry();
+          lowest != null && lowest.getKey() == point
+              ? points.pollLastEntry()
+              : points.pollFirstEntry();
     }
   }
 }

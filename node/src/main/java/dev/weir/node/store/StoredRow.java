@@ -3,9 +3,13 @@ package dev.weir.node.store;
 import static java.util.Objects.requireNonNull;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.weir.messages.Body;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.Payload;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,7 @@ record StoredRow(MessageId id, Optional<Message> message, OptionalLong orphanEdi
   /** The columns that {@link #of} expects, in order. */
   static final String COLUMNS = "message_id, author_id, body";
 
-  /** Decodes raw bytes, which avoids the driver's codec lookup for each value. */
+  /** Decodes raw bytes, because the driver's codec lookups would dominate the cost of a page. */
   static StoredRow of(Row row) {
     MessageId id = new MessageId(number(row.getBytesUnsafe(0)));
     ByteBuffer author = row.getBytesUnsafe(1);
@@ -29,15 +33,37 @@ record StoredRow(MessageId id, Optional<Message> message, OptionalLong orphanEdi
     if (cell == null) {
       return new StoredRow(id, Optional.empty(), OptionalLong.empty());
     }
-    BodyCell.Fields fields = BodyCell.read(cell);
+    ByteBuffer fields = cell.slice();
+    Body body = Body.ofUtf8(bytes(fields), bytes(fields));
+    OptionalLong edited =
+        length(fields) == Long.BYTES ? OptionalLong.of(fields.getLong()) : OptionalLong.empty();
     if (author == null) {
-      return new StoredRow(id, Optional.empty(), fields.editedAtMicros());
+      return new StoredRow(id, Optional.empty(), edited);
     }
-    Message message = new Message(id, number(author), fields.body(), fields.editedAt());
+    Optional<Instant> editedAt =
+        edited.isPresent()
+            ? Optional.of(Instant.EPOCH.plus(edited.getAsLong(), ChronoUnit.MICROS))
+            : Optional.empty();
+    Message message = new Message(id, number(author), body, editedAt);
     return new StoredRow(id, Optional.of(message), OptionalLong.empty());
   }
 
   private static long number(@Nullable ByteBuffer cell) {
     return requireNonNull(cell).getLong(cell.position());
+  }
+
+  private static Payload bytes(ByteBuffer rest) {
+    int length = length(rest);
+    if (length <= 0) {
+      return Payload.EMPTY;
+    }
+    Payload bytes = Payload.of(rest.slice(rest.position(), length));
+    rest.position(rest.position() + length);
+    return bytes;
+  }
+
+  /** Each field follows its length, which is negative for null. Trailing fields may be missing. */
+  private static int length(ByteBuffer rest) {
+    return rest.hasRemaining() ? rest.getInt() : -1;
   }
 }

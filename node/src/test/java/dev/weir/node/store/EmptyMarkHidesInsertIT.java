@@ -37,12 +37,15 @@ final class EmptyMarkHidesInsertIT {
   }
 
   private static EmptyBucketCleanup marks(Duration clockDrift) {
-    return new EmptyBucketCleanup(
+    CqlExecutor database =
         new CqlExecutor(
             sessions,
             System::nanoTime,
             CqlStores.settings().connection().requestTimeout(),
-            Durability.REGION),
+            Durability.REGION);
+    return new EmptyBucketCleanup(
+        new MessageTable(database, StoreEvents.NONE),
+        new BucketIndex(database, StoreEvents.NONE),
         WALL,
         clockDrift,
         StoreEvents.NONE);
@@ -94,7 +97,7 @@ final class EmptyMarkHidesInsertIT {
     WALL.advance(Duration.ofMillis(5));
     MessageId late = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     WALL.advance(Duration.ofMinutes(5));
-    assertThat(marks.mark(subject.channel(), bucket, readStart).toCompletableFuture().join())
+    assertThat(marks.remove(subject.channel(), bucket, readStart).toCompletableFuture().join())
         .isTrue();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent, late);
   }
@@ -105,7 +108,7 @@ final class EmptyMarkHidesInsertIT {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId late = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long readStart = WALL.millis() + Duration.ofSeconds(59).toMillis();
-    marks.mark(subject.channel(), Bucket.of(late), readStart).toCompletableFuture().join();
+    marks.remove(subject.channel(), Bucket.of(late), readStart).toCompletableFuture().join();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent, late);
   }
 
@@ -143,7 +146,10 @@ final class EmptyMarkHidesInsertIT {
       BulkContract.appendAll(subject.at(other), old);
     }
     Bucket last = Bucket.of(old.getLast());
-    marks(slow.clockDrift()).mark(subject.channel(), last, readStart).toCompletableFuture().join();
+    marks(slow.clockDrift())
+        .remove(subject.channel(), last, readStart)
+        .toCompletableFuture()
+        .join();
     assertThat(subject.ids(Slice.newest(), 20))
         .containsExactlyElementsOf(
             Stream.concat(Stream.of(recent), old.reversed().stream()).toList());
@@ -155,7 +161,7 @@ final class EmptyMarkHidesInsertIT {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId hidden = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long tooLate = WALL.millis() + Duration.ofMinutes(10).toMillis();
-    marks.mark(subject.channel(), Bucket.of(hidden), tooLate).toCompletableFuture().join();
+    marks.remove(subject.channel(), Bucket.of(hidden), tooLate).toCompletableFuture().join();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent);
   }
 

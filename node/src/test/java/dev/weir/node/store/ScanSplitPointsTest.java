@@ -17,20 +17,20 @@ final class ScanSplitPointsTest {
 
   @Test
   void withoutBorders_allIsReadAtOnce() {
-    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(100, 200));
-    assertThat(first(100, 200, ScanDirection.UP)).isEqualTo(window(100, 200));
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(range(100, 200));
+    assertThat(first(100, 200, ScanDirection.UP)).isEqualTo(range(100, 200));
   }
 
   @Test
   void bothDirections_endAtTheNextBorder() {
     add(130, ScanSplitPoints.Cause.DELETED_ROWS);
     add(170, ScanSplitPoints.Cause.DELETED_ROWS);
-    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(170, 200));
-    assertThat(first(100, 169, ScanDirection.DOWN)).isEqualTo(window(130, 169));
-    assertThat(first(100, 129, ScanDirection.DOWN)).isEqualTo(window(100, 129));
-    assertThat(first(100, 200, ScanDirection.UP)).isEqualTo(window(100, 129));
-    assertThat(first(130, 200, ScanDirection.UP)).isEqualTo(window(130, 169));
-    assertThat(first(170, 200, ScanDirection.UP)).isEqualTo(window(170, 200));
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(range(170, 200));
+    assertThat(first(100, 169, ScanDirection.DOWN)).isEqualTo(range(130, 169));
+    assertThat(first(100, 129, ScanDirection.DOWN)).isEqualTo(range(100, 129));
+    assertThat(first(100, 200, ScanDirection.UP)).isEqualTo(range(100, 129));
+    assertThat(first(130, 200, ScanDirection.UP)).isEqualTo(range(130, 169));
+    assertThat(first(170, 200, ScanDirection.UP)).isEqualTo(range(170, 200));
   }
 
   @Test
@@ -38,15 +38,15 @@ final class ScanSplitPointsTest {
     add(130, ScanSplitPoints.Cause.DELETED_ROWS);
     add(170, ScanSplitPoints.Cause.SLOWNESS);
     nanos.addAndGet(Duration.ofMinutes(2).toNanos());
-    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(130, 200));
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(range(130, 200));
     nanos.addAndGet(Duration.ofHours(1).toNanos());
-    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(window(100, 200));
+    assertThat(first(100, 200, ScanDirection.DOWN)).isEqualTo(range(100, 200));
   }
 
   @Test
   void otherBuckets_haveBordersOfTheirOwn() {
     add(130, ScanSplitPoints.Cause.DELETED_ROWS);
-    IdRange other = new IdRange(new Bucket(401), 100, 200);
+    Bucket.Range other = new Bucket.Range(new Bucket(401), 100, 200);
     assertThat(borders.first(CHANNEL, other, ScanDirection.DOWN)).isEqualTo(other);
   }
 
@@ -55,12 +55,12 @@ final class ScanSplitPointsTest {
   void latestBorder_isNeverTheOneForgotten() {
     for (long border = 2_000; border > 1_000; border--) {
       add(border, ScanSplitPoints.Cause.DELETED_ROWS);
-      assertThat(first(500, border, ScanDirection.DOWN)).isEqualTo(window(border, border));
+      assertThat(first(500, border, ScanDirection.DOWN)).isEqualTo(range(border, border));
     }
     for (long border = 3_000; border < 4_000; border++) {
       add(border, ScanSplitPoints.Cause.DELETED_ROWS);
       assertThat(first(border - 1, 5_000, ScanDirection.UP))
-          .isEqualTo(window(border - 1, border - 1));
+          .isEqualTo(range(border - 1, border - 1));
     }
   }
 
@@ -68,11 +68,11 @@ final class ScanSplitPointsTest {
     borders.add(CHANNEL, BUCKET, border, cause);
   }
 
-  private IdRange first(long low, long high, ScanDirection direction) {
-    return borders.first(CHANNEL, window(low, high), direction);
+  private Bucket.Range first(long low, long high, ScanDirection direction) {
+    return borders.first(CHANNEL, range(low, high), direction);
   }
 
-  private static IdRange window(long low, long high) {
-    return new IdRange(BUCKET, low, high);
+  private static Bucket.Range range(long low, long high) {
+    return new Bucket.Range(BUCKET, low, high);
   }
 }

@@ -225,16 +225,14 @@ final class WorkerLeasesIT {
 
   @Test
   void oneNumberThatAllWant_isHadByOne() {
-    InsertLease insert = new InsertLease(database);
-    TakeLease take = new TakeLease(database);
+    LeaseTable table = new CqlLeases(database, region);
     long now = wall.micros();
     LeaseRow last = new LeaseRow(holder(0), now - 2, now);
-    assertThat(insert.execute(region, 5, last, call()).toCompletableFuture().join().applied())
-        .isTrue();
+    assertThat(table.insert(5, last, call()).toCompletableFuture().join().applied()).isTrue();
     List<CompletableFuture<LeaseOutcome>> attempts = new ArrayList<>();
     for (int i = 1; i <= 32; i++) {
       LeaseRow wanted = new LeaseRow(holder(i), now, now + 1_000 + i);
-      attempts.add(take.execute(region, 5, last, wanted, call()).toCompletableFuture());
+      attempts.add(table.take(5, last, wanted, call()).toCompletableFuture());
     }
     int applied = 0;
     for (CompletableFuture<LeaseOutcome> each : attempts) {
@@ -244,7 +242,8 @@ final class WorkerLeasesIT {
     }
     assertThat(applied).isLessThanOrEqualTo(1);
     LeaseOutcome late =
-        take.execute(region, 5, last, new LeaseRow(holder(99), now, now + 1), call())
+        table
+            .take(5, last, new LeaseRow(holder(99), now, now + 1), call())
             .toCompletableFuture()
             .join();
     assertThat(late.applied()).isFalse();
