@@ -1,6 +1,8 @@
 package dev.weir.client;
 
 import dev.weir.messages.Answer;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Call;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.ReadLevel;
@@ -98,7 +100,7 @@ public final class Session implements Room {
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     SentRequest sent = attachTokens(request, call);
-    return client.send(request, sent.call(), receipt -> received(sent, receipt));
+    return client.send(request, sent.call(), receipt -> received(request, sent, receipt));
   }
 
   /**
@@ -116,7 +118,7 @@ public final class Session implements Room {
   /** Sends a request and blocks for the answer. */
   <A extends Answer> A execute(Request<A> request, Call call) {
     SentRequest sent = attachTokens(request, call);
-    return client.submitAndWait(request, sent.call(), receipt -> received(sent, receipt));
+    return client.submitAndWait(request, sent.call(), receipt -> received(request, sent, receipt));
   }
 
   /**
@@ -136,9 +138,13 @@ public final class Session implements Room {
     return new SentRequest(channel, known, isRead ? call.after(known.and(call.tokens())) : call);
   }
 
-  private void received(SentRequest sent, Receipt receipt) {
+  private void received(Request<?> request, SentRequest sent, Receipt receipt) {
     if (sent.channel().isPresent() && receipt.token().isPresent()) {
       seen.update(sent.channel().get(), receipt.token().get(), sent.known());
+    } else if (request instanceof AppendBatches all && receipt.token().isPresent()) {
+      for (AppendAll batch : all.batches()) {
+        seen.update(batch.channel(), receipt.token().get(), Tokens.NONE);
+      }
     }
     if (receipt.degraded().isPresent()) {
       notifyDegraded(receipt.degraded().get());

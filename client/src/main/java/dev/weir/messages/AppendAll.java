@@ -22,6 +22,10 @@ public record AppendAll(ChannelId channel, List<Message> messages)
 
   public AppendAll {
     messages = List.copyOf(messages);
+    requireValid(messages);
+  }
+
+  static void requireValid(List<Message> messages) {
     if (messages.isEmpty() || messages.size() > MAX_MESSAGES) {
       throw WeirException.invalid(
           "%d messages: append 1 to %d at once".formatted(messages.size(), MAX_MESSAGES));

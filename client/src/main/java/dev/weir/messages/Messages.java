@@ -63,6 +63,16 @@ public interface Messages {
     return CompletableFuture.failedFuture(unknown(request));
   }
 
+  /** Stores messages of several channels. Fails with UNKNOWN_OPERATION where unsupported. */
+  default CompletionStage<Acknowledged> appendBatches(AppendBatches request, Call call) {
+    return CompletableFuture.failedFuture(unknown(request));
+  }
+
+  /** Finds the channels that have held messages. Fails with UNKNOWN_OPERATION where unsupported. */
+  default CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
+    return CompletableFuture.failedFuture(unknown(request));
+  }
+
   private static WeirException unknown(Request<?> request) {
     return new WeirException(
         ErrorCode.UNKNOWN_OPERATION, request.getClass().getSimpleName() + " is not served here");

@@ -22,7 +22,9 @@ public sealed interface Request<A extends Answer>
         ImportProgress,
         ImportChannels,
         NameChannels,
-        GetChannelNames {
+        GetChannelNames,
+        AppendBatches,
+        FindUsedChannels {
 
   /** Calls the method of {@code messages} that serves this request. */
   CompletionStage<A> ask(Messages messages, Call call);

@@ -100,4 +100,14 @@ public interface RequestHandler extends Messages {
   default CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
     return answer(request, call);
   }
+
+  @Override
+  default CompletionStage<Acknowledged> appendBatches(AppendBatches request, Call call) {
+    return answer(request, call);
+  }
+
+  @Override
+  default CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
+    return answer(request, call);
+  }
 }

@@ -115,4 +115,17 @@ class RequestsTest {
       refused(() -> new NameChannels(Map.of(CHANNEL, name)), "1 to 256 bytes");
     }
   }
+
+  @Test
+  void appendBatches_limitsApplyToTheTotal() {
+    Message small = Message.created(new MessageId(5), 7, Body.of("a"));
+    Message large = Message.created(new MessageId(5), 7, Body.of("a".repeat(60_000)));
+    AppendAll six = new AppendAll(CHANNEL, Collections.nCopies(6, small));
+    AppendAll heavy = new AppendAll(CHANNEL, List.of(large));
+    refused(() -> new AppendBatches(List.of()), "0 batches");
+    refused(() -> new AppendBatches(Collections.nCopies(101, six)), "101 batches");
+    refused(() -> new AppendBatches(Collections.nCopies(84, six)), "504");
+    refused(() -> new AppendBatches(Collections.nCopies(14, heavy)), "840000");
+    refused(() -> new FindUsedChannels(Collections.nCopies(1_001, CHANNEL)), "1001 channels");
+  }
 }

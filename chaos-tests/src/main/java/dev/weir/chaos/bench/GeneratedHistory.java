@@ -17,12 +17,22 @@ record GeneratedHistory(String[] channels, long[] times, String[] contents) {
 
   private static final long FIRST_MILLIS = 1_600_000_000_000L;
   private static final int MAX_GAP_MILLIS = 20_000;
-  private static final int CHANNELS = 20;
+  private static final int DENSE_CHANNELS = 20;
+  private static final int SPARSE_MESSAGES_PER_CHANNEL = 6;
 
-  static GeneratedHistory of(String round, int messages, long seed) {
+  static GeneratedHistory dense(String round, int messages, long seed) {
+    return of(round, messages, DENSE_CHANNELS, seed);
+  }
+
+  /** The same messages as {@link #dense}, spread over many channels. */
+  static GeneratedHistory sparse(String round, int messages, long seed) {
+    return of(round, messages, Math.ceilDiv(messages, SPARSE_MESSAGES_PER_CHANNEL), seed);
+  }
+
+  private static GeneratedHistory of(String round, int messages, int channelCount, long seed) {
     RandomGenerator random = new SplittableRandom(seed);
-    String[] channels = new String[CHANNELS];
-    for (int i = 0; i < CHANNELS; i++) {
+    String[] channels = new String[channelCount];
+    for (int i = 0; i < channelCount; i++) {
       channels[i] = "bench-" + round + "-" + i;
     }
     long[] times = new long[messages];

@@ -22,7 +22,10 @@ public enum Feature {
    * {@link dev.weir.messages.NameChannels}, {@link dev.weir.messages.GetChannelNames} and its
    * answer.
    */
-  CHANNEL_NAMES(3);
+  CHANNEL_NAMES(3),
+
+  /** {@link dev.weir.messages.AppendBatches} and {@link dev.weir.messages.FindUsedChannels}. */
+  BULK_IMPORT(4);
 
   /** Every feature that this version understands. */
   public static final Set<Feature> ALL = Set.of(values());

@@ -2,11 +2,13 @@ package dev.weir.client.protocol;
 
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.ChannelNames;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
@@ -89,7 +91,16 @@ final class RequestLayouts {
                   (sink, request) -> ChannelFields.writeList(sink, request.channels()),
                   source ->
                       new GetChannelNames(
-                          ChannelFields.readList(source, ChannelNames.MAX_CHANNELS)))));
+                          ChannelFields.readList(source, ChannelNames.MAX_CHANNELS))),
+              new BodyLayout<>(
+                  29, AppendBatches.class, RequestLayouts::batches, RequestLayouts::batches),
+              new BodyLayout<>(
+                  30,
+                  FindUsedChannels.class,
+                  (sink, request) -> ChannelFields.writeList(sink, request.channels()),
+                  source ->
+                      new FindUsedChannels(
+                          ChannelFields.readList(source, FindUsedChannels.MAX_CHANNELS)))));
 
   private static final int NEWEST = 0;
   private static final int BEFORE = 1;
@@ -213,6 +224,17 @@ final class RequestLayouts {
     return new AppendAll(
         new ChannelId(source.i64()),
         source.list(AppendAll.MAX_MESSAGES, MessageFields.MIN_MESSAGE, MessageFields::readMessage));
+  }
+
+  private static void batches(FieldSink sink, AppendBatches request) {
+    sink.u32(request.batches().size());
+    request.batches().forEach(batch -> appendAll(sink, batch));
+  }
+
+  private static AppendBatches batches(FieldSource source) {
+    return new AppendBatches(
+        source.list(
+            AppendBatches.MAX_BATCHES, Long.BYTES + Integer.BYTES, RequestLayouts::appendAll));
   }
 
   private static void edit(FieldSink sink, Edit request) {

@@ -4,6 +4,7 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.ChannelNames;
@@ -16,6 +17,7 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
@@ -104,6 +106,7 @@ final class GoldenFrames {
     requests();
     imports();
     channelNames();
+    bulkImport();
     replies();
     handshakes();
     workers();
@@ -189,6 +192,17 @@ final class GoldenFrames {
         new GetChannelNames(List.of(CHANNEL, new ChannelId(-1))),
         ReadLevel.SESSION);
     answer("channel-names", new ChannelNames(names));
+  }
+
+  private void bulkImport() {
+    List<Message> messages = List.of(Message.created(new MessageId(5), 7, Body.of("é")));
+    ChannelId other = new ChannelId(-1);
+    ask(
+        "append-batches",
+        new AppendBatches(
+            List.of(new AppendAll(CHANNEL, messages), new AppendAll(other, messages))),
+        ReadLevel.SESSION);
+    ask("find-used-channels", new FindUsedChannels(List.of(CHANNEL, other)), ReadLevel.SESSION);
   }
 
   private void imports() {

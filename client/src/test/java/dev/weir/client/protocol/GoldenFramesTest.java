@@ -40,7 +40,9 @@ class GoldenFramesTest {
               52,
               "6c59252f3871f39a743654cbb1699fcf1c6d776c96333a1036c1746048cfd125",
               55,
-              "70ed106022b014470bab90e18da8f9f53ddb3d6cc677ec47e65d47ee22288155"));
+              "70ed106022b014470bab90e18da8f9f53ddb3d6cc677ec47e65d47ee22288155",
+              57,
+              "654cae23da816cdbd6bd52e6298a01d82ac76e96e5b766feb6c2026c5aaac672"));
 
   private final List<String> lines;
 

@@ -4,6 +4,7 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.ChannelNames;
@@ -16,6 +17,7 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
@@ -89,6 +91,8 @@ final class RandomFrames {
             () -> ask(new Channels(maybe(this::channel), 1 + below(Channels.MAX_LIMIT))),
             () -> ask(new ImportChannels(uuid(), some(this::channel))),
             () -> ask(new NameChannels(names())),
+            () -> ask(new FindUsedChannels(some(this::channel))),
+            () -> ask(new AppendBatches(List.of(batch(), batch()))),
             () -> ask(new GetChannelNames(some(this::channel))),
             () -> ask(new ImportInto(channel(), uuid(), id())),
             () ->
@@ -345,5 +349,9 @@ final class RandomFrames {
         .collect(
             Collectors.toMap(
                 channel -> channel, channel -> "é".repeat(1 + below(ChannelNames.MAX_BYTES / 2))));
+  }
+
+  private AppendAll batch() {
+    return new AppendAll(channel(), List.of(Message.created(id(), random.nextLong(), body())));
   }
 }

@@ -3,6 +3,7 @@ package dev.weir.node.admission;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Channels;
@@ -10,6 +11,7 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
@@ -73,7 +75,8 @@ public final class RequestValidation implements RequestHandler {
     return switch (request) {
       case Append append -> tooLarge(append.body());
       case Edit edit -> tooLarge(edit.body());
-      case AppendAll all -> tooLarge(all);
+      case AppendAll all -> tooLarge(all.messages());
+      case AppendBatches all -> tooLarge(all.messages());
       case History _,
           Get _,
           Delete _,
@@ -83,7 +86,8 @@ public final class RequestValidation implements RequestHandler {
           ImportProgress _,
           ImportChannels _,
           NameChannels _,
-          GetChannelNames _ ->
+          GetChannelNames _,
+          FindUsedChannels _ ->
           Optional.empty();
     };
   }
@@ -119,8 +123,8 @@ public final class RequestValidation implements RequestHandler {
     return all;
   }
 
-  private Optional<WeirException> tooLarge(AppendAll all) {
-    for (Message message : all.messages()) {
+  private Optional<WeirException> tooLarge(List<Message> messages) {
+    for (Message message : messages) {
       Optional<WeirException> refusal = tooLarge(message.body());
       if (refusal.isPresent()) {
         return refusal;

@@ -4,6 +4,7 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
@@ -11,6 +12,7 @@ import dev.weir.messages.Channels;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
@@ -38,6 +40,7 @@ final class SizeEstimate {
       case Append append -> OVERHEAD + append.body().bytes();
       case Edit edit -> OVERHEAD + edit.body().bytes();
       case AppendAll all -> of(all.messages());
+      case AppendBatches all -> of(all.messages());
       case History _,
           Get _,
           Delete _,
@@ -47,7 +50,8 @@ final class SizeEstimate {
           ImportProgress _,
           ImportChannels _,
           NameChannels _,
-          GetChannelNames _ ->
+          GetChannelNames _,
+          FindUsedChannels _ ->
           OVERHEAD;
     };
   }

@@ -1,5 +1,8 @@
 package dev.weir.node.auth;
 
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportProgress;
@@ -43,6 +46,9 @@ public record Permissions(Set<Role> roles, ChannelScope channels) {
       case ImportChannels some -> missingOnAny(some.channels());
       case NameChannels some -> missingOnAny(some.names().keySet());
       case GetChannelNames some -> missingOnAny(some.channels());
+      case FindUsedChannels some -> missingOnAny(some.channels());
+      case AppendBatches some ->
+          missingOnAny(some.batches().stream().map(AppendAll::channel).toList());
       default -> missingOn(request.routingKey());
     };
   }

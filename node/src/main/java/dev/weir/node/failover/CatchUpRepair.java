@@ -1,6 +1,8 @@
 package dev.weir.node.failover;
 
 import dev.weir.messages.Answer;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Delete;
@@ -107,6 +109,9 @@ public final class CatchUpRepair implements RequestHandler {
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     if (active) {
       request.routingKey().ifPresent(channel -> plan(channel, request));
+      if (request instanceof AppendBatches(List<AppendAll> batches)) {
+        batches.forEach(batch -> plan(batch.channel(), batch));
+      }
     }
     return next.handle(request, call);
   }

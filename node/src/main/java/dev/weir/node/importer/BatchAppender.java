@@ -1,8 +1,10 @@
 package dev.weir.node.importer;
 
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Message;
 import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
@@ -51,6 +53,51 @@ final class BatchAppender {
       parts.add(batch.with(all.subList(start, all.size())));
     }
     return parts;
+  }
+
+  /** Groups parts of different channels so that each group fits in one request. */
+  static List<List<ChannelBatch>> groups(List<ChannelBatch> parts) {
+    List<List<ChannelBatch>> groups = new ArrayList<>();
+    int messages = 0;
+    long bytes = 0;
+    for (ChannelBatch part : parts) {
+      long size = part.messages().stream().mapToLong(each -> each.message().body().bytes()).sum();
+      messages += part.messages().size();
+      bytes += size;
+      if (groups.isEmpty()
+          || groups.getLast().size() == AppendBatches.MAX_BATCHES
+          || messages > AppendAll.MAX_MESSAGES
+          || bytes > AppendAll.MAX_BYTES) {
+        groups.add(new ArrayList<>());
+        messages = part.messages().size();
+        bytes = size;
+      }
+      groups.getLast().add(part);
+    }
+    return groups;
+  }
+
+  /** Whether {@link #tryAppendGroup} may succeed. */
+  boolean supportsGroups() {
+    return requests.isSupported(FindUsedChannels.class)
+        && requests.isSupported(AppendBatches.class);
+  }
+
+  /**
+   * Appends a group in one request. Blocks.
+   *
+   * @return false if the parts must be sent separately: the node is too old or rejects a message
+   */
+  boolean tryAppendGroup(List<ChannelBatch> group) {
+    try {
+      var batches = group.stream().map(part -> request(part.id(), part.messages())).toList();
+      return requests.sendIfSupported(new AppendBatches(batches), condition).isPresent();
+    } catch (WeirException failure) {
+      if (!isAboutContent(failure.code())) {
+        throw failure;
+      }
+      return false;
+    }
   }
 
   /**

@@ -1,6 +1,8 @@
 package dev.weir.node.importer;
 
+import dev.weir.messages.ChannelPage;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
@@ -11,8 +13,11 @@ import dev.weir.messages.WeirException;
 import dev.weir.topology.ChannelId;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Gatherers;
 
 /**
  * Finds the messages of a batch that are already stored. It merges the sorted batch with the
@@ -42,6 +47,33 @@ final class DuplicateFinder {
       List<PendingMessage> missing,
       List<PendingMessage> outdated,
       List<PendingMessage> conflicts) {}
+
+  /**
+   * Finds the empty ones among newly claimed channels in bulk, which spares {@link #compare} a
+   * request for each. Blocks.
+   */
+  void findEmptyChannels(Collection<ChannelBatch> batches) {
+    batches.stream()
+        .map(ChannelBatch::channel)
+        .filter(channel -> channel.isClaimed() && channel.isUnseen())
+        .gather(Gatherers.windowFixed(FindUsedChannels.MAX_CHANNELS))
+        .forEach(this::markEmpty);
+  }
+
+  private void markEmpty(List<ChannelImportState> channels) {
+    var request = new FindUsedChannels(channels.stream().map(ChannelImportState::id).toList());
+    Set<ChannelId> maybeUsed =
+        Set.copyOf(
+            requests
+                .sendIfSupported(request, () -> {})
+                .map(ChannelPage::channels)
+                .orElse(request.channels()));
+    for (ChannelImportState channel : channels) {
+      if (!maybeUsed.contains(channel.id())) {
+        channel.clearBetween(Long.MIN_VALUE, Long.MAX_VALUE);
+      }
+    }
+  }
 
   /** Compares a batch with the history. Blocks. Called for one batch of a channel at a time. */
   Difference compare(ChannelBatch batch) {

@@ -101,9 +101,7 @@ final class ImportLease implements AutoCloseable {
       done = start.lines();
       heartbeats = Thread.ofVirtual().start(this::heartbeatLoop);
     } catch (WeirException failure) {
-      if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
-        throw failure;
-      }
+      RetryingRequests.rethrowUnlessUnsupported(failure);
       noteOlderNodes();
     }
     return start;
@@ -145,15 +143,13 @@ final class ImportLease implements AutoCloseable {
       try {
         List<ChannelId> channels = some.stream().map(ChannelBatch::id).toList();
         Set<ChannelId> deletedIn =
-            new HashSet<>(claimed(new ImportChannels(id, channels)).channels());
+            new HashSet<>(sendClaim(new ImportChannels(id, channels)).channels());
         some.forEach(batch -> batch.channel().claimed());
         some.stream()
             .filter(batch -> !deletedIn.contains(batch.id()))
             .forEach(batch -> batch.channel().openFrom(Long.MIN_VALUE));
       } catch (WeirException failure) {
-        if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
-          throw failure;
-        }
+        RetryingRequests.rethrowUnlessUnsupported(failure);
         return; // An older node: open() claims each channel separately.
       }
     }
@@ -182,9 +178,7 @@ final class ImportLease implements AutoCloseable {
         var _ = requests.send(new NameChannels(names));
       }
     } catch (WeirException failure) {
-      if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
-        throw failure;
-      }
+      RetryingRequests.rethrowUnlessUnsupported(failure);
     }
   }
 
@@ -192,7 +186,7 @@ final class ImportLease implements AutoCloseable {
    * Sends a claim, and retries while the rival may give up. An import that holds channels does not
    * yield to one that has just started.
    */
-  private <A extends Answer> A claimed(Request<A> claim) {
+  private <A extends Answer> A sendClaim(Request<A> claim) {
     for (int tries = 1; ; tries++) {
       try {
         A answer = requests.send(claim);
@@ -229,24 +223,22 @@ final class ImportLease implements AutoCloseable {
       return batch.messages();
     }
     try {
-      return claimed(batch);
+      return withoutDeleted(batch);
     } catch (WeirException failure) {
-      if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
-        throw failure;
-      }
+      RetryingRequests.rethrowUnlessUnsupported(failure);
       noteOlderNodes();
       return batch.messages();
     }
   }
 
-  private List<PendingMessage> claimed(ChannelBatch batch) {
+  private List<PendingMessage> withoutDeleted(ChannelBatch batch) {
     Set<Long> deleted = new HashSet<>();
     long below = Long.MIN_VALUE;
     long last = batch.messages().getLast().id();
     long from = batch.messages().getFirst().id();
     boolean isWhole = false;
     while (!isWhole && from <= last) {
-      ImportDeletions some = claimed(new ImportInto(batch.id(), id, new MessageId(from)));
+      ImportDeletions some = sendClaim(new ImportInto(batch.id(), id, new MessageId(from)));
       below = some.below().map(MessageId::value).orElse(below);
       some.ids().forEach(each -> deleted.add(each.value()));
       isWhole = some.isWhole();
@@ -299,9 +291,7 @@ final class ImportLease implements AutoCloseable {
     try {
       sendProgress(Optional.empty(), lines);
     } catch (WeirException failure) {
-      if (failure.code() != ErrorCode.UNKNOWN_OPERATION) {
-        throw failure;
-      }
+      RetryingRequests.rethrowUnlessUnsupported(failure);
       noteOlderNodes();
     }
   }

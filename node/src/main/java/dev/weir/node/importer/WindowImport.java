@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,6 +78,7 @@ final class WindowImport {
       previousCompared.get();
       context.lease().claim(window.batches());
       context.lease().name(window.batches());
+      context.duplicates().findEmptyChannels(window.batches());
       List<Callable<ChannelBatch>> comparisons = new ArrayList<>();
       for (ChannelBatch batch : window.batches()) {
         comparisons.add(() -> missing(batch));
@@ -85,8 +87,8 @@ final class WindowImport {
 
       appends = Tasks.start(appends(missing), context);
     } finally {
-      compared.complete(
-          true); // Only now, so that these appends are queued ahead of the next window's.
+      // Only now, so that these appends are queued ahead of the next window's.
+      compared.complete(true);
     }
     List<Boolean> _ = appends.await();
     List<Boolean> _ = Tasks.start(List.copyOf(edits), context).await();
@@ -164,29 +166,39 @@ final class WindowImport {
     });
   }
 
+  /** Small parts share requests. Large ones go to their channel's owner and are verified there. */
   private List<Callable<Boolean>> appends(List<ChannelBatch> missing) {
-    List<Callable<Boolean>> appends = new ArrayList<>();
+    List<List<ChannelBatch>> groups = new ArrayList<>();
+    List<ChannelBatch> small = new ArrayList<>();
     for (ChannelBatch batch : missing) {
+      // A node that cannot claim channels in bulk cannot append in bulk either.
+      boolean mayShare = batch.channel().isClaimed() && context.appender().supportsGroups();
       for (ChannelBatch part : BatchAppender.parts(batch)) {
-        appends.add(() -> {
-          append(part);
-          return true;
-        });
+        if (mayShare && part.messages().size() < MIN_VERIFIED_BATCH) {
+          small.add(part);
+        } else {
+          groups.add(List.of(part));
+        }
       }
     }
-    return appends;
+    groups.addAll(BatchAppender.groups(small));
+    return groups.stream().map(group -> Executors.callable(() -> append(group), true)).toList();
   }
 
-  private void append(ChannelBatch part) {
-    List<PendingMessage> kept = context.appender().append(part, rejected::add);
-    written.addAndGet(kept.size());
-    for (PendingMessage each : kept) {
-      if (each.message().editedAt().isPresent()) {
-        editLater(part.id(), each);
+  private void append(List<ChannelBatch> group) {
+    boolean isWritten = group.size() > 1 && context.appender().tryAppendGroup(group);
+    for (ChannelBatch part : group) {
+      List<PendingMessage> stored =
+          isWritten ? part.messages() : context.appender().append(part, rejected::add);
+      written.addAndGet(stored.size());
+      for (PendingMessage each : stored) {
+        if (each.message().editedAt().isPresent()) {
+          editLater(part.id(), each);
+        }
       }
-    }
-    if (kept.size() == part.messages().size() && kept.size() >= MIN_VERIFIED_BATCH) {
-      verify(part);
+      if (stored.size() == part.messages().size() && stored.size() >= MIN_VERIFIED_BATCH) {
+        verify(part);
+      }
     }
   }
 

@@ -24,6 +24,7 @@ final class BucketIndex {
   private final PreparedStatement oldestFirst;
   private final PreparedStatement firstChannels;
   private final PreparedStatement nextChannels;
+  private final PreparedStatement givenChannels;
   private final PreparedStatement insert;
   private final PreparedStatement delete;
 
@@ -34,6 +35,7 @@ final class BucketIndex {
     oldestFirst = database.prepare(BUCKETS + " AND bucket >= ? ORDER BY bucket ASC LIMIT ?");
     firstChannels = database.prepare(CHANNELS + " LIMIT ?");
     nextChannels = database.prepare(CHANNELS + " WHERE token(channel_id) > token(?) LIMIT ?");
+    givenChannels = database.prepare(CHANNELS + " WHERE channel_id IN ?");
     insert =
         database.prepare(
             "INSERT INTO channel_buckets (channel_id, bucket) VALUES (?, ?) USING TIMESTAMP ?");
@@ -70,6 +72,15 @@ final class BucketIndex {
     return database
         .rows(statement.setPageSize(limit), call)
         .thenApply(rows -> page(rows, request.limit()));
+  }
+
+  /** Finds the given channels that have an entry. Cleanup never removes a channel's last one. */
+  CompletionStage<ChannelPage> used(List<ChannelId> channels, Call call) {
+    CqlExecutor.throwIfCancelled(call);
+    channels.forEach(_ -> events.record(StoreEvent.INDEX_READ));
+    return database
+        .rowsIn(givenChannels::bind, channels, call)
+        .thenApply(rows -> page(rows, rows.size()));
   }
 
   /**

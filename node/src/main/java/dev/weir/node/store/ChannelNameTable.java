@@ -24,9 +24,6 @@ import java.util.stream.Stream;
 /** Writes and reads the names of channels, one partition each. */
 final class ChannelNameTable {
 
-  /** Cassandra logs a warning for an unlogged batch over more partitions. */
-  private static final int CHANNELS_PER_BATCH = 10;
-
   private final CqlExecutor database;
   private final int concurrency;
   private final InstantSource wall;
@@ -49,8 +46,8 @@ final class ChannelNameTable {
     Stream<BoundStatement> rows =
         request.names().entrySet().stream()
             .map(name -> insert.bind(name.getKey().value(), name.getValue(), atMicros));
-    for (List<BoundStatement> part : CqlExecutor.chunks(rows, CHANNELS_PER_BATCH)) {
-      writes.add(() -> database.writeBatch(part, call));
+    for (List<BoundStatement> part : CqlExecutor.chunks(rows, CqlExecutor.MAX_BATCH_PARTITIONS)) {
+      writes.add(() -> database.writePartitions(part, call));
     }
     return StatementGroup.all(writes, concurrency).thenApply(done -> new Acknowledged());
   }

@@ -43,6 +43,9 @@ final class CqlExecutor implements AutoCloseable {
   /** ScyllaDB rejects an IN with more keys. */
   static final int MAX_IN_KEYS = 100;
 
+  /** Cassandra logs a warning for an unlogged batch over more partitions. */
+  static final int MAX_BATCH_PARTITIONS = 10;
+
   private final CrossRegionLimit crossRegion;
   private final CqlSessions sessions;
   private final Ticker ticker;
@@ -161,6 +164,15 @@ final class CqlExecutor implements AutoCloseable {
     return rows.size() == 1
         ? write(rows.getFirst(), call)
         : write(BatchStatement.newInstance(BatchType.UNLOGGED).addAll(rows), call);
+  }
+
+  /** Like {@link #writeBatch}, for rows of different partitions. Such a batch may fail in part. */
+  CompletionStage<AsyncResultSet> writePartitions(List<BoundStatement> rows, Call call) {
+    return rows.size() == 1
+        ? writeBatch(rows, call)
+        : writeBatch(rows, call)
+            .exceptionallyCompose(
+                error -> CompletableFuture.failedStage(DriverErrors.ofMultiPartitionWrite(error)));
   }
 
   Durability durability(Call call) {

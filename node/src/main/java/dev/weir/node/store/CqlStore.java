@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
 import dev.weir.messages.ChannelNames;
@@ -14,6 +15,7 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
@@ -154,13 +156,25 @@ public final class CqlStore implements Store, AutoCloseable {
 
   @Override
   public CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
-    return answer(() -> {
-      request.messages().forEach(message -> timestamps.check(message.id()));
-      return appender
-          .appendAll(request, call)
-          .thenCompose(kept ->
-              deleter.reapplyRangeDeletions(List.of(request), call).thenApply(done -> kept));
-    });
+    return answer(() -> write(List.of(request), call));
+  }
+
+  @Override
+  public CompletionStage<Acknowledged> appendBatches(AppendBatches request, Call call) {
+    return answer(() -> write(request.batches(), call));
+  }
+
+  private CompletionStage<Acknowledged> write(List<AppendAll> batches, Call call) {
+    batches.forEach(batch -> batch.messages().forEach(message -> timestamps.check(message.id())));
+    return appender
+        .appendAll(batches, call)
+        .thenCompose(done -> deleter.reapplyRangeDeletions(batches, call))
+        .thenApply(done -> new Acknowledged());
+  }
+
+  @Override
+  public CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
+    return answer(() -> index.used(request.channels(), call));
   }
 
   @Override

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.RequestThrottlingException;
 import com.datastax.oss.driver.api.core.connection.BusyConnectionException;
 import com.datastax.oss.driver.api.core.connection.ConnectionInitException;
 import com.datastax.oss.driver.api.core.servererrors.BootstrappingException;
+import com.datastax.oss.driver.api.core.servererrors.CoordinatorException;
 import com.datastax.oss.driver.api.core.servererrors.InvalidConfigurationInQueryException;
 import com.datastax.oss.driver.api.core.servererrors.OverloadedException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
@@ -54,7 +55,7 @@ final class DriverErrors {
       case ReadFailureException failure when failure.getReasonMap().isEmpty() ->
           overloaded(failure);
       case Throwable cause ->
-          switch (fate(cause)) {
+          switch (outcome(cause)) {
             case OVERLOADED -> overloaded(cause);
             case REFUSED -> refused("read", cause);
             case UNTOUCHED, UNKNOWN -> unavailable("read", cause);
@@ -66,7 +67,7 @@ final class DriverErrors {
     return switch (unwrap(error)) {
       case WeirException known -> known;
       case Throwable cause ->
-          switch (fate(cause)) {
+          switch (outcome(cause)) {
             case OVERLOADED -> overloaded(cause);
             case REFUSED -> refused("write", cause);
             case UNTOUCHED -> unavailable("write", cause);
@@ -74,6 +75,15 @@ final class DriverErrors {
                 unknown("the database did not confirm the write: " + text(cause), cause);
           };
     };
+  }
+
+  /** A coordinator may have written some partitions before it rejects another. */
+  static WeirException ofMultiPartitionWrite(Throwable error) {
+    WeirException failure = ofWrite(error);
+    Throwable root = rootOf(error);
+    return root instanceof CoordinatorException && outcome(root) != Outcome.REFUSED
+        ? unknown("a batch may be partly stored: " + failure.getMessage(), root)
+        : failure;
   }
 
   /** The error for a write that may have been applied. */
@@ -102,7 +112,7 @@ final class DriverErrors {
         : error;
   }
 
-  static Outcome fate(Throwable error) {
+  static Outcome outcome(Throwable error) {
     return switch (error) {
       case AllNodesFailedException all -> worst(all);
       case UnavailableException _,
@@ -125,7 +135,7 @@ final class DriverErrors {
   private static Outcome worst(AllNodesFailedException all) {
     return all.getAllErrors().values().stream()
         .flatMap(errors -> errors.stream())
-        .map(DriverErrors::fate)
+        .map(DriverErrors::outcome)
         .max(Outcome::compareTo)
         .orElse(Outcome.UNTOUCHED);
   }

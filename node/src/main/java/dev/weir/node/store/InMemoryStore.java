@@ -3,6 +3,7 @@ package dev.weir.node.store;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
 import dev.weir.messages.ChannelNames;
@@ -13,6 +14,7 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
@@ -40,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An in-memory store with Cassandra's timestamps, tombstones and tie-breaking, for tests and
@@ -88,17 +91,31 @@ public final class InMemoryStore implements Store {
 
   @Override
   public CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
+    return appendBatches(new AppendBatches(List.of(request)), call);
+  }
+
+  @Override
+  public CompletionStage<Acknowledged> appendBatches(AppendBatches request, Call call) {
     return answer(
         call,
         () -> {
           request.messages().forEach(message -> timestamps.check(message.id()));
-          InMemoryChannel channel = opened(request.channel());
-          for (Message message : request.messages()) {
-            channel.append(
-                message.id(), RowCells.appended(message.id(), message.author(), message.body()));
+          for (AppendAll batch : request.batches()) {
+            InMemoryChannel channel = opened(batch.channel());
+            for (Message message : batch.messages()) {
+              channel.append(
+                  message.id(), RowCells.appended(message.id(), message.author(), message.body()));
+            }
           }
           return new Acknowledged();
         });
+  }
+
+  @Override
+  public CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
+    Stream<ChannelId> used =
+        request.channels().stream().distinct().filter(each -> channel(each).wasAppendedTo());
+    return answer(call, () -> new ChannelPage(used.toList(), Optional.empty()));
   }
 
   @Override

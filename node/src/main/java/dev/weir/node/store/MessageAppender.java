@@ -1,8 +1,5 @@
 package dev.weir.node.store;
 
-import com.datastax.oss.driver.api.core.cql.BatchStatement;
-import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
-import com.datastax.oss.driver.api.core.cql.BatchType;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
@@ -31,6 +28,12 @@ final class MessageAppender {
 
   /** Approximate size of a message in a batch, without its body. */
   private static final int ROW_BYTES = 64;
+
+  /** Stays below the 5 KiB at which Cassandra logs a warning for a batch of several partitions. */
+  private static final int MAX_MULTI_PARTITION_BYTES = 4_800;
+
+  /** What Cassandra counts per row towards that limit, in addition to {@link #ROW_BYTES}. */
+  private static final int CELL_METADATA_BYTES = 32;
 
   private final CqlExecutor database;
   private final MessageTable table;
@@ -69,40 +72,74 @@ final class MessageAppender {
     CompletionStage<?> kept =
         isKnown(request.channel(), bucket, call)
             ? message
-            : StatementGroup.withIndex(message, index(request.channel(), bucket, call));
+            : StatementGroup.withIndex(
+                message, index(List.of(new Bucket.Key(request.channel(), bucket)), call));
     return kept.thenApply(done -> new Acknowledged());
   }
 
-  CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
-    Map<Bucket, List<Message>> buckets = new TreeMap<>();
-    for (Message message : request.messages()) {
-      buckets.computeIfAbsent(Bucket.of(message.id()), _ -> new ArrayList<>()).add(message);
-    }
-    List<Supplier<CompletionStage<?>>> messages = new ArrayList<>();
-    List<Supplier<CompletionStage<?>>> index = new ArrayList<>();
-    buckets.forEach((bucket, some) -> {
-      cut(request.channel(), some).forEach(rows -> messages.add(() -> write(rows, call)));
-      if (!isKnown(request.channel(), bucket, call)) {
-        index.add(() -> index(request.channel(), bucket, call));
+  CompletionStage<Void> appendAll(List<AppendAll> requests, Call call) {
+    List<Batch> batches = new ArrayList<>();
+    List<Bucket.Key> unindexed = new ArrayList<>();
+    for (AppendAll request : requests) {
+      Map<Bucket, List<Message>> buckets = new TreeMap<>();
+      for (Message message : request.messages()) {
+        buckets.computeIfAbsent(Bucket.of(message.id()), _ -> new ArrayList<>()).add(message);
       }
-    });
-    boolean allAtOnce = messages.size() <= limits.concurrency();
-    CompletionStage<Void> kept = StatementGroup.all(messages, limits.concurrency());
+      buckets.forEach((bucket, messages) -> {
+        addPartition(batches, request.channel(), messages);
+        if (!isKnown(request.channel(), bucket, call)) {
+          unindexed.add(new Bucket.Key(request.channel(), bucket));
+        }
+      });
+    }
+    List<Supplier<CompletionStage<?>>> writes = new ArrayList<>();
+    batches.forEach(batch -> writes.add(() -> write(batch, call)));
+    List<Supplier<CompletionStage<?>>> entries = new ArrayList<>();
+    CqlExecutor.chunks(unindexed.stream(), CqlExecutor.MAX_BATCH_PARTITIONS)
+        .forEach(keys -> entries.add(() -> index(keys, call)));
+
+    CompletionStage<Void> stored = StatementGroup.all(writes, limits.concurrency());
     CompletionStage<Void> indexed =
-        allAtOnce
-            ? StatementGroup.all(index, limits.concurrency())
-            : kept.thenCompose(done -> StatementGroup.all(index, limits.concurrency()));
-    return StatementGroup.withIndex(kept, indexed).thenApply(done -> new Acknowledged());
+        writes.size() <= limits.concurrency()
+            ? StatementGroup.all(entries, limits.concurrency())
+            : stored.thenCompose(done -> StatementGroup.all(entries, limits.concurrency()));
+    return StatementGroup.withIndex(stored, indexed);
   }
 
-  private CompletionStage<?> index(ChannelId channel, Bucket bucket, Call call) {
+  /** Splits a large partition into batches. A small one joins the previous batch if it fits. */
+  private void addPartition(List<Batch> batches, ChannelId channel, List<Message> messages) {
+    Batch batch = new Batch();
+    for (Message message : messages) {
+      int size = message.body().bytes() + ROW_BYTES;
+      if (!batch.rows.isEmpty() && !batch.fits(1, size)) {
+        batches.add(batch);
+        batch = new Batch();
+      }
+      batch.rows.add(table.insert(channel, message.id(), message.author(), message.body()));
+      batch.bytes += size;
+    }
+    if (batches.isEmpty() || !batches.getLast().tryMerge(batch)) {
+      batches.add(batch);
+    }
+  }
+
+  private CompletionStage<?> write(Batch batch, Call call) {
+    if (batch.rows.size() > 1) {
+      events.record(StoreEvent.BATCH_WRITE);
+    }
+    return batch.partitions == 1
+        ? database.writeBatch(batch.rows, call)
+        : database.writePartitions(batch.rows, call);
+  }
+
+  private CompletionStage<?> index(List<Bucket.Key> keys, Call call) {
     long sentAtMillis = wall.millis();
     return database
-        .write(index.insert(new Bucket.Key(channel, bucket), sentAtMillis), call)
+        .writePartitions(keys.stream().map(key -> index.insert(key, sentAtMillis)).toList(), call)
         .thenAccept(done ->
-            known.forEach((durability, buckets) -> {
+            known.forEach((durability, cache) -> {
               if (durability.compareTo(database.durability(call)) <= 0) {
-                buckets.wrote(channel, bucket, sentAtMillis);
+                keys.forEach(key -> cache.wrote(key.channel(), key.bucket(), sentAtMillis));
               }
             }));
   }
@@ -112,33 +149,28 @@ final class MessageAppender {
     return buckets != null && buckets.isKnown(channel, bucket);
   }
 
-  private CompletionStage<?> write(List<BoundStatement> rows, Call call) {
-    if (rows.size() == 1) {
-      return database.write(rows.getFirst(), call);
-    }
-    events.record(StoreEvent.BATCH_WRITE);
-    BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
-    rows.forEach(batch::addStatement);
-    return database.write(batch.build(), call);
-  }
+  /** The message rows of one statement. */
+  private final class Batch {
+    final List<BoundStatement> rows = new ArrayList<>();
+    int bytes;
+    int partitions = 1;
 
-  /** Splits one bucket's messages into batches. A replica applies each as a single write. */
-  private List<List<BoundStatement>> cut(ChannelId channel, List<Message> messages) {
-    List<List<BoundStatement>> pieces = new ArrayList<>();
-    List<BoundStatement> piece = new ArrayList<>();
-    int bytes = 0;
-    for (Message message : messages) {
-      int size = message.body().bytes() + ROW_BYTES;
-      boolean full = piece.size() == limits.batchRows() || bytes + size > limits.batchBytes();
-      if (full && !piece.isEmpty()) {
-        pieces.add(piece);
-        piece = new ArrayList<>();
-        bytes = 0;
-      }
-      piece.add(table.insert(channel, message.id(), message.author(), message.body()));
-      bytes += size;
+    boolean fits(int moreRows, int moreBytes) {
+      return rows.size() + moreRows <= limits.batchRows()
+          && bytes + moreBytes <= limits.batchBytes();
     }
-    pieces.add(piece);
-    return pieces;
+
+    boolean tryMerge(Batch other) {
+      int counted = bytes + other.bytes + (rows.size() + other.rows.size()) * CELL_METADATA_BYTES;
+      if (partitions == CqlExecutor.MAX_BATCH_PARTITIONS
+          || counted > MAX_MULTI_PARTITION_BYTES
+          || !fits(other.rows.size(), other.bytes)) {
+        return false;
+      }
+      rows.addAll(other.rows);
+      bytes += other.bytes;
+      partitions++;
+      return true;
+    }
   }
 }

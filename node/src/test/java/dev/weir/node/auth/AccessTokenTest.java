@@ -3,10 +3,15 @@ package dev.weir.node.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
+import dev.weir.messages.Body;
 import dev.weir.messages.Channels;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Get;
 import dev.weir.messages.GetChannelNames;
+import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.NameChannels;
 import dev.weir.messages.Payload;
@@ -214,6 +219,13 @@ class AccessTokenTest {
     ChannelId other = new ChannelId(2_000);
     assertThat(READER.missingFor(new GetChannelNames(List.of(own)))).isEmpty();
     assertThat(READER.missingFor(new GetChannelNames(List.of(own, other))))
+        .contains("channel 2000");
+    assertThat(READER.missingFor(new FindUsedChannels(List.of(own, other))))
+        .contains("channel 2000");
+    List<Message> one = List.of(Message.created(id, 7, Body.of("a")));
+    var batches = new AppendBatches(List.of(new AppendAll(own, one), new AppendAll(other, one)));
+    assertThat(READER.missingFor(batches)).contains("the role write");
+    assertThat(new Permissions(Set.of(Role.WRITE), READER.channels()).missingFor(batches))
         .contains("channel 2000");
     NameChannels naming = new NameChannels(Map.of(own, "a", other, "b"));
     assertThat(READER.missingFor(naming)).contains("the role write");

@@ -3,6 +3,7 @@ package dev.weir.node.importer;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
@@ -157,6 +158,7 @@ public final class FakeNode implements RequestHandler {
         switch (request) {
           case Append append -> Stream.of(append.body());
           case AppendAll all -> all.messages().stream().map(Message::body);
+          case AppendBatches all -> all.messages().stream().map(Message::body);
           default -> Stream.empty();
         };
     return bodies.anyMatch(body -> body.contentBytes() > MAX_CONTENT)

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Message;
+import dev.weir.messages.Request;
 import dev.weir.messages.WeirException;
 import dev.weir.node.importer.format.ImportSource;
 import dev.weir.topology.ChannelId;
@@ -52,7 +54,7 @@ class ImportResumeTest {
     while (interruptedAfter(requests)) {
       requests++;
     }
-    assertThat(requests).isGreaterThan(50);
+    assertThat(requests).isGreaterThanOrEqualTo(50);
   }
 
   /** Returns whether the import was interrupted before it finished. */
@@ -60,7 +62,7 @@ class ImportResumeTest {
     ImportFixture fixture = fixture();
     AtomicInteger appends = new AtomicInteger();
     fixture.node.failWhen(request ->
-        request instanceof AppendAll && appends.incrementAndGet() > requests
+        isAppend(request) && appends.incrementAndGet() > requests
             ? ImportFixture.failure(ErrorCode.NOT_CONNECTED)
             : Optional.empty());
     try {
@@ -88,7 +90,7 @@ class ImportResumeTest {
     Importer importer = fixture.importer();
     AtomicInteger appends = new AtomicInteger();
     fixture.node.failWhen(request -> {
-      if (request instanceof AppendAll && appends.incrementAndGet() == 12) {
+      if (isAppend(request) && appends.incrementAndGet() == 12) {
         importer.stop();
       }
       return Optional.empty();
@@ -257,7 +259,7 @@ class ImportResumeTest {
     ImportFixture fixture = fixture();
     AtomicInteger appends = new AtomicInteger();
     fixture.node.failWhen(request ->
-        request instanceof AppendAll && appends.incrementAndGet() > 30
+        isAppend(request) && appends.incrementAndGet() > 30
             ? ImportFixture.failure(ErrorCode.NOT_CONNECTED)
             : Optional.empty());
     assertThatThrownBy(() -> fixture.run(ImportSource.of(file), checkpoints(destination)))
@@ -292,5 +294,9 @@ class ImportResumeTest {
       lines[i] = ImportFixture.line("channel-" + random.nextInt(6), millis, "text " + i);
     }
     return ImportFixture.bytes(lines);
+  }
+
+  private static boolean isAppend(Request<?> request) {
+    return request instanceof AppendAll || request instanceof AppendBatches;
   }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.Append;
-import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -154,7 +154,7 @@ class ImportedIdsTest {
 
     assertThat(fixture.run(lines.toArray(String[]::new)).added()).isEqualTo(1_000);
 
-    assertThat(node.asked(AppendAll.class)).hasSize(20);
+    assertThat(node.asked(AppendBatches.class)).flatMap(AppendBatches::batches).hasSize(20);
     assertThat(temp).isEmptyDirectory();
     for (ChannelId channel : node.channelIds()) {
       Map<String, String> ids = new HashMap<>();

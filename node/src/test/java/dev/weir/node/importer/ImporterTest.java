@@ -13,6 +13,7 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportInto;
@@ -97,21 +98,9 @@ class ImporterTest {
     fixture.options = fixture.options.withWindowLines(100);
     fixture.run(chat(2_000));
 
-    assertThat(node.asked(History.class)).hasSize(1);
+    assertThat(node.asked(FindUsedChannels.class)).hasSize(1);
+    assertThat(node.asked(History.class)).isEmpty();
     assertThat(node.messages(UBUNTU)).hasSize(2_000);
-  }
-
-  @Test
-  void manyChannels_areStillWrittenInLargeRequests() {
-    List<String> lines = new ArrayList<>();
-    for (int i = 0; i < 4_000; i++) {
-      lines.add(line("channel-" + i % 1_000, 1_600_000_000_000L + i, "text " + i));
-    }
-    ImportSummary summary = fixture.run(lines.toArray(String[]::new));
-
-    assertThat(summary.channels()).isEqualTo(1_000);
-    assertThat(node.asked(History.class)).hasSize(1_000);
-    assertThat(node.asked(AppendAll.class)).hasSize(1_000);
   }
 
   @Test

@@ -194,4 +194,13 @@ final class DriverErrorsTest {
     return AllNodesFailedException.fromErrors(
         java.util.Arrays.stream(errors).map(error -> Map.entry(NODE, error)).toList());
   }
+
+  @Test
+  void batchOfSeveralPartitions_mayBePartlyStored_onceACoordinatorHasIt() {
+    var rejected = DriverErrors.ofWrite(new UnavailableException(NODE, LEVEL, 2, 1));
+    var unsent = DriverErrors.ofWrite(new NoNodeAvailableException());
+    assertThat(DriverErrors.ofMultiPartitionWrite(rejected).code())
+        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(DriverErrors.ofMultiPartitionWrite(unsent).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+  }
 }

@@ -2,12 +2,18 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
+import dev.weir.messages.Body;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
+import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportDeletions;
 import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
+import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import dev.weir.topology.ChannelId;
@@ -158,6 +164,30 @@ public interface ImportContract {
 
     subject()
         .refuses(ErrorCode.IMPORT_UNDER_WAY, new ImportInto(channel(), running(), MessageId.MIN));
+  }
+
+  @Test
+  default void batchesOfManyChannels_areIndexed_andRespectRangeDeletions() {
+    List<MessageId> ids = List.of(imported(Duration.ofDays(90)), imported(Duration.ofDays(400)));
+    List<Message> messages = ids.stream().map(id -> Message.created(id, 7, Body.of("a"))).toList();
+    List<ChannelId> channels = new ArrayList<>();
+    for (int i = 0; i < 150; i++) {
+      channels.add(i == 120 ? channel() : new ChannelId(channel().value() * 1_000 + i));
+    }
+    List<ChannelId> used = channels.subList(70, 130);
+    subject().deleteBelow(imported(Duration.ofDays(100)), subject().wall().micros());
+    assertThat(subject().execute(new FindUsedChannels(channels)).channels()).isEmpty();
+
+    subject()
+        .execute(
+            new AppendBatches(used.stream().map(each -> new AppendAll(each, messages)).toList()));
+
+    assertThat(subject().execute(new FindUsedChannels(channels)).channels())
+        .containsExactlyInAnyOrderElementsOf(used);
+    for (ChannelId each : used) {
+      assertThat(subject().execute(new History(each, Slice.newest(), 10)).messages())
+          .isEqualTo(each.equals(channel()) ? messages.subList(0, 1) : messages);
+    }
   }
 
   private static ImportDeletions nothing() {
