@@ -59,7 +59,7 @@ public final class ExportFile implements ExportSink, AutoCloseable {
     FileChannel partial = FileChannel.open(beside(file, ".partial"), CREATE, WRITE);
     if (!lock(partial)) {
       partial.close();
-      throw new IOException("another export writes it");
+      throw new IOException("another export is writing it");
     }
     return new ExportFile(file, source, partial, now);
   }

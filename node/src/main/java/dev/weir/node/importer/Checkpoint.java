@@ -22,10 +22,10 @@ public record Checkpoint(
     long deleted,
     long rejected) {
 
-  private static final UUID NOBODY = new UUID(0, 0);
+  private static final UUID NO_IMPORT = new UUID(0, 0);
 
   static Checkpoint start(String source) {
-    return new Checkpoint(source, NOBODY, 0, 0, 0, 0, 0);
+    return new Checkpoint(source, NO_IMPORT, 0, 0, 0, 0, 0);
   }
 
   /** Returns a copy that belongs to another run. */

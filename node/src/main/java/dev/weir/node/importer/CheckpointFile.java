@@ -30,12 +30,12 @@ public final class CheckpointFile {
 
   private final @Nullable Path file;
   private final String destination;
-  private final boolean anew;
+  private final boolean restart;
 
-  private CheckpointFile(@Nullable Path file, String destination, boolean anew) {
+  private CheckpointFile(@Nullable Path file, String destination, boolean restart) {
     this.file = file;
     this.destination = destination;
-    this.anew = anew;
+    this.restart = restart;
   }
 
   /** Saves nothing, so an interrupted import starts over. */
@@ -73,8 +73,7 @@ public final class CheckpointFile {
           .orElseThrow(() ->
               new WeirException(
                   ErrorCode.IMPORT_UNDER_WAY,
-                  "another import keeps its place in %s; wait for its end, or stop it"
-                      .formatted(file)));
+                  "another import uses the checkpoint %s; wait for it or stop it".formatted(file)));
     } catch (IOException e) {
       throw unusable("cannot write", lock, e);
     }
@@ -85,7 +84,7 @@ public final class CheckpointFile {
     if (file == null) {
       return Checkpoint.start("");
     }
-    if (anew) {
+    if (restart) {
       clear();
     }
     String identity = source.fingerprint() + " to " + destination;
@@ -137,7 +136,7 @@ public final class CheckpointFile {
   private static WeirException unusable(String what, Path file, IOException cause) {
     return new WeirException(
         ErrorCode.FILE_UNREADABLE,
-        "%s %s, which remembers how far the import came: %s".formatted(what, file, cause),
+        "%s the checkpoint file %s: %s".formatted(what, file, cause),
         cause);
   }
 }

@@ -86,7 +86,7 @@ public final class DryRun {
     for (PendingMessage pending : batch.messages()) {
       Instant time = pending.message().id().time();
       if (time.isAfter(now)) {
-        window.reject(pending.location(), "time %s lies in the future".formatted(time));
+        window.reject(pending.location(), "time %s is in the future".formatted(time));
       } else {
         count(pending.message());
       }

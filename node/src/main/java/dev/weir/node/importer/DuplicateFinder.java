@@ -134,7 +134,7 @@ final class DuplicateFinder {
     long reach = page.newer().map(newer -> Math.max(newer.id().value(), top)).orElse(top);
     if (reach <= seek.id().value()) {
       throw new WeirException(
-          ErrorCode.INTERNAL, "a page after %s leads nowhere".formatted(seek.id()));
+          ErrorCode.INTERNAL, "the page after %s does not advance its cursor".formatted(seek.id()));
     }
     return reach;
   }

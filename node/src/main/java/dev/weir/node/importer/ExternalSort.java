@@ -10,8 +10,8 @@ import java.util.PriorityQueue;
 
 /**
  * Sorts byte strings, unsigned, in bounded memory. Each full buffer goes to a temporary file as a
- * sorted run; iteration merges the runs. Input that fits in one buffer needs no file. For one
- * thread.
+ * sorted run; iteration merges the runs. Input that fits in one buffer needs no file. Not
+ * thread-safe.
  */
 final class ExternalSort implements Iterable<byte[]>, AutoCloseable {
 

@@ -266,17 +266,17 @@ final class ImportLease implements AutoCloseable {
     if (isRegistered && isSilent && !olderNodes.get()) {
       throw new WeirException(
           ErrorCode.IMPORT_UNDER_WAY,
-          "no node has heard of this import for %d s or more, so another one may write into its"
+          "no node has renewed this import's lease for %d s, so another import may hold its"
                   .formatted(MAX_SILENCE.toSeconds())
               + " channels");
     }
   }
 
-  private void renewed(long askedNanos) {
+  private void renewed(long sentNanos) {
     if (isRegistered && ticker.nanos() - renewedNanos > LOST.toNanos()) {
       lost = true;
     }
-    renewedNanos = askedNanos;
+    renewedNanos = sentNanos;
   }
 
   /**

@@ -52,7 +52,7 @@ final class ImportRun {
       BooleanSupplier stopping)
       throws InterruptedException {
     long started = ticker.nanos();
-    Optional<WeirException> brokenOff = sorted.load(source);
+    Optional<WeirException> readFailure = sorted.load(source);
     WindowReader reader = new WindowReader(sorted);
     Checkpoint start = done;
     checkpoints = checkpointFile;
@@ -67,11 +67,11 @@ final class ImportRun {
     } catch (WeirException failure) {
       requests.abandon();
       if (!stopping.getAsBoolean()) {
-        throw givenUp(failure);
+        throw aborted(failure);
       }
     }
-    if (brokenOff.isPresent()) {
-      throw partly(brokenOff.get());
+    if (readFailure.isPresent()) {
+      throw partiallyRead(readFailure.get());
     }
     boolean stopped = stopping.getAsBoolean();
     long line = stopped ? Math.min(done.lines(), reader.unmoved()) : sorted.lastLine();
@@ -166,18 +166,19 @@ final class ImportRun {
         : new WeirException(ErrorCode.INTERNAL, "unexpected: " + cause, cause);
   }
 
-  private WeirException givenUp(WeirException failure) {
+  private WeirException aborted(WeirException failure) {
     return new WeirException(
         failure.code(),
-        "%s; the import stopped after %,d messages: start it again to go on, nothing is stored twice"
+        "%s; the import stopped after %,d messages; run it again to resume"
             .formatted(failure.getMessage(), done.lines()),
         failure);
   }
 
-  private WeirException partly(WeirException failure) {
+  private WeirException partiallyRead(WeirException failure) {
     return new WeirException(
         failure.code(),
-        "%s; messages imported up to there: %,d".formatted(failure.getMessage(), done.messages()),
+        "%s; messages imported before the error: %,d"
+            .formatted(failure.getMessage(), done.messages()),
         failure);
   }
 }

@@ -4,7 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Counts what an import assumed and what it left out, by kind. For one thread. */
+/** Counts what an import assumed and what it left out, by kind. Not thread-safe. */
 public final class ImportWarnings {
 
   /** A kind may quote the source, so the number of kinds needs a bound. */

@@ -57,10 +57,10 @@ final class MessageIdAssigner {
       position++;
       return new Reserved();
     }
-    Seen namesake = bySourceId.get(entry.sourceId());
-    if (namesake != null && isRepetition(namesake, entry)) {
+    Seen sameSourceId = bySourceId.get(entry.sourceId());
+    if (sameSourceId != null && isRepetition(sameSourceId, entry)) {
       position += entry.isBasic() ? 1 : 0; // Every basic line has a position, in every release.
-      return new Repeated(namesake.id);
+      return new Repeated(sameSourceId.id);
     }
     Optional<MessageId> positional = nextPositional();
     if (entry.id().isEmpty() && positional.isEmpty()) {

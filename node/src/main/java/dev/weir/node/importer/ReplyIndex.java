@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Maps the source ids that replies name to message ids: a hash table in a temporary file, with
- * linear probing, at most half full. A key is 62 bits of SHA-256 and never 0. For one thread.
+ * linear probing, at most half full. A key is 62 bits of SHA-256 and never 0. Not thread-safe.
  */
 final class ReplyIndex implements AutoCloseable {
 

@@ -98,7 +98,7 @@ final class RetryingRequests {
   private <A extends Answer> A sendWithRetries(Request<A> request, Runnable condition)
       throws InterruptedException {
     if (abandoned) {
-      throw new WeirException(ErrorCode.CLIENT_CLOSED, "the import is at its end");
+      throw new WeirException(ErrorCode.CLIENT_CLOSED, "the import has ended");
     }
     for (int failures = 1; ; failures++) {
       condition.run();

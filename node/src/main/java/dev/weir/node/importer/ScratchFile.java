@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary file, created by the first write. Unix unlinks it at once, so a killed import leaves
- * no messages behind. For one thread.
+ * no messages behind. Not thread-safe.
  */
 final class ScratchFile implements AutoCloseable {
 

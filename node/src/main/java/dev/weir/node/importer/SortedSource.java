@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** All entries of a source, sorted by channel and time. For one thread. */
+/** All entries of a source, sorted by channel and time. Not thread-safe. */
 final class SortedSource implements MessageSource.Sink, AutoCloseable {
 
   private static final int PROGRESS_ENTRIES = 1_024;
@@ -48,7 +48,7 @@ final class SortedSource implements MessageSource.Sink, AutoCloseable {
     } catch (CancellationException _) {
       return failure;
     } catch (IOException e) {
-      String where = lastLine == 0 ? "" : " behind line %,d".formatted(lastLine);
+      String where = lastLine == 0 ? "" : " after line %,d".formatted(lastLine);
       String text = "cannot read %s%s: %s".formatted(source.name(), where, e.getMessage());
       ErrorCode code =
           e instanceof MessageSource.Malformed

@@ -156,7 +156,7 @@ final class WindowImport {
             pending.location(),
             "another message of that channel and millisecond is stored under its id, %s:"
                     .formatted(pending.message().id())
-                + " import what shares a millisecond from one file, in one order"));
+                + " import all messages of a millisecond from one file, in a fixed order"));
   }
 
   private void editLater(ChannelId channel, PendingMessage edited) {

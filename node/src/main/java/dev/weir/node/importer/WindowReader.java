@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Turns sorted entries into messages, and cuts them into windows. For one thread. */
+/** Turns sorted entries into messages, and cuts them into windows. Not thread-safe. */
 final class WindowReader {
 
   private static final long MAX_BYTES = 4L * 1024 * 1024;

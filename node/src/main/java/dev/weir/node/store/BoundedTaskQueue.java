@@ -35,7 +35,8 @@ final class BoundedTaskQueue {
         if (queue.size() == maxWaiting) {
           return CompletableFuture.failedStage(
               new WeirException(
-                  ErrorCode.OVERLOADED, "%d others wait for their turn".formatted(maxWaiting)));
+                  ErrorCode.OVERLOADED,
+                  "the queue is full: %d tasks are waiting".formatted(maxWaiting)));
         }
         queue.add(task);
         return outcome;

@@ -29,7 +29,7 @@ final class BucketScan {
    * Limits failures that may come from overload, which retries worsen. Tombstone failures do not
    * count.
    */
-  private static final int MAX_DOUBTFUL_FAILURES = 2;
+  private static final int MAX_OVERLOAD_FAILURES = 2;
 
   /** A failed range is divided by this factor. */
   private static final int NARROWING = 4;
@@ -98,7 +98,7 @@ final class BucketScan {
   private long edge;
   private boolean progressed;
   private boolean cut;
-  private int doubtfulFailures;
+  private int overloadFailures;
   private @Nullable Throwable lastFailure;
   private @Nullable Bucket bucket;
   private boolean bucketUntouched;
@@ -303,17 +303,17 @@ final class BucketScan {
 
   private CompletionStage<ScanResult> onFailure(Segment segment, Throwable error) {
     CqlExecutor.throwIfCancelled(bounds.call());
-    boolean isOfDeletedRows = DriverErrors.isOfTombstones(error);
-    if (!isOfDeletedRows) {
-      doubtfulFailures++;
+    boolean isTombstoneFailure = DriverErrors.isTombstoneFailure(error);
+    if (!isTombstoneFailure) {
+      overloadFailures++;
     }
-    return DriverErrors.mayNeedSmallerRange(error) && doubtfulFailures <= MAX_DOUBTFUL_FAILURES
-        ? narrowed(segment, error, isOfDeletedRows)
+    return DriverErrors.mayNeedSmallerRange(error) && overloadFailures <= MAX_OVERLOAD_FAILURES
+        ? narrowed(segment, error, isTombstoneFailure)
         : stopOr(error);
   }
 
   private CompletionStage<ScanResult> narrowed(
-      Segment segment, Throwable error, boolean isOfDeletedRows) {
+      Segment segment, Throwable error, boolean isTombstoneFailure) {
     lastFailure = error;
     if (segment.range.span() <= Bucket.Range.SMALLEST_SPAN) {
       return stopOr(error);
@@ -326,7 +326,9 @@ final class BucketScan {
             bounds.channel(),
             segment.range.bucket(),
             bounds.direction().splitPoint(segment.range, span),
-            isOfDeletedRows ? ScanSplitPoints.Cause.DELETED_ROWS : ScanSplitPoints.Cause.SLOWNESS);
+            isTombstoneFailure
+                ? ScanSplitPoints.Cause.DELETED_ROWS
+                : ScanSplitPoints.Cause.SLOWNESS);
     segments.addFirst(new Segment(segment.range, segment.removable));
     return next();
   }

@@ -44,20 +44,20 @@ final class ConnectErrors {
       // A database node that has just started may not know new tables yet.
       return new WeirException(
           ErrorCode.UNAVAILABLE,
-          "a member of the database does not know keyspace '%s' as others do: %s"
+          "a database node lacks the current schema of keyspace '%s': %s"
               .formatted(connection.keyspace(), error.getMessage()),
           error);
     }
     if (error instanceof QueryValidationException) {
       return invalid(
-          "the database refused to open or make keyspace '%s': %s"
+          "the database refused to open or create keyspace '%s': %s"
               .formatted(connection.keyspace(), error.getMessage()),
           error);
     }
     return first(
             causes,
             cause -> cause instanceof SSLException && !DriverEventLoops.isHandshakeTimeout(cause))
-        .map(cause -> distrust(causes, cause, error))
+        .map(cause -> tlsFailure(causes, cause, error))
         .or(() ->
             first(causes, UnavailableException.class::isInstance)
                 .map(cause -> tooFewReplicas((UnavailableException) cause, error)))
@@ -81,9 +81,9 @@ final class ConnectErrors {
       return "";
     }
     return connection.tls().isEmpty()
-        ? "; a database that demands TLS closes connections without it: set"
+        ? "; a database that requires TLS closes connections without it: set"
             + " database.tls.authorities"
-        : "; a database that demands a certificate closes connections without one: set"
+        : "; a database that requires a certificate closes connections without one: set"
             + " database.tls.certificate";
   }
 
@@ -91,10 +91,10 @@ final class ConnectErrors {
     return connection
         .login()
         .map(login -> "user '%s' of database.username".formatted(login.username()))
-        .orElse("a node without database.username");
+        .orElse("connections without database.username");
   }
 
-  private WeirException distrust(List<Throwable> causes, Throwable cause, DriverException error) {
+  private WeirException tlsFailure(List<Throwable> causes, Throwable cause, DriverException error) {
     String text = String.valueOf(cause.getMessage());
     if (first(causes, CertPathBuilderException.class::isInstance).isPresent()) {
       return invalid(
@@ -111,10 +111,12 @@ final class ConnectErrors {
     }
     String advice =
         text.contains("fatal alert")
-            ? "; it may want a certificate that it trusts: set database.tls.certificate"
+            ? "; it may require a trusted client certificate: set database.tls.certificate"
             : "";
     return invalid(
-        "no TLS with the database at %s: %s%s".formatted(addresses(), text, advice), error);
+        "the TLS handshake with the database at %s failed: %s%s"
+            .formatted(addresses(), text, advice),
+        error);
   }
 
   private WeirException tooFewReplicas(UnavailableException missing, DriverException error) {

@@ -214,9 +214,7 @@ final class CqlExecutor implements AutoCloseable {
    */
   static void throwIfCancelled(Call call) {
     if (call.caller().isGone()) {
-      throw new WeirException(
-          ErrorCode.DEADLINE_EXCEEDED,
-          "the read was given up: nobody waits for its answer any more");
+      throw new WeirException(ErrorCode.DEADLINE_EXCEEDED, "the caller cancelled the read");
     }
   }
 
@@ -237,7 +235,7 @@ final class CqlExecutor implements AutoCloseable {
     if (nanos <= 0) {
       return CompletableFuture.failedStage(
           new WeirException(
-              ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the database was asked"));
+              ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the statement was sent"));
     }
     Duration timeout = Duration.ofNanos(Math.min(nanos, requestTimeout.toNanos()));
     boolean isCrossRegion = CROSS_REGION.contains(level) && replication.spansRegions();
@@ -245,7 +243,8 @@ final class CqlExecutor implements AutoCloseable {
       return CompletableFuture.failedStage(
           new WeirException(
               ErrorCode.OVERLOADED,
-              "%d statements wait for other regions, as many as may".formatted(crossRegion.limit()),
+              "the limit of %d statements waiting for remote regions is reached"
+                  .formatted(crossRegion.limit()),
               BACK_OFF));
     }
     return execute(statement.setConsistencyLevel(level).setTimeout(timeout))

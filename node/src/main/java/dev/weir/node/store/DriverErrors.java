@@ -96,7 +96,7 @@ final class DriverErrors {
   }
 
   /** Whether a replica hit its tombstone limit. Only a smaller range can then succeed. */
-  static boolean isOfTombstones(Throwable error) {
+  static boolean isTombstoneFailure(Throwable error) {
     return rootOf(error) instanceof ReadFailureException failure
         && failure.getReasonMap().containsValue(TOO_MANY_TOMBSTONES);
   }
@@ -148,7 +148,7 @@ final class DriverErrors {
 
   private static WeirException overloaded(Throwable cause) {
     return new WeirException(
-        ErrorCode.OVERLOADED, "the database has too much to do: " + text(cause), cause);
+        ErrorCode.OVERLOADED, "the database is overloaded: " + text(cause), cause);
   }
 
   private static WeirException unavailable(String what, Throwable cause) {

@@ -27,7 +27,7 @@ public record FutureTimestampCheck(InstantSource wall, Duration clockDrift) {
     if (aheadMillis > clockDrift.toMillis()) {
       throw new WeirException(
           ErrorCode.TIMESTAMP_IN_FUTURE,
-          "%s lies %d ms ahead of this node's clock; at most %d ms are allowed"
+          "%s is %d ms ahead of this node's clock; at most %d ms are allowed"
               .formatted(what, aheadMillis, clockDrift.toMillis()));
     }
   }

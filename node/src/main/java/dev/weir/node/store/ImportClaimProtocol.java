@@ -74,7 +74,7 @@ public final class ImportClaimProtocol {
 
   private static void requireNone(List<ChannelId> taken, boolean otherMayYield) {
     if (!taken.isEmpty()) {
-      throw ImportProgressTable.inProgress(taken.getFirst(), otherMayYield);
+      throw ImportProgressTable.channelTaken(taken.getFirst(), otherMayYield);
     }
   }
 }

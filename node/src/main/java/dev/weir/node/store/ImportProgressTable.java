@@ -41,8 +41,8 @@ final class ImportProgressTable {
     delete = database.prepare("DELETE FROM imports USING TIMESTAMP ? WHERE import_id = ?");
   }
 
-  static WeirException inProgress(ChannelId channel) {
-    return inProgress(channel, false);
+  static WeirException channelTaken(ChannelId channel) {
+    return channelTaken(channel, false);
   }
 
   /**
@@ -50,7 +50,7 @@ final class ImportProgressTable {
    *
    * @param mayYield whether the other import may give up soon, so that a retry may succeed
    */
-  static WeirException inProgress(ChannelId channel, boolean mayYield) {
+  static WeirException channelTaken(ChannelId channel, boolean mayYield) {
     return new WeirException(
         ErrorCode.IMPORT_UNDER_WAY,
         "another import writes into channel %s; import one file after the other".formatted(channel),
@@ -81,7 +81,7 @@ final class ImportProgressTable {
   static WeirException unknown(UUID previous) {
     return new WeirException(
         ErrorCode.IMPORT_UNKNOWN,
-        "the database does not know import %s so far".formatted(previous));
+        "the database has no record of this progress for import %s".formatted(previous));
   }
 
   private CompletionStage<?> write(ImportProgress request, Call call) {

@@ -30,7 +30,7 @@ final class InMemoryImports {
     for (ChannelId channel : channels) {
       UUID holder = holders.getOrDefault(channel, importId);
       if (!holder.equals(importId) && isRunning(holder)) {
-        throw ImportProgressTable.inProgress(channel);
+        throw ImportProgressTable.channelTaken(channel);
       }
     }
     channels.forEach(channel -> holders.put(channel, importId));

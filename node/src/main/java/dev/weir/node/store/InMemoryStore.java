@@ -275,7 +275,8 @@ public final class InMemoryStore implements Store {
     if (call.deadline().hasPassed(ticker)) {
       return CompletableFuture.failedStage(
           new WeirException(
-              ErrorCode.DEADLINE_EXCEEDED, "the deadline passed before the store was asked"));
+              ErrorCode.DEADLINE_EXCEEDED,
+              "the deadline passed before the request reached the store"));
     }
     try {
       synchronized (lock) {

@@ -40,14 +40,14 @@ final class LeaseCache {
   private final Map<Integer, Long> failed = new HashMap<>();
 
   /** Records a row, unless a newer one is cached. */
-  void saw(int worker, LeaseRow row) {
+  void put(int worker, LeaseRow row) {
     synchronized (lock) {
       rows.merge(worker, row, (old, read) -> old.isNewerThan(read) ? old : read);
     }
   }
 
   /** Records that the number has no row. */
-  void sawNone(int worker) {
+  void remove(int worker) {
     synchronized (lock) {
       rows.remove(worker);
     }

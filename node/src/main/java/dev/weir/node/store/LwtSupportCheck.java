@@ -43,15 +43,15 @@ final class LwtSupportCheck {
       throw new WeirException(
           ErrorCode.CONFIG_INVALID,
           """
-          keyspace '%s' has no lightweight transactions, by which workers' numbers are leased: %s. \
+          keyspace '%s' has no lightweight transactions, which worker leases need: %s. \
           If the database is a ScyllaDB before 2025.4, the keyspace has tablets, which cannot be changed: \
-          make one without them, CREATE KEYSPACE … WITH replication = {…} AND tablets = {'enabled': false}, \
+          create one without them, CREATE KEYSPACE … WITH replication = {…} AND tablets = {'enabled': false}, \
           and name it in database.keyspace\
           """
               .formatted(keyspace, e.getMessage()),
           e);
     } catch (DriverException e) {
-      LOG.warn("no lightweight transaction could be tried: {}", e.getMessage());
+      LOG.warn("could not check for lightweight transactions: {}", e.getMessage());
     }
   }
 }

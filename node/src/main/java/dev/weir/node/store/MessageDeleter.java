@@ -175,7 +175,7 @@ final class MessageDeleter {
         .exceptionallyCompose(error ->
             CompletableFuture.failedStage(
                 DriverErrors.unknown(
-                    "the messages were kept, but may have been deleted meanwhile",
+                    "the messages are stored, but the check for concurrent deletions failed",
                     DriverErrors.unwrap(error))));
   }
 
@@ -191,7 +191,8 @@ final class MessageDeleter {
 
   private static WeirException notLogged(Throwable error) {
     return DriverErrors.unknown(
-        "the messages were deleted, but an import may bring them back", DriverErrors.unwrap(error));
+        "the messages were deleted, but an import may restore them; repeat the deletion",
+        DriverErrors.unwrap(error));
   }
 
   private WeirException notRead(Throwable error) {
@@ -199,7 +200,7 @@ final class MessageDeleter {
     return failure.code() == ErrorCode.UNAVAILABLE && database.spansRegions()
         ? new WeirException(
             ErrorCode.UNAVAILABLE,
-            "all messages before one can be deleted only while every region answers; try again"
+            "deleting all messages before an id needs every region to be available; try again"
                 + " later: "
                 + failure.getMessage(),
             failure)

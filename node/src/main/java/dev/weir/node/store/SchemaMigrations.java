@@ -132,7 +132,7 @@ final class SchemaMigrations {
                 .ifPresent(difference -> {
                   throw new WeirException(
                       ErrorCode.CONFIG_INVALID,
-                      "keyspace '%s' has a table '%s' that is not Weir's: %s. Nothing was changed. Name a keyspace of Weir's own in database.keyspace"
+                      "keyspace '%s' has a table '%s' that is not Weir's: %s. Nothing was changed. Set database.keyspace to a keyspace that only Weir uses"
                           .formatted(keyspace, table.name(), difference));
                 }));
   }
@@ -159,7 +159,7 @@ final class SchemaMigrations {
         .noneMatch(made -> made.name().equals(table))) {
       step++;
     }
-    return "table '%s' of keyspace '%s' is missing. Restore it from a backup; or give up what was in it: DELETE FROM %s.schema_migrations WHERE version = %d, and the next node that starts makes it anew"
+    return "table '%s' of keyspace '%s' is missing. Restore it from a backup. To recreate it empty, run DELETE FROM %s.schema_migrations WHERE version = %d and restart a node"
         .formatted(table, keyspace, keyspace, recorded(step));
   }
 
@@ -204,8 +204,7 @@ final class SchemaMigrations {
     if (!result.getExecutionInfo().isSchemaInAgreement() && !session.checkSchemaAgreement()) {
       throw new WeirException(
           ErrorCode.UNAVAILABLE,
-          "the members of the database do not agree on the schema of keyspace '%s'"
-              .formatted(keyspace));
+          "the database nodes do not agree on the schema of keyspace '%s'".formatted(keyspace));
     }
   }
 

@@ -146,7 +146,7 @@ final class SessionOpener {
     if (found.isEmpty()) {
       throw new WeirException(
           ErrorCode.DATABASE_UNREACHABLE,
-          "no name of database.contact-points has an address: %s"
+          "cannot resolve any host in database.contact-points: %s"
               .formatted(connection.contactPoints()));
     }
     return found;

@@ -22,7 +22,7 @@ final class StatementGroup {
   private final Iterator<Supplier<CompletionStage<?>>> next;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private int lanes;
-  private boolean anyKept;
+  private boolean anyApplied;
   private @Nullable WeirException failure;
 
   private StatementGroup(List<Supplier<CompletionStage<?>>> statements, int lanes) {
@@ -56,7 +56,7 @@ final class StatementGroup {
                 .exceptionallyCompose(error ->
                     CompletableFuture.failedStage(
                         DriverErrors.unknown(
-                            "the message was kept, its index entry perhaps not",
+                            "the message is stored, but its index entry may be missing",
                             DriverErrors.unwrap(error)))));
   }
 
@@ -79,11 +79,11 @@ final class StatementGroup {
   private void note(@Nullable Throwable error) {
     synchronized (lock) {
       if (error == null) {
-        anyKept = true;
+        anyApplied = true;
         return;
       }
       WeirException known = DriverErrors.ofWrite(error);
-      anyKept |= known.code() == ErrorCode.OUTCOME_UNKNOWN;
+      anyApplied |= known.code() == ErrorCode.OUTCOME_UNKNOWN;
       if (failure == null) {
         failure = known;
       }
@@ -104,7 +104,7 @@ final class StatementGroup {
       if (lanes > 0) {
         return;
       }
-      outcome = outcome(failure, anyKept);
+      outcome = outcome(failure, anyApplied);
     }
     outcome.run();
   }
@@ -115,7 +115,8 @@ final class StatementGroup {
     }
     WeirException told =
         kept && failed.code() != ErrorCode.OUTCOME_UNKNOWN
-            ? DriverErrors.unknown("some of the writes were kept: " + failed.getMessage(), failed)
+            ? DriverErrors.unknown(
+                "some of the writes may be stored: " + failed.getMessage(), failed)
             : failed;
     return () -> done.completeExceptionally(told);
   }

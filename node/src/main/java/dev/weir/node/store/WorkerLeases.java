@@ -11,7 +11,6 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -58,7 +57,7 @@ public final class WorkerLeases {
   private static final Duration SHORTEST_LIFE = Duration.ofMinutes(5);
 
   /** Concurrent transactions per node. Each costs the database about ten writes. */
-  private static final int AT_ONCE = 8;
+  private static final int MAX_TRANSACTIONS = 8;
 
   private static final int WAITING = 1_024;
 
@@ -93,7 +92,7 @@ public final class WorkerLeases {
   private final Ticker ticker;
   private final LeaseTable table;
   private final LeaseCache known = new LeaseCache();
-  private final BoundedTaskQueue transactions = new BoundedTaskQueue(AT_ONCE, WAITING);
+  private final BoundedTaskQueue transactions = new BoundedTaskQueue(MAX_TRANSACTIONS, WAITING);
 
   /** Guards the fields below. */
   private final Object hintLock = new Object();
@@ -171,7 +170,7 @@ public final class WorkerLeases {
         .submit(() -> table.take(worker, last, end, call))
         .thenCompose(outcome -> {
           LeaseRow row = outcome.applied() ? end : outcome.current().orElse(end);
-          known.saw(worker, row);
+          known.put(worker, row);
           return row.holder().equals(holder) && !row.equals(end)
               ? end(holder, rest, call, tries - 1)
               : CompletableFuture.completedStage(null);
@@ -193,7 +192,7 @@ public final class WorkerLeases {
   private CompletionStage<WorkerGrant> renewed(Requester requester, int worker) {
     if (worker < 0 || worker >= MessageId.IMPORT_WORKER) {
       return CompletableFuture.failedStage(
-          WeirException.invalid("worker %d is nobody's to keep".formatted(worker)));
+          WeirException.invalid("worker number %d is out of range".formatted(worker)));
     }
     return transactions
         .submit(() -> {
@@ -227,7 +226,7 @@ public final class WorkerLeases {
       @Nullable Optional<WorkerLease> grant,
       @Nullable Throwable failure) {
     if (grant != null && grant.isPresent()) {
-      return timely(grant.get());
+      return grantRest(grant.get());
     }
     if (failure == null) {
       return tries > 1
@@ -235,7 +234,7 @@ public final class WorkerLeases {
           : CompletableFuture.failedStage(
               new WeirException(
                   ErrorCode.OVERLOADED,
-                  "%d numbers in a row were taken".formatted(TRIES),
+                  "%d worker numbers in a row were already leased".formatted(TRIES),
                   HINT_AGE));
     }
     ErrorCode code = WeirException.of(failure).code();
@@ -265,7 +264,7 @@ public final class WorkerLeases {
       return CompletableFuture.failedStage(
           new WeirException(
               ErrorCode.WORKERS_EXHAUSTED,
-              "all %d numbers of region %d that it may have are leased"
+              "all %d eligible worker numbers of region %d are leased"
                   .formatted(requester.bound(), region)));
     }
     int worker = free.get().worker();
@@ -287,28 +286,28 @@ public final class WorkerLeases {
 
   private Optional<WorkerLease> granted(int worker, LeaseRow wanted, LeaseOutcome outcome) {
     if (outcome.applied()) {
-      known.saw(worker, wanted);
+      known.put(worker, wanted);
       return Optional.of(wanted.lease(region, worker));
     }
     if (outcome.current().isEmpty()) {
-      known.sawNone(worker);
+      known.remove(worker);
       return Optional.empty();
     }
     LeaseRow row = outcome.current().get();
-    known.saw(worker, row);
+    known.put(worker, row);
     return row.holder().equals(wanted.holder()) && !row.isOver(wanted.sinceMicros())
         ? Optional.of(row.lease(region, worker))
         : Optional.empty();
   }
 
   /** Grants the rest of a lease. Fails if it expired during the transaction. */
-  private CompletionStage<WorkerGrant> timely(WorkerLease lease) {
+  private CompletionStage<WorkerGrant> grantRest(WorkerLease lease) {
     Duration left =
         Duration.ofMillis(TimeUnit.MICROSECONDS.toMillis(lease.untilMicros() - nowMicros()));
     if (!left.isPositive()) {
       return CompletableFuture.failedStage(
           new WeirException(
-              ErrorCode.OVERLOADED, "the lease was over when the database had granted it"));
+              ErrorCode.OVERLOADED, "the lease expired before the database confirmed it"));
     }
     return CompletableFuture.completedStage(
         new WorkerGrant(lease, left.compareTo(life) > 0 ? life : left));
@@ -332,15 +331,11 @@ public final class WorkerLeases {
             .read(Call.by(Deadline.in(HINT_TIMEOUT, ticker)).at(ReadLevel.EVENTUAL))
             .whenComplete((rows, error) -> {
               if (error == null) {
-                update(rows);
+                rows.forEach(known::put);
               }
               read.complete(null);
             });
     return read;
-  }
-
-  private void update(Map<Integer, LeaseRow> rows) {
-    rows.forEach(known::saw);
   }
 
   private long nowMicros() {

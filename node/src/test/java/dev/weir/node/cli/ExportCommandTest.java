@@ -137,7 +137,7 @@ class ExportCommandTest {
   void secondExportToOneFile_isRefused() throws IOException {
     try (var _ = ExportFile.open(file, "first", CommandFixture.NOW)) {
       assertThat(export("--all --restart")).isEqualTo(ExitStatus.FAILED);
-      assertThat(fixture.err()).contains("another export writes it");
+      assertThat(fixture.err()).contains("another export is writing it");
     }
   }
 

@@ -30,7 +30,7 @@ final class ImportFixture {
   final AtomicLong nanos = new AtomicLong();
   ImportOptions options = ImportOptions.DEFAULT.withPatience(NO_PAUSES);
   long resumedAt;
-  Runnable whenSettled = () -> {};
+  Runnable whenCompleted = () -> {};
 
   ImportFixture() {
     this(new FakeNode());
@@ -62,7 +62,7 @@ final class ImportFixture {
           @Override
           public void completed(long line) {
             settled.add(line);
-            whenSettled.run();
+            whenCompleted.run();
           }
 
           @Override

@@ -114,7 +114,7 @@ class ImportResumeTest {
     ImportFixture again = new ImportFixture(first.node);
     ImportFixture other = new ImportFixture(first.node);
     AtomicInteger attempts = new AtomicInteger();
-    first.whenSettled =
+    first.whenCompleted =
         () -> {
           if (attempts.incrementAndGet() == 2) {
             assertUnderWay(() -> again.run(ImportSource.of(file), checkpoints("eu")));
@@ -169,13 +169,13 @@ class ImportResumeTest {
   @Test
   void databaseMadeAnew_startsOver() {
     interruptImport("eu");
-    ImportFixture anew = fixture();
+    ImportFixture restart = fixture();
 
-    ImportSummary summary = anew.run(ImportSource.of(file), checkpoints("eu"));
+    ImportSummary summary = restart.run(ImportSource.of(file), checkpoints("eu"));
 
     assertThat(summary.resumedAtLine()).isZero();
-    assertThat(stored(anew.node)).isEqualTo(whole);
-    assertThat(anew.notes).singleElement().asString().startsWith("starting over: the database");
+    assertThat(stored(restart.node)).isEqualTo(whole);
+    assertThat(restart.notes).singleElement().asString().startsWith("starting over: the database");
   }
 
   @Test
@@ -189,14 +189,14 @@ class ImportResumeTest {
     ImportFixture fixture = new ImportFixture();
     fixture.options = fixture.options.withWindowLines(500);
     Importer importer = fixture.importer();
-    fixture.whenSettled =
+    fixture.whenCompleted =
         () -> {
           if (fixture.settled.getLast() >= 2_500) {
             importer.stop();
           }
         };
     importer.run(ImportFixture.source(lines), checkpoints("eu"));
-    fixture.whenSettled = () -> {};
+    fixture.whenCompleted = () -> {};
 
     ImportSummary again = fixture.run(ImportFixture.source(corrected), checkpoints("eu"));
     assertThat(again.messages() + again.rejected()).isEqualTo(4_000);
@@ -251,7 +251,7 @@ class ImportResumeTest {
 
     assertThatThrownBy(
             () -> fixture.run(ImportSource.of("broken.ndjson", broken), CheckpointFile.none()))
-        .hasMessageMatching("cannot read broken.ndjson behind line 1\\d\\d: the disk broke; .*");
+        .hasMessageMatching("cannot read broken.ndjson after line 1\\d\\d: the disk broke; .*");
     assertThat(fixture.settled.getLast()).isGreaterThan(LINES / 3);
   }
 

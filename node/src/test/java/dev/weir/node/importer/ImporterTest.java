@@ -261,7 +261,7 @@ class ImporterTest {
     fixture.options = fixture.options.withWindowLines(100);
     ImportFixture second = new ImportFixture(node);
     AtomicInteger attempts = new AtomicInteger();
-    fixture.whenSettled =
+    fixture.whenCompleted =
         () -> {
           if (attempts.getAndIncrement() == 0) {
             assertThatThrownBy(() -> second.run(others))
@@ -365,7 +365,7 @@ class ImporterTest {
         .isInstanceOfSatisfying(
             WeirException.class,
             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE))
-        .hasMessageContaining("start it again to go on");
+        .hasMessageContaining("run it again to resume");
     assertThat(fixture.settled).hasSizeLessThanOrEqualTo(4);
   }
 

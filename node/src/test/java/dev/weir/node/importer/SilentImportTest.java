@@ -68,7 +68,7 @@ class SilentImportTest {
         request instanceof ImportProgress && told.incrementAndGet() > 1
             ? failure(ErrorCode.UNKNOWN_OPERATION)
             : Optional.empty());
-    fixture.whenSettled = this::pause;
+    fixture.whenCompleted = this::pause;
 
     assertThat(fixture.run(source(lines()), remembered()).added()).isEqualTo(lines().length);
 

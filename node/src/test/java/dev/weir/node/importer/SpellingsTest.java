@@ -104,7 +104,7 @@ class SpellingsTest {
           channel | 9223372036854775808     | 64-bit integer
           channel | null                    | is missing
           channel | ' '                     | is empty
-          channel | 1,'channel':2           | stands twice
+          channel | 1,'channel':2           | appears twice
           author  | null                    | is missing
           at      | 'yesterday'             | is not a time
           at      | '2014-02-30T00:00:00Z'  | is not a time

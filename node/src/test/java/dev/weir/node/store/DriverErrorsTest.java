@@ -166,7 +166,7 @@ final class DriverErrorsTest {
   @Test
   void readFailureWithoutAReason_isOverload_notTombstones() {
     ReadFailureException busy = new ReadFailureException(NODE, LEVEL, 0, 1, 1, false, Map.of());
-    assertThat(DriverErrors.isOfTombstones(busy)).isFalse();
+    assertThat(DriverErrors.isTombstoneFailure(busy)).isFalse();
     assertRead(busy, ErrorCode.OVERLOADED);
   }
 
@@ -175,7 +175,8 @@ final class DriverErrorsTest {
     ReadFailureException walked =
         new ReadFailureException(
             NODE, LEVEL, 0, 1, 1, false, Map.of(InetAddress.getLoopbackAddress(), 1));
-    assertThat(DriverErrors.isOfTombstones(new CompletionException(DriverErrors.ofRead(walked))))
+    assertThat(
+            DriverErrors.isTombstoneFailure(new CompletionException(DriverErrors.ofRead(walked))))
         .isTrue();
     assertRead(walked, ErrorCode.UNAVAILABLE);
   }

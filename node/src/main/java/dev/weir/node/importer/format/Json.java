@@ -72,7 +72,7 @@ final class Json {
       for (String key = parser.nextName(); key != null; key = parser.nextName()) {
         parser.nextToken();
         if (object.replace(key, value(parser)) != null) {
-          throw new InvalidRecordException("field", key, "stands twice");
+          throw new InvalidRecordException("field", key, "appears twice");
         }
       }
       if (parser.nextToken() != null) {
