@@ -46,7 +46,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, request handler",
               1024,
-              "90730b3322f4f8086676bc1239adf6343c6c319d52e70c80f632e8963f6a4f38"));
+              "90730b3322f4f8086676bc1239adf6343c6c319d52e70c80f632e8963f6a4f38"),
+          new Seal(
+              "2026-12-25, bulk import",
+              1050,
+              "83186f306c1e646d01ee25bc801342511c93de1e3b57d11ea7569bf9d777b0d7"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {
