@@ -9,6 +9,8 @@ import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
@@ -28,6 +30,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.messages.WeirException;
+import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -129,6 +132,15 @@ class SessionTest extends ClientFixture {
     assertThat(lastAsked().tokens()).isEqualTo(Tokens.NONE);
     channel.latest(1);
     assertThat(lastAsked().tokens()).isEqualTo(Tokens.of(token(1)).and(token(2)));
+  }
+
+  @Test
+  void appendBatches_givesItsTokenToEveryChannel() throws Exception {
+    List<Message> one = List.of(Message.created(ID, 1, Body.of("")));
+    var batches = List.of(new AppendAll(new ChannelId(43), one), new AppendAll(CHANNEL, one));
+    answer(session.appendBatches(new AppendBatches(batches), client.call()).toCompletableFuture());
+    channel.latest(1);
+    assertThat(lastAsked().tokens()).isEqualTo(Tokens.of(token(1)));
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -98,6 +99,9 @@ class RequestValidationTest {
             Message.created(ID, 1, Body.of("short")),
             Message.created(new MessageId(ID.value() + 1), 1, Body.of("much too long")));
     assertRefused(ask(new AppendAll(CHANNEL, messages)), ErrorCode.CONTENT_TOO_LARGE);
+    assertRefused(
+        ask(new AppendBatches(List.of(new AppendAll(CHANNEL, messages)))),
+        ErrorCode.CONTENT_TOO_LARGE);
   }
 
   /** Upgrading it to STRONG would fail the read while any region is slow or down. */
