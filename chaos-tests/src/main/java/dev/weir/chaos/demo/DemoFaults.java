@@ -174,7 +174,8 @@ final class DemoFaults implements AutoCloseable {
 
   private String describeErrors(RegionPlan region) {
     DatabaseFaultProxy proxy = proxies.get(region.number());
-    return "%s-db returned %d errors".formatted(region.region(), proxy == null ? 0 : proxy.injected());
+    return "%s-db returned %d errors"
+        .formatted(region.region(), proxy == null ? 0 : proxy.injected());
   }
 
   private String describeCut(PromptCommand.Cut asked) {
