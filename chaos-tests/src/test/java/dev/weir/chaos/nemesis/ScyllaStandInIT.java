@@ -125,7 +125,7 @@ class ScyllaStandInIT {
     return stage.toCompletableFuture().join();
   }
 
-  /** With tablets, a node cannot lease a worker id and so cannot generate message ids. */
+  /** With tablets, a node cannot lease a worker number and so cannot generate message ids. */
   @Test
   void keyspaceOfANode_hasNoTablets() {
     scylla.refuseConditionsOnTablets();

@@ -56,7 +56,7 @@ final class RequestAuthorization {
       case Query.Ask ask -> require(ask, permissions -> permissions.missingFor(ask.request()));
       case Query.NameMessage _, Query.LeaseWorker _, Query.ReturnWorker _ ->
           require(query, permissions -> permissions.missingFor(Role.WRITE));
-      // Nodes have every role. Applications must not lease the worker ids reserved for nodes.
+      // Nodes have every role. Applications must not lease the worker numbers reserved for nodes.
       case Query.LeaseForNode _ ->
           require(query, permissions -> permissions.missingFor(Role.ADMIN));
       case Query.Ping _, Query.FollowTable _ -> require(query, permissions -> Optional.empty());

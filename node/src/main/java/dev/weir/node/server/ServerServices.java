@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param messages the request pipeline; may complete on any thread
  * @param naming generates a message id that sorts after a time in Unix microseconds
- * @param leaseHandler leases worker ids
+ * @param leaseHandler leases worker numbers
  * @param spreading advice for hot channels; called for each response, so it must be fast
  * @param away percentage of channels that multi-region clients should send to other regions; called
  *     for each response, so it must be fast
@@ -37,7 +37,7 @@ public record ServerServices(
     return new ServerServices(messages, naming, leaseHandler, spreading, share, timer);
   }
 
-  /** Leases worker ids to clients and to nodes of remote regions. */
+  /** Leases worker numbers to clients and to nodes of remote regions. */
   @FunctionalInterface
   public interface LeaseHandler {
 
