@@ -5,10 +5,10 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.node.failover.BreakerState;
+import dev.weir.node.failover.Failover;
 import dev.weir.node.failover.HealthProbe;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /**
  * Gives this node's ranges away while it cannot use the database but its peers can. The node finds
@@ -24,7 +24,7 @@ final class DatabaseIsolationDetector {
   /** Successful probes in a row, one a second, after which this node counts as isolated. */
   private static final int REQUIRED_CONFIRMATIONS = 3;
 
-  private final Supplier<BreakerState> database;
+  private final Failover failover;
   private final Membership membership;
   private final Ticker ticker;
   private final Duration slow;
@@ -38,12 +38,11 @@ final class DatabaseIsolationDetector {
   /**
    * Creates a detector.
    *
-   * @param database the state of the local region's circuit breaker
    * @param slow the timeout of a probe
    */
   DatabaseIsolationDetector(
-      Supplier<BreakerState> database, Membership membership, Duration slow, Ticker ticker) {
-    this.database = database;
+      Failover failover, Membership membership, Duration slow, Ticker ticker) {
+    this.failover = failover;
     this.membership = membership;
     this.slow = slow;
     this.ticker = ticker;
@@ -57,19 +56,17 @@ final class DatabaseIsolationDetector {
       return;
     }
     checkedNanos = now;
-    switch (database.get()) {
-      case CLOSED -> {
-        confirmations.set(0);
-        membership.cutOff(false);
-      }
-      case RETURNING -> confirmations.set(0);
-      case OPEN, HALF_OPEN -> {
-        if (confirmations.get() >= REQUIRED_CONFIRMATIONS) {
-          membership.cutOff(true);
-        } else {
-          probePeer(now);
-        }
-      }
+    if (failover.isLocalHealthy()) {
+      // A node that only waits for its hold-down must stay available: else no peer may be left to
+      // take the ranges of an isolated node.
+      confirmations.set(0);
+      membership.cutOff(false);
+    } else if (failover.localState() == BreakerState.RETURNING) {
+      confirmations.set(0);
+    } else if (confirmations.get() >= REQUIRED_CONFIRMATIONS) {
+      membership.cutOff(true);
+    } else {
+      probePeer(now);
     }
   }
 

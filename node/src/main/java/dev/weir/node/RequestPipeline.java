@@ -271,7 +271,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     ticks.add(remotes::tick);
     ticks.add(hotChannels::tick);
     ticks.add(
-        new DatabaseIsolationDetector(this::localBreaker, membership, slowCall, ticker)::tick);
+        new DatabaseIsolationDetector(stage(Failover.class), membership, slowCall, ticker)::tick);
     for (RequestHandler stage : stages) {
       if (stage instanceof Coalescer coalescer) {
         ticks.add(coalescer::tick);

@@ -112,6 +112,11 @@ public final class Failover implements RequestHandler {
     return context.local().state();
   }
 
+  /** Whether the local database serves all of this node's requests well. */
+  public boolean isLocalHealthy() {
+    return context.local().isHealthy();
+  }
+
   public int inFlight() {
     return context.inFlight().size();
   }

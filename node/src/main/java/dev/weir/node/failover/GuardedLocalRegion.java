@@ -74,6 +74,11 @@ final class GuardedLocalRegion extends GuardedRegion {
     return !singleRegion && !bestRegion && breaker.isOpen();
   }
 
+  /** Whether the local database serves all requests well. A single region ignores hold-downs. */
+  boolean isHealthy() {
+    return breaker.state() == BreakerState.CLOSED || (singleRegion && breaker.passesProbes());
+  }
+
   void setBestRegion(boolean best) {
     bestRegion = best;
   }

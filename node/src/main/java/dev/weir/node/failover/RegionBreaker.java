@@ -34,6 +34,9 @@ final class RegionBreaker {
   private static final int MIN_CALLS = 10;
   private static final int GOOD_PROBES = 3;
 
+  /** A lossy link rarely passes so many probes in a row. */
+  private static final int STEADY_PROBES = 10;
+
   /** The one-second window slides in tenths. */
   private static final int TENTHS = 10;
 
@@ -51,6 +54,9 @@ final class RegionBreaker {
 
   /** When the first good probe came. Guarded by this. */
   private long halfOpenNanos;
+
+  /** Guarded by this. */
+  private long goodProbesInARow;
 
   private volatile BreakerState state = BreakerState.CLOSED;
   private volatile int share = 100;
@@ -98,6 +104,11 @@ final class RegionBreaker {
    */
   boolean answers(long nowNanos) {
     return nowNanos - lastAnswerNanos < deadNanos();
+  }
+
+  /** Whether probes succeed steadily, even if the hold-down keeps the breaker open. */
+  synchronized boolean passesProbes() {
+    return goodProbesInARow >= STEADY_PROBES;
   }
 
   /** The database counts as dead after this long without an answer; one second by default. */
@@ -153,6 +164,7 @@ final class RegionBreaker {
 
   /** A probe was answered in time. */
   synchronized void probed(long tookNanos, long nowNanos) {
+    goodProbesInARow++;
     lastAnswerNanos = nowNanos;
     switch (state) {
       case CLOSED, RETURNING -> succeeded(tookNanos, nowNanos);
@@ -177,6 +189,7 @@ final class RegionBreaker {
    * database dead.
    */
   synchronized void probeFailed(long tookNanos, String reason, long nowNanos) {
+    goodProbesInARow = 0;
     if (tookNanos < settings.slowCall().toNanos() && nowNanos - tookNanos - lastAnswerNanos >= 0) {
       lastAnswerNanos = nowNanos - deadNanos();
     }
