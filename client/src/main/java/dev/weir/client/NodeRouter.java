@@ -83,7 +83,7 @@ final class NodeRouter implements NodeConnection.Listener {
 
   /** Empty if no connection accepts requests. */
   Optional<Target> select(PendingRequest request) {
-    Optional<ChannelId> channel = request.routingKey();
+    Optional<ChannelId> channel = request.routingKey().or(request::firstBatchChannel);
     Optional<Target> direct =
         channel.isPresent() && table.isPresent()
             ? selectByTable(request, channel.get(), table.get())

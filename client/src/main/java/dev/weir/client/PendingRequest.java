@@ -4,6 +4,8 @@ import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
+import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
@@ -88,6 +90,13 @@ final class PendingRequest {
   /** The channel whose owner should serve the request; empty for any node. */
   Optional<ChannelId> routingKey() {
     return query instanceof Query.Ask ask ? ask.request().routingKey() : Optional.empty();
+  }
+
+  /** Any node serves {@link AppendBatches}. Routing by its first channel spreads an import. */
+  Optional<ChannelId> firstBatchChannel() {
+    return query instanceof Query.Ask ask && ask.request() instanceof AppendBatches append
+        ? append.batches().stream().findFirst().map(AppendAll::channel)
+        : Optional.empty();
   }
 
   /** Whether the receiving node must serve the request itself. */

@@ -85,7 +85,7 @@ public final class CrossRegionReads implements RequestHandler {
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     List<Token> remoteTokens =
         call.level() == ReadLevel.SESSION ? call.tokens().outside(region) : List.of();
-    if (remoteTokens.isEmpty()) {
+    if (remoteTokens.isEmpty() || request.routingKey().isEmpty()) {
       return next.handle(request, call);
     }
     return progress

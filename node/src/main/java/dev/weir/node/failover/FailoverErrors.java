@@ -27,8 +27,15 @@ final class FailoverErrors {
       // These refer to this node's credentials; the client's were valid.
       case UNAUTHENTICATED, FORBIDDEN -> true;
       case DEADLINE_EXCEEDED -> !over;
+      case OUTCOME_UNKNOWN -> !isPartialOverload(failure);
       default -> failure.code().isRetryable();
     };
+  }
+
+  /** Whether the database shed a part of a write, which leaves the outcome unknown. */
+  static boolean isPartialOverload(WeirException failure) {
+    return failure.getCause() instanceof WeirException cause
+        && cause.code() == ErrorCode.OVERLOADED;
   }
 
   /** Whether every region would refuse the request. */

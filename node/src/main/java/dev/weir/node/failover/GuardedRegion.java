@@ -89,7 +89,8 @@ abstract sealed class GuardedRegion permits GuardedLocalRegion, GuardedRemoteReg
      */
     static AttemptOutcome of(WeirException failure, boolean hadEnoughTime) {
       return switch (failure.code()) {
-        case UNAVAILABLE, OUTCOME_UNKNOWN, NOT_CONNECTED, CONNECTION_LOST -> FAILED;
+        case OUTCOME_UNKNOWN -> FailoverErrors.isPartialOverload(failure) ? NEUTRAL : FAILED;
+        case UNAVAILABLE, NOT_CONNECTED, CONNECTION_LOST -> FAILED;
         case DEADLINE_EXCEEDED -> hadEnoughTime ? FAILED : NEUTRAL;
         default -> NEUTRAL;
       };

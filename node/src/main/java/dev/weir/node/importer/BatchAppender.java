@@ -86,14 +86,15 @@ final class BatchAppender {
   /**
    * Appends a group in one request. Blocks.
    *
-   * @return false if the parts must be sent separately: the node is too old or rejects a message
+   * @return false if the parts must be sent separately: a node is too old or rejects a message
    */
   boolean tryAppendGroup(List<ChannelBatch> group) {
     try {
       var batches = group.stream().map(part -> request(part.id(), part.messages())).toList();
       return requests.sendIfSupported(new AppendBatches(batches), condition).isPresent();
     } catch (WeirException failure) {
-      if (!isAboutContent(failure.code())) {
+      // An old node in a remote region shows as an unknown outcome, after the local write.
+      if (!isAboutContent(failure.code()) && failure.code() != ErrorCode.OUTCOME_UNKNOWN) {
         throw failure;
       }
       return false;

@@ -174,7 +174,9 @@ public final class CqlStore implements Store, AutoCloseable {
 
   @Override
   public CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
-    return answer(() -> index.used(request.channels(), call));
+    // One stale replica must not report a used channel as empty.
+    Call quorum = call.level() == ReadLevel.EVENTUAL ? call.at(ReadLevel.SESSION) : call;
+    return answer(() -> index.used(request.channels(), quorum));
   }
 
   @Override

@@ -82,7 +82,7 @@ final class DriverErrors {
     WeirException failure = ofWrite(error);
     Throwable root = rootOf(error);
     return root instanceof CoordinatorException && outcome(root) != Outcome.REFUSED
-        ? unknown("a batch may be partly stored: " + failure.getMessage(), root)
+        ? unknown("a batch may be partly stored: " + failure.getMessage(), failure)
         : failure;
   }
 
