@@ -17,7 +17,7 @@ class ArchitectureTest {
           .importPackages("dev.weir");
 
   @Test
-  void nothingPointsBack() {
+  void moduleDependencies_pointOneWay() {
     ArchRuleDefinition.noClasses()
         .that()
         .resideOutsideOfPackage("dev.weir.chaos..")
@@ -33,7 +33,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void driver_isOnlyARivalHere() {
+  void driver_isUsedOnlyForComparison() {
     ArchRuleDefinition.noClasses()
         .that()
         .resideInAPackage("dev.weir.chaos..")

@@ -88,7 +88,7 @@ class LauncherTest {
   }
 
   @Test
-  void node_isRunAsOne_alsoBehindOptions() throws Exception {
+  void nodeCommand_isRecognisedAfterOptions() throws Exception {
     for (String[] words :
         new String[][] {{"node"}, {"-o", "json", "node"}, {"--debug", "-o=json", "node"}}) {
       assertThat(run(Map.of(), words)).contains("-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError");

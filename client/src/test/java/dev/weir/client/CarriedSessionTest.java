@@ -38,7 +38,7 @@ class CarriedSessionTest {
   }
 
   @Test
-  void whatAnotherNodeShowedAMomentAgo_isNotForgotten() {
+  void recentTokenOfAnotherNode_isKept() {
     read(CHANNEL, 1);
     pass(Duration.ofSeconds(100));
     read(new ChannelId(43), 2);
@@ -49,7 +49,7 @@ class CarriedSessionTest {
   }
 
   @Test
-  void whoOpensManyChannelsAtOnce_andThenReadsOne_sharesAgainAfterTwoMinutes() {
+  void sessionThatOpenedManyChannels_coalescesAgainAfterTwoMinutes() {
     for (int node = 1; node <= 40; node++) {
       read(new ChannelId(node), node);
     }

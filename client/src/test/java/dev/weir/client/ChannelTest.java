@@ -90,7 +90,7 @@ class ChannelTest extends ClientFixture {
   }
 
   @Test
-  void kept_isSaidOfWrites_andOfNothingElse() throws Exception {
+  void durability_appliesOnlyToWrites() throws Exception {
     Channel kept = channel.kept(Durability.EVERY_REGION).at(ReadLevel.EVENTUAL);
     MessageId first = kept.append(1, "one");
     MessageId second = answer(kept.appendAsync(1, "two"));
@@ -125,7 +125,7 @@ class ChannelTest extends ClientFixture {
   }
 
   @Test
-  void bulk_goesOnToTheEnd() throws Exception {
+  void bulk_continuesToTheEnd() throws Exception {
     channel.appendAll(old(1, 20));
     channel.deleteBefore(MessageId.floor(10));
     assertThat(channel.latest(50).messages()).hasSize(11);

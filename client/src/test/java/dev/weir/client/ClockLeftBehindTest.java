@@ -15,7 +15,7 @@ class ClockLeftBehindTest {
   private final WeirClient after = client(Duration.ZERO);
 
   @Test
-  void sessionThatGoesOn_datesWhatItWrites_afterWhatItWrote() {
+  void resumedSession_datesNewWritesAfterItsEarlierOnes() {
     long written = before.nextMicros();
     assertThat(after.nextMicros()).isLessThan(written);
 
@@ -25,7 +25,7 @@ class ClockLeftBehindTest {
   }
 
   @Test
-  void clockThatNodesWouldRefuse_isNotTakenAlong() {
+  void clockThatNodesWouldRefuse_isNotCarriedOver() {
     WeirClient wrong = client(Duration.ofHours(1));
     long written = wrong.nextMicros();
 
@@ -35,7 +35,7 @@ class ClockLeftBehindTest {
   }
 
   @Test
-  void clockThatDatedNothing_takesNobodyAlong() {
+  void clockThatDatedNothing_isNotCarriedOver() {
     long wall = after.nextMicros();
 
     after.session(before.session().token());

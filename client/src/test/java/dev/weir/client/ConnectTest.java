@@ -116,7 +116,7 @@ class ConnectTest extends ClientFixture {
   }
 
   @Test
-  void refusalThatNoRepetitionMends_isReportedAtOnce() {
+  void permanentRefusal_isReportedAtOnce() {
     for (ErrorCode code : List.of(ErrorCode.UNSUPPORTED_VERSION, ErrorCode.UNAUTHENTICATED)) {
       FakeNode node =
           node(FakeNode.ACKNOWLEDGE)
@@ -136,7 +136,7 @@ class ConnectTest extends ClientFixture {
   }
 
   @Test
-  void versionThatWeDoNotSpeak_isReportedAtOnce() {
+  void unsupportedVersion_isReportedAtOnce() {
     FakeNode node =
         node(FakeNode.ACKNOWLEDGE)
             .onHello((peer, frame) -> {

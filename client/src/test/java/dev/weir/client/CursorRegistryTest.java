@@ -44,7 +44,7 @@ class CursorRegistryTest {
   }
 
   @Test
-  void equalCursors_areToldApart() {
+  void equalCursors_areDistinguished() {
     Slice.After one = new Slice.After(ID);
     Slice.After other = new Slice.After(ID);
     CursorState state = state();
@@ -54,7 +54,7 @@ class CursorRegistryTest {
   }
 
   @Test
-  void cursorThatNobodyHolds_isForgotten() {
+  void unreferencedCursor_isForgotten() {
     for (int i = 0; i < 1_000; i++) {
       memory.put(new Slice.After(ID), state());
     }

@@ -30,14 +30,14 @@ class DittoTest extends ClientFixture {
   }
 
   @Test
-  void hello_namesDitto() {
+  void hello_offersRepeatedAnswers() {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     connect(node);
     assertThat(node.features()).singleElement().matches(named -> named.contains(Feature.DITTO));
   }
 
   @Test
-  void oneAnswer_isForAll_andTheyShareIt() throws Exception {
+  void repeatedAnswer_isSharedByItsRequests() throws Exception {
     List<Page> pages =
         pages((peer, ids) -> {
           peer.answer(ids.get(0), page(1));
@@ -51,7 +51,7 @@ class DittoTest extends ClientFixture {
   }
 
   @Test
-  void dittoOfNothing_breaksTheConnection_andItsRequestsAreAskedAgain() throws Exception {
+  void repeatWithoutAPreviousAnswer_breaksTheConnection_andRequestsAreResent() throws Exception {
     Answering ofAnother =
         (peer, ids) -> {
           peer.answer(ids.get(0), page(1));

@@ -27,7 +27,7 @@ class FailedTurnTest extends ClientFixture {
 
   /** A caller runs the turn on its own stack, which may be almost full. */
   @Test
-  void callersWhoseStacksOverflow_harmNobodyElse() throws Exception {
+  void stackOverflowInACaller_affectsNoOtherCaller() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(node);
     AtomicInteger overflows = new AtomicInteger();

@@ -118,7 +118,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void answerToWhatWasNotAsked_closesTheConnection_andFailsOver() throws Exception {
+  void unsolicitedAnswer_closesTheConnection_andFailsOver() throws Exception {
     FakeNode first = node((peer, frame) -> peer.answer(frame.id(), new Found(Optional.empty())));
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(first, second);
@@ -143,7 +143,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void nodeThatTalksNoise_isLeft_andDoesNoHarm() throws Exception {
+  void nodeThatSendsGarbage_isAvoided() throws Exception {
     SplittableRandom random = new SplittableRandom(1);
     AtomicInteger connections = new AtomicInteger();
     FakeNode node =
@@ -244,7 +244,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void silentNode_isFoundOutByPings_andLeft() throws Exception {
+  void silentNode_isDetectedByPings_andAvoided() throws Exception {
     CountDownLatch frozen = new CountDownLatch(1);
     FakeNode first = node((peer, frame) -> frozen.await());
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
@@ -294,7 +294,7 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
-  void requestThatWasNeverSent_isNotConnected_notOverTime() throws Exception {
+  void unsentRequest_failsAsNotConnected_notAsTimeout() throws Exception {
     FakeNode node = new FakeNode(FakeNode.ACKNOWLEDGE);
     WeirClient client = connect(node);
     answer(send(client, 1));

@@ -49,7 +49,7 @@ class FailureDetectorTest {
           });
 
   @Test
-  void silence_isAskedTwice_thenGivenUp() {
+  void silentConnection_isPingedTwice_thenClosed() {
     detector.start();
     passSeconds(60);
     assertThat(events).containsExactly("10 ping", "20 ping", "30 dead");
@@ -76,7 +76,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void unansweredRequest_asksAtOnce_andFaster() {
+  void unansweredRequest_pingsAtOnce_andFaster() {
     detector.start();
     passSeconds(1);
     detector.missedSince(nanos(1));
@@ -97,7 +97,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void suspicionDispelled_isQuietAgain() {
+  void clearedSuspicion_restoresTheNormalInterval() {
     detector.start();
     passSeconds(1);
     detector.missedSince(nanos(1));
@@ -188,7 +188,7 @@ class FailureDetectorTest {
   }
 
   @Test
-  void endThatLiesUnread_isNotAskedForASignOfLife() {
+  void unreadEndOfStream_isNotPinged() {
     detector.start();
     unread = detector::stop;
     passSeconds(30);

@@ -166,7 +166,7 @@ class HistoryReaderTest {
 
   /** Both cursors have the same id, but only one follower has received the late message. */
   @Test
-  void followersOfTheSamePlace_eachGetWhatTheyHaveNotHad() {
+  void followersOfTheSameCursor_eachGetTheirMissingMessages() {
     keep(Duration.ofMillis(500));
     Page before = readPage(Slice.after(MessageId.MIN), 10);
     MessageId late = keep(Duration.ofMillis(600));

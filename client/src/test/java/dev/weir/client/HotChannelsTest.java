@@ -38,7 +38,7 @@ class HotChannelsTest {
   private final Timers timers = new Timers(now::get);
 
   @Test
-  void eachClientHasItsNode_ofThoseFromTheOwnerOn_roundTheEnd() {
+  void eachClient_picksOneOfTheNodesFromTheOwnerOn() {
     assertThat(readerOfLot(0, 3)).isEmpty();
     assertThat(readerOfLot(1, 3)).contains(MEMBERS.get(4));
     assertThat(readerOfLot(2, 3)).contains(MEMBERS.get(0));
@@ -48,7 +48,7 @@ class HotChannelsTest {
   }
 
   @Test
-  void moreNodesThanThereAre_areAllThereAre() {
+  void spreadBeyondTheMemberCount_usesAllMembers() {
     assertThat(readerOfLot(4, 255)).contains(MEMBERS.get(2));
     assertThat(readerOfLot(5, 255)).isEmpty();
   }
@@ -66,7 +66,7 @@ class HotChannelsTest {
   }
 
   @Test
-  void oldestAdvice_makesRoom() {
+  void oldestAdvice_isEvicted() {
     HotChannels hot = of(1);
     for (int i = 0; i <= HotChannels.MAX_CHANNELS; i++) {
       hot.advise(new ChannelId(i), new Spread(2, Duration.ofSeconds(1)));

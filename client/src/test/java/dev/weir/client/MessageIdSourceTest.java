@@ -70,7 +70,7 @@ class MessageIdSourceTest {
 
   /** A process that writes little must not hold a worker number for minutes. */
   @Test
-  void numberOfItsOwn_isAskedForOnce_afterAFewMessages() {
+  void workerNumber_isRequestedOnce_afterAFewMessages() {
     for (int i = 1; i < MessageIdSource.IDS_BEFORE_LEASE; i++) {
       name();
     }

@@ -59,7 +59,7 @@ class OneWrongClockTest {
   }
 
   @Test
-  void messageThatItNamed_isNotFollowedEither() {
+  void idFromANodeThatIsAhead_isNotFollowed() {
     hear(Duration.ZERO, new Reply.Pong());
     hear(AHEAD, new Reply.Named(MessageId.of(START + AHEAD.toMillis(), 0, 1, 1)));
     assertThat(lead()).isLessThan(REFUSED);
@@ -68,7 +68,7 @@ class OneWrongClockTest {
   }
 
   @Test
-  void leaseThatItGave_isNotTaken() {
+  void leaseFromANodeThatIsAhead_isNotUsed() {
     hear(Duration.ZERO, new Reply.Pong());
     hear(AHEAD, new Reply.Pong());
     assertThatThrownBy(() -> seen.requireNotFarAhead(lease(AHEAD))).hasMessageContaining("future");

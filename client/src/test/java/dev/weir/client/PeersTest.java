@@ -37,7 +37,7 @@ class PeersTest extends RegionFixture {
   }
 
   @Test
-  void whoIsNotConnected_orNotKnown_isNotConnectedAtOnce() {
+  void disconnectedOrUnknownPeer_failsAtOnce() {
     FakeNode mute = node("eu-4", FakeNode.ACKNOWLEDGE).onHello(FakeNode.SILENCE);
     Peers peers = peers(PATIENT);
     assertFails(send(peers, second, 1), ErrorCode.NOT_CONNECTED);
@@ -61,7 +61,7 @@ class PeersTest extends RegionFixture {
   }
 
   @Test
-  void frozenPeer_isLost_thenNotConnectedAtOnce_untilItSpeaks() throws Exception {
+  void frozenPeer_isLost_thenNotConnectedAtOnce_untilItResponds() throws Exception {
     Peers peers = connected(Duration.ofMillis(200));
     second.freeze();
     assertFails(send(peers, second, 7), ErrorCode.CONNECTION_LOST);
@@ -81,7 +81,7 @@ class PeersTest extends RegionFixture {
   }
 
   @Test
-  void someoneElseAtAMembersAddress_isNotAsked() {
+  void otherNodeAtAMembersAddress_getsNoRequest() {
     FakeNode impostor = node("eu-9", FakeNode.ACKNOWLEDGE);
     second.onHello(impostor.welcoming(10));
     Peers peers = peers(PATIENT);

@@ -39,7 +39,7 @@ class RefusedAfterLostTryTest extends ClientFixture {
   }
 
   @Test
-  void read_leavesNothingBehind_andHearsTheRefusal() {
+  void read_getsTheRefusal() {
     WeirClient client = connect(node(FakeNode.RESET), node(refusing(ErrorCode.OVERLOADED)));
     assertFails(send(client, new Get(CHANNEL, ID), SOON), ErrorCode.OVERLOADED);
   }

@@ -41,7 +41,7 @@ class RegionLinkTest extends RegionFixture {
   private final FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
 
   @Test
-  void requests_goToTheOwner_andAskItToStay() throws Exception {
+  void requests_goToTheOwner_withTheRegionalFlag() throws Exception {
     standby.publish(table(1, owner, standby));
     RegionLink link = connected(link("eu", standby));
     await()
@@ -58,7 +58,7 @@ class RegionLinkTest extends RegionFixture {
   }
 
   @Test
-  void noNodeListens_isSaidAtOnce() throws Exception {
+  void noNodeListens_isReportedAtOnce() throws Exception {
     RegionLink link = link("eu", unusedAddress());
     await().until(() -> link.lastFailure().isPresent());
     assertThat(link.isReachable()).isFalse();

@@ -36,7 +36,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void gone_nothingIsLeft_andBack_comesInSteps_afterTheHoldDown() {
+  void lostHome_getsNoTraffic_andReturnsInStepsAfterTheHoldDown() {
     selector.update(GONE, now);
     assertThat(selector.share(now)).isZero();
     pass(1_500);
@@ -69,7 +69,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void relapseAfterAMinute_isNone() {
+  void failureAfterAMinute_isNoRelapse() {
     selector.update(GONE, now);
     selector.update(REACHED, now);
     pass(64_000);
@@ -97,7 +97,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void newAttempts_doNotMakeItLessGone() {
+  void newAttempts_doNotEndTheOutage() {
     selector.update(GONE, now);
     selector.update(SOUGHT, now);
     assertThat(selector.share(now)).isZero();
@@ -145,7 +145,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void share_isOfTheSameChannels_forAllClients_andGrowsByThemAlone() {
+  void shiftedChannels_areTheSameForAllClients_andOnlyGrow() {
     selector.advise(70, now);
     long atHome =
         IntStream.range(0, 100_000)
@@ -163,7 +163,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void places_areThoseOfTheProtocolsDocument() throws IOException {
+  void channelPositions_matchTheProtocolDocument() throws IOException {
     String document = Files.readString(Path.of("..", "docs", "protocol.md"));
     String section = document.substring(document.indexOf("\n## Several regions\n"));
     List<MatchResult> rows =
@@ -188,7 +188,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void requestWithoutAChannel_isHomes_untilItHasNone() {
+  void requestWithoutAChannel_staysAtHome_untilAllChannelsMoved() {
     selector.advise(99, now);
     assertThat(selector.choose(Optional.empty(), false, any -> true, now)).hasValue(0);
     selector.advise(100, now);
@@ -196,7 +196,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void elsewhere_isTheNextInOrder_andHomeIfThereIsNone() {
+  void fallback_isTheNextRegion_orHomeIfThereIsNone() {
     Optional<ChannelId> channel = Optional.of(new ChannelId(42));
     assertThat(selector.choose(channel, true, any -> true, now)).hasValue(1);
     assertThat(selector.choose(channel, true, region -> region != 1, now)).hasValue(2);
@@ -204,7 +204,7 @@ class RegionSelectorTest {
   }
 
   @Test
-  void whateverHappens_aRegionThatFitsIsChosen_andNoneThatDoesNot() {
+  void selectedRegion_isAlwaysEligible() {
     SplittableRandom random = new SplittableRandom(20_261_124);
     for (int i = 0; i < 100_000; i++) {
       pass(random.nextInt(3_000));

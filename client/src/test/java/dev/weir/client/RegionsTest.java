@@ -97,7 +97,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeThatDrains_isLeft() throws Exception {
+  void drainingHome_causesFailover() throws Exception {
     WeirClient client = connectToBoth(config(home));
     home.lastPeer().reply(0, draining());
     await().until(() -> client.regions().get(1).share() == 100);
@@ -106,7 +106,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void homeThatFreezes_isLeft_andWhatItHasIsAskedElsewhere() throws Exception {
+  void frozenHome_causesFailover_ofPendingRequestsToo() throws Exception {
     WeirClient client = connectToBoth(impatient(SUSPECT_AFTER, home));
     answer(send(client, 1));
     home.freeze();
@@ -135,7 +135,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void errorsOfHome_neverMakeTheClientLeave() throws Exception {
+  void errorsOfHome_causeNoFailover() throws Exception {
     home.script((peer, frame) ->
         peer.reply(
             frame.id(), new Reply.Refused(ErrorCode.UNAVAILABLE, "database", Duration.ZERO)));
@@ -191,7 +191,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void held_homeServesAllTheSame_ifNobodyElseCan() throws Exception {
+  void homeInHoldDown_serves_ifNoOtherRegionCan() throws Exception {
     int port = home.address().port();
     WeirClient client = connectToBoth(config(home));
     home.close();
@@ -204,7 +204,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void advice_takesItsShareElsewhere_andAllOfIt_isStillHeardOf() throws Exception {
+  void advice_shiftsItsShare_andIsStillReceivedAtFullShare() throws Exception {
     home.script(
         (peer, frame) -> peer.reply(away(frame.id(), new Reply.Answered(new Acknowledged()), 60)));
     home.onPing((peer, frame) -> peer.reply(away(frame.id(), new Reply.Pong(), 60)));
@@ -234,7 +234,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void adviceOfAnotherRegion_isNotOurs() throws Exception {
+  void adviceOfAnotherRegion_isIgnored() throws Exception {
     WeirClient client = connectToBoth(config(home));
     away.lastPeer().reply(away(0, new Reply.Pong(), 100));
     away.lastPeer().reply(0, draining());
@@ -275,7 +275,7 @@ class RegionsTest extends RegionFixture {
   }
 
   @Test
-  void nothingReachable_requestsWaitForWhoeverComesFirst() throws Exception {
+  void nothingReachable_requestsWaitForTheFirstConnection() throws Exception {
     int port = away.address().port();
     WeirClient client = connectToBoth(config(home));
     home.close();

@@ -80,7 +80,7 @@ class RoutingTest extends RegionFixture {
   }
 
   @Test
-  void resetOfTheOwner_theStandbyIsToldToServe() throws Exception {
+  void resetOfTheOwner_theStandbyServes() throws Exception {
     FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
     WeirClient client = connectedToBoth(owner, standby);
@@ -93,7 +93,7 @@ class RoutingTest extends RegionFixture {
   }
 
   @Test
-  void drainingOwner_theStandbyIsToldToServe_thisRequestAndTheNext() throws Exception {
+  void drainingOwner_theStandbyServes_thisRequestAndTheNext() throws Exception {
     FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
     WeirClient client = connectedToBoth(owner, standby);
@@ -123,7 +123,7 @@ class RoutingTest extends RegionFixture {
   }
 
   @Test
-  void ownerThatIsNotConnectedYet_isAskedByAnother_untilItIs() throws Exception {
+  void unconnectedOwner_isReachedThroughAnotherNode() throws Exception {
     CountDownLatch later = new CountDownLatch(1);
     FakeNode other = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
@@ -148,7 +148,7 @@ class RoutingTest extends RegionFixture {
   }
 
   @Test
-  void neitherOwnerNorStandby_anyOtherAsksForUs() throws Exception {
+  void withoutOwnerAndStandby_anyNodeForwards() throws Exception {
     FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
     FakeNode other = node("eu-3", FakeNode.ACKNOWLEDGE);
@@ -163,7 +163,7 @@ class RoutingTest extends RegionFixture {
   }
 
   @Test
-  void fullNode_holdsNobodyElseBack() throws Exception {
+  void fullNode_delaysNoOtherNode() throws Exception {
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     FakeNode full = node("eu-1", (peer, frame) -> held.add(frame));
     full.onHello(full.welcoming(1));
@@ -198,7 +198,7 @@ class RoutingTest extends RegionFixture {
   }
 
   @Test
-  void whatWaitsForAFullNode_goesElsewhereWhenItBreaks() throws Exception {
+  void backlogOfAFullNode_movesWhenItsConnectionBreaks() throws Exception {
     FakeNode owner = node("eu-1", FakeNode.ACKNOWLEDGE);
     owner.onHello(owner.welcoming(1));
     FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SerializedSessionTest {
 
   @Test
-  void string_isAsItWasEver() {
+  void format_isStable() {
     assertThat(new SerializedSession(Tokens.NONE, 0)).hasToString("AgAAAAAAAAAAAA");
     Tokens some = new Tokens(Tokens.of(new Token(7, -1, 258)).listed(), true);
     assertThat(new SerializedSession(some, 258))
@@ -27,7 +27,7 @@ class SerializedSessionTest {
   }
 
   @Test
-  void dateOfWhatWasForgotten_isWrittenAsOneMoreToken_whichOlderClientsReadToo() {
+  void dateOfDroppedTokens_isAnExtraToken_thatOlderClientsRead() {
     Tokens some = new Tokens(Tokens.of(new Token(7, -1, 258)).listed(), true);
     String dated = new SerializedSession(some, 258, 257).toString();
     assertThat(dated).isEqualTo("AgEAAAAAAAABAgf__________wAAAAAAAAECB3dlaXJtb3NnAAAAAAAAAQE");
@@ -49,7 +49,7 @@ class SerializedSessionTest {
   }
 
   @Test
-  void string_comesBackAsItWent() {
+  void string_roundTrips() {
     Tokens full =
         new Tokens(
             LongStream.range(0, Tokens.MAX)

@@ -123,7 +123,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void eventualReads_neitherWaitForAnythingNorPromiseIt() {
+  void eventualReads_neitherSendNorStoreTokens() {
     channel.append(1, "hello");
 
     channel.at(ReadLevel.EVENTUAL).latest(1);
@@ -155,7 +155,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void requestOfOnesOwn_bringsTheSessionsTokensAndItsOwn() throws Exception {
+  void rawRequest_carriesTheSessionsTokensAndItsOwn() throws Exception {
     channel.append(1, "hello");
     Call call = client.call().after(Tokens.of(token(77)));
     answer(session.get(new Get(CHANNEL, ID), call).toCompletableFuture());
@@ -163,7 +163,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void carriedSession_goesOnAtAnotherClient() {
+  void carriedSession_continuesAtAnotherClient() {
     channel.append(1, "hello");
     session.channel(43).latest(1);
 
@@ -223,7 +223,7 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
-  void listener_hearsOfDegradedAnswers_beforeTheyAreHandedOut() throws Exception {
+  void listener_seesDegradedAnswers_beforeTheCaller() throws Exception {
     List<Object> events = new CopyOnWriteArrayList<>();
     session.whenDegraded(events::add);
     channel.latest(1);

@@ -23,7 +23,7 @@ class SessionTokenStoreTest {
   private final SessionTokenStore seen = new SessionTokenStore(() -> nowNanos, Tokens.NONE);
 
   @Test
-  void answer_standsForWhatItsRequestKnew() {
+  void answersToken_replacesThoseOfItsRequest() {
     answered(home(1, 10));
     assertThat(seen.of(CHANNEL)).isEqualTo(Tokens.of(home(1, 10)));
 
@@ -78,7 +78,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void ofOldTokens_theGreatestStays_forWhoIsAskedNextMayBeInAnotherRegion() {
+  void greatestOldToken_staysForReadsInOtherRegions() {
     Tokens nothing = seen.of(CHANNEL);
     seen.update(CHANNEL, home(1, 10), nothing);
     seen.update(CHANNEL, home(2, 20), nothing);
@@ -89,7 +89,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void ofEachRegion_theGreatestOfWhatIsOldIsKept() {
+  void greatestOldToken_isKeptPerRegion() {
     Tokens nothing = seen.of(CHANNEL);
     seen.update(CHANNEL, abroad(7, 70), nothing);
     seen.update(CHANNEL, abroad(9, 90), nothing);
@@ -107,7 +107,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void carried_theGreatestOfWhatIsOldIsKept_too() {
+  void carriedSession_keepsTheGreatestOldToken() {
     SessionTokenStore carried =
         new SessionTokenStore(() -> nowNanos, Tokens.of(home(1, 10)).and(home(2, 20)));
     pass(TimedTokens.MEMORY.plus(SECOND));
@@ -115,7 +115,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void oneTooMany_isForgottenFor_more_untilNothingIsAsOld() {
+  void overflow_setsTheMoreFlag_untilDroppedTokensAreOld() {
     Tokens nothing = seen.of(CHANNEL);
     seen.update(CHANNEL, abroad(100, 1), nothing);
     for (int i = 1; i < Tokens.MAX; i++) {
@@ -153,7 +153,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void channelTooMany_countsForItsRange_whichOneNodeOwns() {
+  void evictedChannel_countsForItsRange() {
     for (int i = 0; i < SessionTokenStore.MAX_CHANNELS; i++) {
       answered(new ChannelId(i), home(i, 10));
     }
@@ -173,7 +173,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void channelTooMany_whoseTokensAreOld_leavesTheGreatestBehind() {
+  void evictedChannelWithOldTokens_keepsTheGreatest() {
     ChannelId neighbour = neighbourOf(new ChannelId(0));
     answered(new ChannelId(0), home(0, 10));
     answered(neighbour, home(1, 20));
@@ -186,7 +186,7 @@ class SessionTokenStoreTest {
   }
 
   @Test
-  void whatWasCarried_countsForEveryChannel() {
+  void carriedTokens_countForEveryChannel() {
     Tokens carried = new Tokens(Tokens.of(home(1, 10)).listed(), true);
     SessionTokenStore heir = new SessionTokenStore(() -> nowNanos, carried);
     assertThat(heir.of(CHANNEL)).isEqualTo(carried);

@@ -54,7 +54,7 @@ class SpreadTest extends RegionFixture {
   }
 
   @Test
-  void clientWhoseLotIsTheOwner_staysWithIt() throws Exception {
+  void clientAssignedToTheOwner_staysWithIt() throws Exception {
     WeirClient client = connect(0);
     for (int i = 0; i < 10; i++) {
       get(client, ReadLevel.SESSION);

@@ -30,7 +30,7 @@ class SuspicionTest extends RegionFixture {
   private final FakeNode standby = node("eu-2", FakeNode.ACKNOWLEDGE);
 
   @Test
-  void frozenOwner_theStandbyServes_untilTheOwnerSpeaks() throws Exception {
+  void frozenOwner_theStandbyServes_untilTheOwnerResponds() throws Exception {
     WeirClient client = connectedToBoth(SUSPECT_AFTER);
     owner.freeze();
 
@@ -51,7 +51,7 @@ class SuspicionTest extends RegionFixture {
   }
 
   @Test
-  void frozenNode_whileNobodyElseIsConnected_theStandbyIsDialledForIt() throws Exception {
+  void onlyConnectedNodeFreezes_theStandbyIsDialled() throws Exception {
     owner.publish(table(1, owner, standby));
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner));
     answer(send(client, 6));
@@ -142,7 +142,7 @@ class SuspicionTest extends RegionFixture {
   }
 
   @Test
-  void suspectThatBreaks_leavesToTheOtherWhatItHas() throws Exception {
+  void suspectThatBreaks_leavesItsRequestsToTheSecondNode() throws Exception {
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     WeirClient client = connectedToBoth(SUSPECT_AFTER);
     standby.script((peer, frame) -> held.add(frame));
@@ -198,7 +198,7 @@ class SuspicionTest extends RegionFixture {
   }
 
   @Test
-  void whatANodeHadThatDrainsAndFallsSilent_goesToTheNodeThatComes() throws Exception {
+  void requestsOfASilentDrainingNode_moveToANewNode() throws Exception {
     int port = portOfNobody();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
     answer(send(client, 6));

@@ -91,7 +91,7 @@ class SystemLoopDriverTest {
   }
 
   @Test
-  void whoAsks_givesTheTurn_whileTheThreadSleeps() {
+  void caller_runsTheLoop_whileTheThreadSleeps() {
     driver.start();
     awaitSleep();
     List<String> done = new ArrayList<>();
@@ -103,7 +103,7 @@ class SystemLoopDriverTest {
   }
 
   @Test
-  void withinATurn_noOtherIsGiven_butOneFollows() {
+  void loop_isNotReentered_butRunsAgain() {
     driver.start();
     awaitSleep();
     List<String> order = new ArrayList<>();
@@ -124,7 +124,7 @@ class SystemLoopDriverTest {
   }
 
   @Test
-  void whatFallsDueSooner_endsTheSleep() {
+  void earlierTimer_endsTheSleep() {
     driver.start();
     awaitSleep();
     execute(() -> worker.dueNanos = System.nanoTime() + Duration.ofMillis(50).toNanos());

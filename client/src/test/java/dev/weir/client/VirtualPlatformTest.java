@@ -68,7 +68,7 @@ class VirtualPlatformTest {
 
   /** Callers run turns and time passes, while the responses wait unread. */
   @Test
-  void busyProcess_whoseCallersGoOnAsking_takesNoNodeForSilent() {
+  void busyProcess_suspectsNoNode() {
     WeirClient client = connected();
     platform.busy(true);
     List<TimedOutcome> outcomes = new ArrayList<>();
@@ -105,7 +105,7 @@ class VirtualPlatformTest {
   }
 
   @Test
-  void nodeThatIsDown_isLeftAloneForEverLonger_thenFound() {
+  void nodeThatIsDown_isRedialledWithBackoff() {
     first.mood(Health.DOWN);
     WeirClient client = on(platform, first);
     TimedOutcome late = send(client, 1);
@@ -127,14 +127,14 @@ class VirtualPlatformTest {
 
   /** The second contact point does not resolve, and the third is not connected yet. */
   @Test
-  void nodeWithoutAWorkersNumber_isPassedOver_forTheNextContactWithAnAddress() {
+  void nodeWithoutAWorkerNumber_isSkipped_forTheNextContactWithAnAddress() {
     ScriptedNode third = platform.node("eu-3").naming();
     TimedOutcome name = nameAt(first.contact(), new NodeAddress("lost", 1), third.contact());
     assertThat(name.isGood()).isTrue();
   }
 
   @Test
-  void onlyNodeWithAnAddress_refusesAtOnce_whenItHasNoWorkersNumber() {
+  void onlyNodeWithAnAddress_refusesAtOnce_whenItHasNoWorkerNumber() {
     TimedOutcome name = nameAt(first.contact(), new NodeAddress("lost", 1));
     assertThat(name.failure()).contains(ErrorCode.UNAVAILABLE);
   }

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 class WeirClientTest extends ClientFixture {
 
   @Test
-  void hello_saysWhoWeAre() {
+  void hello_identifiesTheClient() {
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     Payload credentials = Payload.of((byte) 1, (byte) 2);
     connect(config(node).withName("importer").withCredentials(credentials));
@@ -221,7 +221,7 @@ class WeirClientTest extends ClientFixture {
   }
 
   @Test
-  void whatTheWireCannotHold_failsInTheStage() {
+  void unencodableRequest_failsInTheStage() {
     WeirClient client = connect(node(FakeNode.ACKNOWLEDGE));
     Append lone = new Append(CHANNEL, ID, 1, Body.of("\uD800"));
     assertFails(send(client, lone, SOON), ErrorCode.INVALID_ARGUMENT);
@@ -285,7 +285,7 @@ class WeirClientTest extends ClientFixture {
   }
 
   @Test
-  void ids_areElseAskedOfTheNode_whichIsToldWhatWasSeen() throws Exception {
+  void ids_areElseAskedOfTheNode_whichIsReportedWhatWasSeen() throws Exception {
     long seen = Instant.now().plusSeconds(50).toEpochMilli() * 1_000;
     FakeNode node = node(FakeNode.ACKNOWLEDGE);
     node.clockMicros(seen);

@@ -41,7 +41,7 @@ class WorkerLeaseTest extends ClientFixture {
   }
 
   @Test
-  void naming_doesNotWaitForTheLease_nodesNameMeanwhile() throws Exception {
+  void idGeneration_usesNodes_untilTheLeaseArrives() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE).onLease(FakeNode.SILENCE);
     WeirClient client = writing(connect(node));
     assertThat(name(client).worker()).isEqualTo(1);
@@ -99,7 +99,7 @@ class WorkerLeaseTest extends ClientFixture {
 
   /** The granting node's clock is far behind, so the lease is already over. */
   @Test
-  void clientWhoseClockIsBeyondTheLease_letsNodesName() throws Exception {
+  void clientWhoseClockIsBeyondTheLease_getsIdsFromNodes() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE).leasing(3, 17, LONG);
     WeirClient client = leased(connect(node));
     assertThat(name(client).worker()).isEqualTo(1);
@@ -107,7 +107,7 @@ class WorkerLeaseTest extends ClientFixture {
   }
 
   @Test
-  void leases_areAskedForByOneHolder_otherClientsAreOthers() throws Exception {
+  void eachClient_isOneDistinctLeaseHolder() throws Exception {
     FakeNode node = node(FakeNode.ACKNOWLEDGE).leasing(3, 17, Duration.ofMillis(100));
     writing(connect(node));
     await().until(() -> node.leases().size() >= 3);
@@ -149,7 +149,7 @@ class WorkerLeaseTest extends ClientFixture {
   }
 
   @Test
-  void leaseThatIsOver_isNotUsed_andNodesName_untilThereIsAnother() throws Exception {
+  void expiredLease_isNotUsed_andNodesGenerateIds() throws Exception {
     long nowMicros = 3_000_000_000_000_000L;
     FakeNode node =
         node(FakeNode.ACKNOWLEDGE)

@@ -26,7 +26,7 @@ class DeadlineTest {
   }
 
   @Test
-  void moreThanTheMost_countsAsTheMost() {
+  void timeoutAboveTheMaximum_isCapped() {
     assertThat(Deadline.in(Duration.ofDays(300_000), ticker).leftNanos(ticker))
         .isEqualTo(Deadline.MAX.toNanos());
   }

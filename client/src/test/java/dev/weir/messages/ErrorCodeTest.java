@@ -68,7 +68,7 @@ class ErrorCodeTest {
   }
 
   @Test
-  void undone_isWhatNobodyTookUp() {
+  void undone_meansNeverStarted() {
     assertThat(Arrays.stream(ErrorCode.values()).filter(ErrorCode::isUndone))
         .containsExactly(
             ErrorCode.UNAUTHENTICATED,

@@ -12,7 +12,7 @@ class HybridClockTest {
   private final HybridClock clock = new HybridClock(() -> Instant.ofEpochMilli(wallMillis.get()));
 
   @Test
-  void next_neverStands() {
+  void next_alwaysAdvances() {
     long first = clock.nextMicros();
     assertThat(first).isEqualTo(1_700_000_000_000_000L);
     assertThat(clock.nextMicros()).isEqualTo(first + 1);

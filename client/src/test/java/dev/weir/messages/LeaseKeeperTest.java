@@ -98,7 +98,7 @@ class LeaseKeeperTest {
   }
 
   @Test
-  void lateAnswer_countsFromTheQuestion() {
+  void lateAnswer_countsFromTheRequest() {
     keeper.start();
     WorkerLease lease = new WorkerLease(3, 7, clock.wallMicros(), clock.wallMicros() + 100_000_000);
     pass(Duration.ofSeconds(80));

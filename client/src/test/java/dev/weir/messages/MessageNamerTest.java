@@ -42,7 +42,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void name_carriesTimeAndWorker() {
+  void id_carriesTimeAndWorker() {
     MessageId id = name();
     assertThat(id).isEqualTo(MessageId.of(NOW, 3, 17, 0));
     assertThat(name()).isEqualTo(MessageId.of(NOW, 3, 17, 1));
@@ -63,14 +63,14 @@ class MessageNamerTest {
   }
 
   @Test
-  void name_sortsAfterWhatWasRead() {
+  void id_sortsAfterTheObservedTime() {
     MessageId read = MessageId.of(NOW + 5_000, 7, 510, 1_023);
     clock.observe(read);
     assertThat(name()).isGreaterThan(read);
   }
 
   @Test
-  void name_sortsAfterAMessageThatWasRead_ofTheSameMillisecond() {
+  void id_sortsAfterAReadMessage_ofTheSameMillisecond() {
     MessageId lower = MessageId.of(NOW, 3, 16, 1_023);
     clock.observeRead(lower);
     assertThat(name()).isEqualTo(MessageId.of(NOW, 3, 17, 0));
@@ -89,7 +89,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void splitNamers_shareTheLease_andNoName() {
+  void splitGenerators_shareTheLease_butNoId() {
     HybridClock ahead = new HybridClock(() -> Instant.ofEpochMilli(wallMillis));
     MessageNamer one = new MessageNamer(clock, () -> ticks);
     MessageNamer other = one.split(ahead);
@@ -102,7 +102,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void retired_itNamesNothing_andTellsWhatOthersMayName() {
+  void retiredGenerator_stops_andReportsTheUnusedLease() {
     clock.observe(NOW_MICROS + 5_000);
     MessageId last = name();
     WorkerLease rest = namer.retire().orElseThrow();
@@ -115,13 +115,13 @@ class MessageNamerTest {
   }
 
   @Test
-  void retiredBeforeItsFirstName_itGivesTheWholeLeaseBack() {
+  void retiredBeforeItsFirstId_returnsTheWholeLease() {
     assertThat(namer.retire())
         .contains(new WorkerLease(3, 17, NOW_MICROS - 60_000_000, NOW_MICROS + 60_000_000));
   }
 
   @Test
-  void retiredHalves_tellWhatNeitherHasNamed() {
+  void retiredHalves_reportTheLeaseThatNeitherUsed() {
     MessageNamer one = new MessageNamer(clock, () -> ticks);
     HybridClock ahead = new HybridClock(() -> Instant.ofEpochMilli(NOW + 2_000));
     MessageNamer other = one.split(ahead);
@@ -171,7 +171,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void noName_isDatedAtTheLeasesEndOrLater() {
+  void noId_isDatedAtOrAfterTheLeasesEnd() {
     hold(17, NOW_MICROS, NOW_MICROS + 10_000);
     wallMillis = NOW + 9;
     assertThat(name().unixMicros()).isEqualTo(NOW_MICROS + 9_000);
@@ -182,7 +182,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void clockThatRunsAhead_doesNotNameBeyondTheLease() {
+  void fastClock_generatesNoIdBeyondTheLease() {
     hold(17, NOW_MICROS, NOW_MICROS + 10_000);
     clock.observe(NOW_MICROS + 9_999);
     assertThat(namer.next()).isEmpty();
@@ -227,7 +227,7 @@ class MessageNamerTest {
   }
 
   @Test
-  void nextLeaseOfTheSameNumber_neverGivesANameAgain() {
+  void nextLeaseOfTheSameWorker_repeatsNoId() {
     Set<MessageId> names = new HashSet<>();
     for (int lease = 0; lease < 100; lease++) {
       hold(17, NOW_MICROS - 60_000_000, NOW_MICROS + 60_000_000);

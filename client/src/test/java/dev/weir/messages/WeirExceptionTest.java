@@ -10,7 +10,7 @@ class WeirExceptionTest {
   private static final WeirException BUSY = new WeirException(ErrorCode.OVERLOADED, "busy");
 
   @Test
-  void of_takesOffWhatStagesWrapAround() {
+  void of_unwrapsStageExceptions() {
     assertThat(WeirException.of(BUSY)).isSameAs(BUSY);
     assertThat(WeirException.of(new CompletionException(BUSY))).isSameAs(BUSY);
   }

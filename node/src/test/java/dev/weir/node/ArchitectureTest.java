@@ -141,7 +141,7 @@ class ArchitectureTest {
 
   /** The simulator depends on this. */
   @Test
-  void client_takesTimeThreadsAndSocketsFromItsGround() {
+  void client_takesTimeThreadsAndSocketsFromItsPlatform() {
     noClasses()
         .that()
         .resideInAnyPackage("dev.weir.client..", "dev.weir.messages..", "dev.weir.topology..")

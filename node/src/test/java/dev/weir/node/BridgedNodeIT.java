@@ -39,7 +39,7 @@ class BridgedNodeIT {
   }
 
   @Test
-  void evacuation_isChecked_obeyed_toldToTheOthers_andRemembered() throws Exception {
+  void evacuation_isChecked_applied_propagated_andStored() throws Exception {
     await().atMost(SOON).until(() -> states(eu).equals("here fresh "));
     await().atMost(SOON).until(() -> states(us).equals("here fresh "));
     try (WeirClient client = WeirClient.connect(ClientConfig.of(eu.address().toString()))) {

@@ -45,7 +45,7 @@ class ClockSkewDetectorTest {
   }
 
   @Test
-  void nodeWithAWrongClock_namesNothing() {
+  void nodeWithAWrongClock_generatesNoId() {
     MessageId name = new MessageId(5);
     assertThat(watch.guardIds(seen -> name).apply(0)).isEqualTo(name);
     watch.compare(List.of(FAR, FAR));

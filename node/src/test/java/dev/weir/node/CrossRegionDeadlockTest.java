@@ -55,7 +55,7 @@ class CrossRegionDeadlockTest {
   }
 
   @Test
-  void bothDatabasesFail_bothReadersHearOfIt() {
+  void bothDatabasesFail_bothReadsFail() {
     CompletableFuture<?> here = eu.read();
     CompletableFuture<?> there = us.read();
     for (int attempts = 0; attempts < 4; attempts++) {

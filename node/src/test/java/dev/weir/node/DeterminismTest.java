@@ -116,7 +116,7 @@ class DeterminismTest {
   }
 
   @Test
-  void equalSeeds_areHeardEqually() {
+  void equalSeeds_giveEqualRuns() {
     Run first = new Run(5);
     Run second = new Run(5);
     assertThat(second.go()).isEqualTo(first.go());

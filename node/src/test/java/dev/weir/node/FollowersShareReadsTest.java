@@ -54,7 +54,7 @@ class FollowersShareReadsTest {
   }
 
   @Test
-  void followersOfDifferentPlaces_costLessThanTwoQueriesEachTime() {
+  void followersOfDifferentCursors_costLessThanTwoQueriesPerPoll() {
     var unused = new VirtualNode(1, time, network, new VirtualRegion(), store);
     time.advance(Duration.ofSeconds(1));
     Channel writer = client().channel(1);

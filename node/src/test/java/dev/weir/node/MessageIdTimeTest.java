@@ -87,7 +87,7 @@ class MessageIdTimeTest {
 
   /** A client's fast clock must not spread through the node to other clients. */
   @Test
-  void clientWithAWrongClock_datesNobodysMessages() {
+  void clientWithAWrongClock_affectsNoOtherTimestamps() {
     node(Duration.ofMillis(1));
     Dates others = new Dates();
     Dates own = new Dates();

@@ -76,7 +76,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void beyondLoopback_onlyWithTheWord() {
+  void beyondLoopback_needsExplicitInsecure() {
     assertThat(problems("listen: 0.0.0.0:7400\n"))
         .singleElement()
         .satisfies(problem -> {
@@ -88,7 +88,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void beyondLoopback_withTlsAndSomebodyToJudge(@TempDir Path directory) {
+  void beyondLoopback_worksWithTlsAndAuthentication(@TempDir Path directory) {
     TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
     TestCertificateAuthority.Leaf own = authority.issue("node", true);
     TestCertificateAuthority.issuer(directory.resolve("issuers.pem"), "Ed25519");
@@ -110,7 +110,7 @@ class NodeConfigTest {
 
   /** A client or peer that is told to connect to 0.0.0.0 would reach itself. */
   @Test
-  void addressThatOthersAreTold_isNotAllOfThem() {
+  void advertisedAddress_isNoWildcard() {
     String everywhere = "insecure: true\nlisten: '[::]:7400'\n";
     assertThat(problems(everywhere)).isEmpty();
     String cluster = "cluster: {discovery: static, members: '10.0.0.1:7500', listen: '%s:7500'}\n";
@@ -204,7 +204,7 @@ class NodeConfigTest {
   }
 
   @Test
-  void mistakesOfSeveralKeys_areFoundTogether() {
+  void errorsOfSeveralKeys_areFoundTogether() {
     assertThat(
             problems(
                 """

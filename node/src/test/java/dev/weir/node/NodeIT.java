@@ -86,7 +86,7 @@ class NodeIT {
   }
 
   @Test
-  void message_livesAndDies() {
+  void message_goesThroughItsLifecycle() {
     Channel channel = channel();
     MessageId id = channel.append(7, "hello");
     assertThat(channel.get(id).orElseThrow().content()).isEqualTo("hello");
@@ -144,7 +144,7 @@ class NodeIT {
   }
 
   @Test
-  void passedDeadline_isSaid() {
+  void passedDeadline_isReported() {
     Get get = new Get(new ChannelId(1), MessageId.MIN);
     Call late = Call.by(new Deadline(System.nanoTime() - 1));
     assertThatThrownBy(() -> join(client.get(get, late)))
@@ -171,7 +171,7 @@ class NodeIT {
   }
 
   @Test
-  void clientsThatNameMany_doSoByThemselves_withNumbersOfTheirOwn() throws Throwable {
+  void busyWriters_generateIdsWithTheirOwnWorkerNumbers() throws Throwable {
     nameSome(client);
     await()
         .untilAsserted(

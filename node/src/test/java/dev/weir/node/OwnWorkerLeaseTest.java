@@ -87,7 +87,7 @@ class OwnWorkerLeaseTest {
   }
 
   @Test
-  void clientsHaveAllNumbersThatTheyMay_nodesStillGetSome() {
+  void clientsAtTheirQuota_leaveWorkerNumbersForNodes() {
     for (int client = 0; client < FOR_CLIENTS; client++) {
       assertThat(leaseToClient(client)).isCompleted();
     }
@@ -98,7 +98,7 @@ class OwnWorkerLeaseTest {
   }
 
   @Test
-  void withoutAFreeNumber_theNodeStartsAtOnce_andGoesOnAsking() {
+  void withoutAFreeNumber_theNodeStartsAtOnce_andContinuesAsking() {
     for (int other = 0; other < 511; other++) {
       assertThat(ask(new Query.LeaseForNode(new UUID(8, other), OptionalInt.empty())))
           .isCompleted();
@@ -147,7 +147,7 @@ class OwnWorkerLeaseTest {
   }
 
   @Test
-  void nodeThatEnds_namesNoMore_andItsNumberIsFree() {
+  void stoppedNode_generatesNoId_andFreesItsWorkerNumber() {
     assertThat(started()).isCompleted();
     int worker = namer.next().orElseThrow().worker();
     assertThat(lease.end().toCompletableFuture()).isCompleted();

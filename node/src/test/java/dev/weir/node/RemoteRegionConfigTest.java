@@ -61,7 +61,7 @@ class RemoteRegionConfigTest {
         "us/1 = h:1; us/2 = h:2 | us is named twice",
         "us/1 = h:1; ap/1 = h:2 | number 1 is given twice, the second time to ap",
       })
-  void mistake_isNamed(String peers, String said) {
+  void error_isNamed(String peers, String said) {
     ConfigException found = catchConfig(peers);
     assertThat(found.problems()).hasSize(1);
     assertThat(found.problems().getFirst().key()).isEqualTo("regions.peers");

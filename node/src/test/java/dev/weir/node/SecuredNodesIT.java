@@ -57,7 +57,7 @@ class SecuredNodesIT {
   }
 
   @Test
-  void requests_areSentOn_whereverTheyCome() throws Exception {
+  void requests_areForwarded_fromAnyNode() throws Exception {
     TestCertificateAuthority authority = new TestCertificateAuthority(directory, "ca");
     PrivateKey issuer =
         TestCertificateAuthority.issuer(directory.resolve("issuers.pem"), "Ed25519");

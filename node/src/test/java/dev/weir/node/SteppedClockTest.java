@@ -48,21 +48,21 @@ class SteppedClockTest {
   }
 
   @Test
-  void untilTheNextComparison_theNodeNamesNothing() {
+  void untilTheNextComparison_theNodeGeneratesNoId() {
     time.advance(Duration.ofSeconds(1));
     machine.setClock(AHEAD);
     assertThat(append(client()).exceptionNow()).hasMessageContaining("clock was just set");
   }
 
   @Test
-  void clientThatKnowsTheTime_takesNoNameFromTheFuture() {
+  void clientWithTheRightTime_takesNoIdFromTheFuture() {
     WeirClient client = client();
     setAndCompare(AHEAD);
     assertThat(append(client).exceptionNow()).hasMessageContaining("its clock is ahead");
   }
 
   @Test
-  void onceTheClockIsRight_namesAndAnswersHaveTheRightTime() {
+  void onceTheClockIsRight_idsAndAnswersHaveTheRightTime() {
     time.advance(Duration.ofSeconds(1));
     setAndCompare(AHEAD);
     assertThat(append(client())).isCompleted();

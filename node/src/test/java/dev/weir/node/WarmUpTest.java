@@ -73,7 +73,7 @@ class WarmUpTest {
   }
 
   @Test
-  void whatIsThere_isReadUntilTheTimeIsOver() {
+  void storedData_isReadUntilTheTimeIsOver() {
     Database database = new Database(List.of(new ChannelId(1), new ChannelId(2)), true);
 
     assertThat(warmUp(database, SECOND)).isBetween(1_000, 1_010);

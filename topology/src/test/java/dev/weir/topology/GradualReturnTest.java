@@ -12,7 +12,7 @@ class GradualReturnTest {
   private final GradualReturn gradualReturn = new GradualReturn(Duration.ofSeconds(2));
 
   @Test
-  void aQuarter_aHalf_all_aSecondEach() {
+  void traffic_returnsInOneSecondSteps() {
     gradualReturn.recordOutage(0);
     assertThat(gradualReturn.mayReturn(2 * SECOND - 1)).isFalse();
     assertThat(gradualReturn.mayReturn(2 * SECOND)).isTrue();
@@ -38,7 +38,7 @@ class GradualReturnTest {
   }
 
   @Test
-  void aMinuteOfHealth_forgivesAll() {
+  void aHealthyMinute_resetsTheHoldDown() {
     gradualReturn.recordOutage(0);
     gradualReturn.begin(3 * SECOND);
     gradualReturn.recordOutage(4 * SECOND);

@@ -98,7 +98,7 @@ class PlacementTest {
   }
 
   @Test
-  void aRegionsLife_keepsEveryPromise() {
+  void membershipChanges_keepEveryInvariant() {
     for (int life = 0; life < 60; life++) {
       SplittableRandom random = new SplittableRandom(SEED + life);
       int ranges = List.of(1, 7, 256, 4_096).get(random.nextInt(4));
@@ -125,7 +125,7 @@ class PlacementTest {
   }
 
   @Test
-  void members_ofAnyStanding_getATableThatStands() {
+  void membersInAnyState_getAStableTable() {
     for (int life = 0; life < 60; life++) {
       SplittableRandom random = new SplittableRandom(SEED + life);
       Optional<RangeTable> table = Optional.empty();

@@ -31,7 +31,7 @@ class RangeTableTest {
   }
 
   @Test
-  void refuses_whatNoRegionCanMean() {
+  void inconsistentTable_isRefused() {
     assertThatThrownBy(() -> table(new int[] {2}, new int[] {0})).hasMessageContaining("owner 2");
     assertThatThrownBy(() -> table(new int[] {-1}, new int[] {0})).hasMessageContaining("owner -1");
     assertThatThrownBy(() -> table(new int[] {0}, new int[] {0}))

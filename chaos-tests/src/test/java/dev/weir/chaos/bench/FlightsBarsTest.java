@@ -15,7 +15,7 @@ class FlightsBarsTest {
   private static final ReadCoverage ENOUGH = new ReadCoverage(700, 700, 10, 10, 10, 0, 0);
 
   @Test
-  void burst_mustBeWhole_andCheap() {
+  void burst_mustBeFullyAnswered_withFewQueries() {
     assertThat(burst(10, Map.of(), 3).isMet()).isTrue();
     assertThat(burst(10, Map.of(), 4).isMet()).isFalse();
     assertThat(burst(9, Map.of(), 3).isMet()).isFalse();
@@ -23,14 +23,14 @@ class FlightsBarsTest {
   }
 
   @Test
-  void storm_mayDoubleWhatItIsWithoutIt() {
+  void storm_mayDoubleTheBaseline() {
     assertThat(storm(10, 30, 20, 0.001).isMet()).isTrue();
     assertThat(storm(10, 31, 20, 0).isMet()).isFalse();
     assertThat(storm(10, 10, 10, 0.002).isMet()).isFalse();
   }
 
   @Test
-  void sessions_mayViolateNothing_andMustHaveLooked() {
+  void sessions_mustBeChecked_withoutViolations() {
     assertThat(sessions(0, 0, ENOUGH).isMet()).isTrue();
     assertThat(sessions(1, 0, ENOUGH).isMet()).isFalse();
     assertThat(sessions(0, 2, ENOUGH).isMet()).isFalse();

@@ -14,7 +14,7 @@ class OverloadBarsTest {
   private static final Trial BAD = trial(0, 0, 1);
 
   @Test
-  void eachBar_isABar() {
+  void eachObjective_canFail() {
     assertThat(isMet(trial(800, 95, 0.1))).isTrue();
     assertThat(isMet(trial(799, 100, 0))).isFalse();
     assertThat(isMet(trial(1_000, 94, 0))).isFalse();

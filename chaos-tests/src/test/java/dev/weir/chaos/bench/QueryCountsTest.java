@@ -14,7 +14,7 @@ class QueryCountsTest {
   private static final NodePlan NOBODY = NodePlan.local("nobody", 1);
 
   @Test
-  void queries_areOfTheReadsSince() {
+  void queries_countOnlyReadsSinceTheBaseline() {
     QueryCounts before = new QueryCounts(1_000, 500);
     assertThat(new QueryCounts(5_000, 508).queriesPerReadSince(before)).isEqualTo(0.002);
   }

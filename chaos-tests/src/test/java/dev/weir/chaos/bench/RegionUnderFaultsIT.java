@@ -79,7 +79,7 @@ class RegionUnderFaultsIT {
   }
 
   @Test
-  void ownerFrozen_isPassedOver_andDoesNotLeadWhenItWakes() throws IOException {
+  void ownerFrozen_isSkipped_andDoesNotLeadWhenItWakes() throws IOException {
     NodePlan victim = trial.region().nodes().get(1);
     assertUnnoticed(
         trial.disturb(
@@ -131,7 +131,7 @@ class RegionUnderFaultsIT {
   }
 
   @Test
-  void hotChannel_isSpreadOverNodes_andReadAllTheSame() {
+  void hotChannel_isSpreadOverNodes_andReadAnyway() {
     try (WeirClient writer = reader()) {
       writer.channel(ChatLoad.HOT).append(1, "all eyes here");
     }

@@ -26,7 +26,7 @@ class AvailabilityCheckTest {
   private final RunBuilder ops = new RunBuilder();
 
   @Test
-  void wellAgainInTime_isFine_whateverWasBefore() {
+  void recoveryInTime_passesDespiteEarlierFailures() {
     recovered(Map.of("eu-1 flights", 0L));
     second(0, 0, 1_000, 0, 5);
     second(1, 0, 100, 900, 5);
@@ -45,7 +45,7 @@ class AvailabilityCheckTest {
   }
 
   @Test
-  void fewerAnswersThanBefore_isNotRecovered_beyondWhatChanceMayDo() {
+  void significantlyLowerGoodput_isNotRecovered() {
     recovered(Map.of());
     second(0, 0, 10_000, 0, 5);
     second(3, 0, 9_200, 0, 5);
@@ -75,7 +75,7 @@ class AvailabilityCheckTest {
   }
 
   @Test
-  void others_mayTakeTwiceAsLong_besideAStorm() {
+  void otherChannels_mayTakeTwiceAsLong_duringAStorm() {
     storm();
     second(0, 1, 1_000, 0, 5);
     second(1, 1, 1_000, 1, 10);
@@ -86,7 +86,7 @@ class AvailabilityCheckTest {
   }
 
   @Test
-  void others_mayHardlyFail_besideAStorm() {
+  void otherChannels_mayRarelyFail_duringAStorm() {
     storm();
     second(0, 1, 1_000, 0, 5);
     second(1, 1, 1_000, 2, 5);
@@ -94,7 +94,7 @@ class AvailabilityCheckTest {
   }
 
   @Test
-  void ofAHundredOthers_tenMayBeSlow() {
+  void smallSample_mayHaveTenPercentSlowRequests() {
     ops.with(CheckerSettings.ofSeveralRegions().withLeastSamples(100));
     storm();
     second(0, 1, 100, 0, 5);
@@ -129,7 +129,7 @@ class AvailabilityCheckTest {
   }
 
   @Test
-  void whatNeedsEveryRegion_isTouchedByAnyFault_andSoAreOtherHomes() {
+  void allRegionRequests_andUnlistedRegions_countAsAffected() {
     ops.seen.add(new SingleFaultPeriod("F23 us", seconds(1, 2), Map.of(0, Set.of(1))));
     second(1, 1, 1_000, 0, 5);
     for (int i = 0; i < 100; i++) {

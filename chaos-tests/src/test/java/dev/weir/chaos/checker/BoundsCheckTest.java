@@ -17,7 +17,7 @@ class BoundsCheckTest {
   private final RunBuilder ops = new RunBuilder();
 
   @Test
-  void maximum_mayBeReached_notPassed() {
+  void limit_mayBeReached_notExceeded() {
     ops.seen.add(new LimitUsage("flights.waiters", "eu-1", 100, 100));
     ops.assertClean(Invariant.MAXIMUM);
     ops.seen.add(new LimitUsage("flights.waiters", "eu-2", 100, 101));
@@ -25,7 +25,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void database_readsOneFourthMoreThanThereAreFlights() {
+  void databaseReads_mayExceedFlightsByAQuarter() {
     reads(false, 20_000, 10_000, 12_500);
     ops.assertClean(Invariant.EXTRA_READS);
     reads(false, 20_000, 10_000, 12_501);
@@ -48,7 +48,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void fewReads_areNotJudged() {
+  void fewReads_areNotChecked() {
     reads(true, 999, 999, 2_000);
     ops.assertUnjudged(Invariant.STORM_NOT_SHARED);
     ops.assertUnjudged(Invariant.EXTRA_READS);
@@ -59,7 +59,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void retries_areATenth_andWhatIsOnCredit() {
+  void retries_areLimitedToATenthPlusCredit() {
     ops.seen.add(new RetryCounts("eu", 110, 100, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
     ops.seen.add(new RetryCounts("us", 111, 100, 100));
@@ -67,7 +67,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void regionThatIsAskedByAnother_isToAskNoThird() {
+  void requestFromARemoteRegion_mustNotCrossAgain() {
     ops.seen.add(new CrossRegionCounts("eu-1", 10, 0));
     ops.assertClean(Invariant.AMPLIFICATION);
     ops.seen.add(new CrossRegionCounts("us-1", 10, 1));
@@ -75,7 +75,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void regionsThatAreAsSlow_answerTheirOwnCallers() {
+  void equallySlowRegions_serveTheirOwnClients() {
     ops.seen.add(new RemoteAnswerCounts("eu", 1_000, 100));
     ops.assertClean(Invariant.AMPLIFICATION);
     ops.seen.add(new RemoteAnswerCounts("us", 1_000, 101));
@@ -91,7 +91,7 @@ class BoundsCheckTest {
   }
 
   @Test
-  void members_whoNeverAgreed_areWrong_onceTheirTimeIsOver() {
+  void missingAgreement_violatesAfterTheTimeLimit() {
     agreed(OptionalLong.empty(), 4_999);
     ops.assertUnjudged(Invariant.SAME_TABLE);
     agreed(OptionalLong.empty(), 5_000);

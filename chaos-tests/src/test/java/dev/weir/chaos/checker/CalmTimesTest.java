@@ -23,7 +23,7 @@ class CalmTimesTest {
           .with(CheckerSettings.ofSeveralRegions().calm(List.of(CALM), Duration.ofSeconds(1)));
 
   @Test
-  void message_isThereForEverybody_afterASecond() {
+  void message_isVisibleToAllSessions_afterASecond() {
     kept(VersionedContent.APPENDED);
     ops.read(2, span(1_001, 1_002), ReadLevel.SESSION, RunBuilder.by(1, 50));
     ops.assertClean(Invariant.WHOLE_PAGE);
@@ -32,7 +32,7 @@ class CalmTimesTest {
   }
 
   @Test
-  void editAndDeletion_areSeenByEverybody_afterASecond() {
+  void editAndDeletion_areVisibleToAllSessions_afterASecond() {
     kept(VersionedContent.APPENDED);
     kept(1);
     ops.read(2, span(1_002, 1_003), ReadLevel.SESSION, RunBuilder.by(1, 60), at(10, 0));

@@ -20,14 +20,14 @@ class DegradedCheckTest {
   private static final Invariant UNDECLARED = Invariant.UNDECLARED;
 
   @Test
-  void whatTheNamedRegionKeptBefore_mayBeMissing() {
+  void earlierWriteOfTheDeclaredRegion_mayBeMissing() {
     RunBuilder ops = lacking(0, 100, 0, 101);
     ops.assertClean(UNDECLARED);
     assertThat(ops.verdict().degraded()).isEqualTo(Map.of("OTHER_REGION 0", 1L));
   }
 
   @Test
-  void whatItKeptAtThatTime_orLater_mayNot() {
+  void writeAtOrAfterTheDeclaredTime_mustBeVisible() {
     lacking(0, 101, 0, 101).assertViolates(UNDECLARED);
   }
 
@@ -39,7 +39,7 @@ class DegradedCheckTest {
   }
 
   @Test
-  void disturbedTimes_areNotJudged() {
+  void disturbedTimes_areNotChecked() {
     calm(5).with(CheckerSettings.ofSeveralRegions()).assertUnjudged(Invariant.NEEDLESS);
   }
 
@@ -68,19 +68,19 @@ class DegradedCheckTest {
   }
 
   @Test
-  void clocksOfARegion_mayBeApart_ifTheRunSaysSo() {
+  void configuredClockSkew_isTolerated() {
     lacking(0, 101, 0, 101)
         .with(CheckerSettings.ofSeveralRegions().skewed(Duration.ofMillis(1)))
         .assertClean(UNDECLARED);
   }
 
   @Test
-  void whatTheAnsweringRegionKeptItself_mayNotBeMissing() {
+  void writeOfTheAnsweringRegion_mustBeVisible() {
     lacking(1, 100, 0, 200).assertViolates(UNDECLARED);
   }
 
   @Test
-  void eventualRead_mayLackIt_asWhoeverItIsThatAnswers() {
+  void eventualRead_mayLackAnyWrite() {
     new RunBuilder()
         .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(1, 100))
         .read(1, span(2, 3), ReadLevel.EVENTUAL, RunBuilder.lacking(1, 0, 200))
@@ -89,14 +89,14 @@ class DegradedCheckTest {
   }
 
   @Test
-  void whatAThirdRegionKept_mayNotBeMissing_unlessSeveralAreNamed() {
+  void writeOfAThirdRegion_mustBeVisible_unlessSeveralAreDeclared() {
     lacking(2, 100, 0, 200).assertViolates(UNDECLARED);
     lacking(2, 100, Degraded.SEVERAL_REGIONS, 200).assertClean(UNDECLARED);
     lacking(1, 100, Degraded.SEVERAL_REGIONS, 200).assertViolates(UNDECLARED);
   }
 
   @Test
-  void whatAReadShowedThere_mayBeMissing_whoeverHadWrittenIt() {
+  void messageReadInTheDeclaredRegion_mayBeMissing() {
     new RunBuilder()
         .write(1, 10, 0, 0, 1)
         .read(2, span(2, 3), ReadLevel.SESSION, RunBuilder.by(1, 50), at(10, 0))
@@ -105,7 +105,7 @@ class DegradedCheckTest {
   }
 
   @Test
-  void whatTheSameRegionShowedBefore_mayNotBeMissing_evenIfAnotherOneHadShownItToo() {
+  void messageReadInTheAnsweringRegion_mustStayVisible() {
     new RunBuilder()
         .write(1, 10, 0, 0, 1)
         .read(2, span(2, 3), ReadLevel.SESSION, RunBuilder.by(1, 50), at(10, 0))
@@ -116,7 +116,7 @@ class DegradedCheckTest {
 
   /** A later retry of the append does not bind an earlier read. */
   @Test
-  void editOfAMessageThatIsMissing_mayBeMissingToo_whoeverRepeatsTheMessageLater() {
+  void editOfAnExcusedMessage_mayBeMissing_despiteALaterRetry() {
     new RunBuilder()
         .kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(0, 100))
         .kept(new Action.Write(10, 1), span(2, 3), Durability.REGION, RunBuilder.by(1, 120))

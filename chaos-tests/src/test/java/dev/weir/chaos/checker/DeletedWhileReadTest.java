@@ -36,7 +36,7 @@ class DeletedWhileReadTest {
   }
 
   @Test
-  void readUnderWay_mayShowIt_withTheEdit() {
+  void concurrentRead_mayShowTheEditedMessage() {
     ops.strong(2, 19, 30, at(10, 1)).assertClean(Invariant.STRONG_ORDER);
     ops.strong(3, 19, 30, at(10, 0)).strong(3, 19, 30).assertClean(Invariant.STALE_STRONG);
     ops.read(4, span(19, 30), ReadLevel.SESSION, BY_REGION_0, at(10, 1))
@@ -45,14 +45,14 @@ class DeletedWhileReadTest {
   }
 
   @Test
-  void readThatBeganAfterTheDeletion_mayNot() {
+  void readAfterTheDeletion_mustNotShowTheMessage() {
     ops.strong(2, 21, 30, at(10, 1));
     ops.assertViolates(Invariant.STRONG_ORDER);
     ops.assertViolates(Invariant.STALE_STRONG);
   }
 
   @Test
-  void readThatBeganAfterOneThatMissedIt_mayNot() {
+  void readAfterOneThatMissedTheMessage_mustNotShowIt() {
     ops.strong(2, 11, 12).strong(3, 13, 30, at(10, 1)).assertViolates(Invariant.STRONG_ORDER);
   }
 
@@ -65,7 +65,7 @@ class DeletedWhileReadTest {
   }
 
   @Test
-  void longAfter_nobodyMay() {
+  void longAfterTheDeletion_noReadMayShowTheMessage() {
     ops.with(CheckerSettings.ofOneRegion(Duration.ofMillis(5)))
         .read(2, span(24, 30), ReadLevel.SESSION, BY_REGION_0, at(10, 1))
         .assertClean(Invariant.RESURRECTED);
@@ -74,7 +74,7 @@ class DeletedWhileReadTest {
   }
 
   @Test
-  void olderText_doesNotComeBack_evenIfNobodyKnowsOfTheDeletion() {
+  void olderText_neverReturns_evenIfTheDeletionIsUnconfirmed() {
     RunBuilder unknown =
         new RunBuilder()
             .write(1, 10, 0, 0, 1)

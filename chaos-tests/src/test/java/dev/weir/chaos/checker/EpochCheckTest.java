@@ -14,7 +14,7 @@ class EpochCheckTest {
   private final RunBuilder ops = new RunBuilder();
 
   @Test
-  void growing_isFine_andSoIsTheSameAgain() {
+  void increasingOrEqualEpoch_passes() {
     adopted(1, epoch(1, "a"), 10);
     adopted(1, epoch(1, "b"), 20);
     adopted(1, epoch(1, "b"), 30);
@@ -23,21 +23,21 @@ class EpochCheckTest {
   }
 
   @Test
-  void goingBack_isNot() {
+  void decreasingEpoch_violates() {
     adopted(1, epoch(2, "a"), 10);
     adopted(1, epoch(1, "b"), 20);
     ops.assertViolates(EPOCHS);
   }
 
   @Test
-  void sameNumber_ofALesserCoordinator_isBack() {
+  void sameNumber_withALowerCoordinator_isOlder() {
     adopted(1, epoch(2, "b"), 10);
     adopted(1, epoch(2, "a"), 20);
     ops.assertViolates(EPOCHS);
   }
 
   @Test
-  void otherIncarnation_beginsAnew() {
+  void otherIncarnation_startsOver() {
     adopted(1, epoch(2, "a"), 10);
     adopted(2, epoch(1, "a"), 20);
     adopted(2, epoch(2, "a"), 30);
@@ -57,7 +57,7 @@ class EpochCheckTest {
   }
 
   @Test
-  void leadingByAnOlderEpoch_isFine_whereNobodySawTheNewer() {
+  void flightUnderAnOlderEpoch_passes_ifTheNewerIsUnknown() {
     adopted(1, epoch(1, "a"), 10);
     adopted(2, epoch(2, "a"), 10);
     ops.seen.add(new FlightStart(1, epoch(1, "a"), 30));

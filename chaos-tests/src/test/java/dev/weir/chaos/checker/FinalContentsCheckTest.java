@@ -26,7 +26,7 @@ class FinalContentsCheckTest {
   }
 
   @Test
-  void acknowledgedAndThere_isNot() {
+  void acknowledgedAndPresent_isNotLost() {
     ops.write(1, 10, 0, 0, 1).write(1, 20, 0, 2, 3);
     holds(Map.of(10L, 0, 20L, 0)).assertClean(Invariant.LOST_WRITE);
   }
@@ -105,7 +105,7 @@ class FinalContentsCheckTest {
   }
 
   @Test
-  void unknownOrUnheard_mayBeThere_orNot() {
+  void unknownOrMissingOutcome_mayBeApplied() {
     ops.write(1, 10, 0, span(0, 1), Outcome.UNKNOWN)
         .write(1, 20, 0, span(2, 3), Outcome.NONE)
         .write(1, 30, 0, 4, 5);
@@ -114,7 +114,7 @@ class FinalContentsCheckTest {
   }
 
   @Test
-  void whatNobodyWrote_isForeign() {
+  void unwrittenVersion_isForeign() {
     ops.write(1, 10, 0, 0, 1);
     holds(Map.of(10L, VersionedContent.FOREIGN)).assertViolates(Invariant.OWN_VALUE);
   }
@@ -126,14 +126,14 @@ class FinalContentsCheckTest {
   }
 
   @Test
-  void eachSweepOfAChannel_isJudged() {
+  void eachSweepOfAChannel_isChecked() {
     ops.write(1, 10, 0, 0, 1).seen.add(new FinalContents(0, 0, Map.of(10L, 0)));
     ops.seen.add(new FinalContents(0, 1, Map.of()));
     ops.assertViolates(Invariant.LOST_WRITE);
   }
 
   @Test
-  void withoutASweep_nothingIsJudged() {
+  void withoutASweep_nothingIsChecked() {
     ops.write(1, 10, 0, 0, 1)
         .kept(new Action.Write(20, 0), span(2, 3), Durability.REGION, ResponseMetadata.NOTHING);
     ops.assertUnjudged(Invariant.LOST_WRITE);

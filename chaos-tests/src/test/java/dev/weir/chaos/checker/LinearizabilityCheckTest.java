@@ -22,17 +22,17 @@ class LinearizabilityCheckTest {
   private final RunBuilder ops = new RunBuilder();
 
   @Test
-  void acknowledged_thenMissing_fitsIntoNoOrder() {
+  void acknowledged_thenMissing_isNotLinearizable() {
     ops.write(1, 10, 0, 0, 1).strong(2, 2, 3).assertViolates(ORDER);
   }
 
   @Test
-  void underWay_mayBeMissing_orThere() {
+  void concurrentWrite_mayBeMissingOrVisible() {
     ops.write(1, 10, 0, 0, 5).strong(2, 2, 3).strong(3, 2, 3, at(10, 0)).assertClean(ORDER);
   }
 
   @Test
-  void strongReads_doNotGoBackwards_whoeverReads() {
+  void strongReads_areMonotonicAcrossSessions() {
     ops.write(1, 10, 0, 0, 1)
         .write(1, 10, 1, 2, 20)
         .strong(2, 3, 4, at(10, 1))
@@ -68,7 +68,7 @@ class LinearizabilityCheckTest {
   }
 
   @Test
-  void deletion_thatMayHaveBeen_explainsWhatIsMissing() {
+  void deletionWithUnknownOutcome_explainsAbsence() {
     ops.write(1, 10, 0, 0, 1)
         .write(1, 10, DELETED, span(2, 3), Outcome.UNKNOWN)
         .strong(2, 4, 5, at(10, 0))
@@ -86,7 +86,7 @@ class LinearizabilityCheckTest {
   }
 
   @Test
-  void newerWasThere_beforeTheOlderBeganToBeWritten() {
+  void olderVersionWrittenAfterANewerOne_mustNotBeRead() {
     // Each pair of operations is linearizable, but the whole set is not.
     ops.write(1, 10, 0, 0, 1)
         .write(1, 10, 2, 2, 4)
@@ -123,7 +123,7 @@ class LinearizabilityCheckTest {
   }
 
   @Test
-  void regionLostForGood_mayTakeItsLastWritesAlong() {
+  void permanentlyLostRegion_mayLoseItsLastWrites() {
     RunBuilder lost =
         ops.kept(new Action.Write(10, 0), span(0, 1), Durability.REGION, RunBuilder.by(1, 5))
             .strong(2, 2, 3, at(10, 0))

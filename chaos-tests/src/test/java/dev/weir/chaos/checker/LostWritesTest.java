@@ -21,7 +21,7 @@ class LostWritesTest {
   private final HistoryBuilder history = new HistoryBuilder();
 
   @Test
-  void missing_isCounted_byDurability_andByWhoAcknowledged() {
+  void missingWrites_areCountedByDurabilityAndRegion() {
     write(10, 0, Outcome.OK, Durability.REGION, 0);
     write(11, 0, Outcome.OK, Durability.REGION, 0);
     write(12, 0, Outcome.OK, Durability.EVERY_REGION, 1);
@@ -45,14 +45,14 @@ class LostWritesTest {
   }
 
   @Test
-  void whatWasNotAcknowledged_isNotMissing() {
+  void unacknowledgedWrite_isNotMissing() {
     write(10, 0, Outcome.UNKNOWN, Durability.REGION, ResponseMetadata.UNKNOWN_REGION);
     assertThat(of(Map.of()).acknowledged()).isZero();
     assertThat(of(Map.of()).missing()).isZero();
   }
 
   @Test
-  void deleted_isGone_andMustBe() {
+  void deletedMessage_mustBeAbsent() {
     write(10, 0, Outcome.OK, Durability.REGION, 0);
     write(10, VersionedContent.DELETED, Outcome.OK, Durability.REGION, 0);
     assertThat(of(Map.of()).missing()).isZero();

@@ -16,13 +16,13 @@ class OutcomeCheckTest {
   private static final Invariant ONE_OUTCOME = Invariant.ONE_OUTCOME;
 
   @Test
-  void onTime_isFine_andLateByLittle() {
+  void timelyOrSlightlyLateOutcome_passes() {
     asked(1_000, 999, Outcome.OK).assertClean(ONE_OUTCOME);
     asked(1_000, 1_050, Outcome.UNKNOWN).assertClean(ONE_OUTCOME);
   }
 
   @Test
-  void late_isNot_whateverTheOutcome() {
+  void lateOutcome_violates() {
     asked(1_000, 1_051, Outcome.OK).assertViolates(ONE_OUTCOME);
     asked(1_000, 1_051, Outcome.FAILED).assertViolates(ONE_OUTCOME);
   }
@@ -36,19 +36,19 @@ class OutcomeCheckTest {
   }
 
   @Test
-  void withoutADeadline_nothingIsJudged() {
+  void withoutADeadline_nothingIsChecked() {
     new RunBuilder().write(1, 10, 0, 0, 100_000).assertUnjudged(ONE_OUTCOME);
   }
 
   @Test
-  void connections_thatSawTwoAnswers_orNone_tell() {
+  void duplicateOrMissingReply_violates() {
     replied(new ReplyCounts("eu-1", 10, 0, 0, 0)).assertClean(ONE_OUTCOME);
     replied(new ReplyCounts("eu-1", 10, 1, 0, 0)).assertViolates(ONE_OUTCOME);
     replied(new ReplyCounts("eu-1", 10, 0, 1, 0)).assertViolates(ONE_OUTCOME);
   }
 
   @Test
-  void connections_thatSawAnAnswerAfterItsDeadline_tell() {
+  void replyAfterTheDeadline_violates() {
     replied(new ReplyCounts("eu-1", 10, 0, 0, 50_000_000)).assertClean(ONE_OUTCOME);
     replied(new ReplyCounts("eu-1", 10, 0, 0, 50_000_001)).assertViolates(ONE_OUTCOME);
   }

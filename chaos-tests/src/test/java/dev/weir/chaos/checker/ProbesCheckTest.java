@@ -21,7 +21,7 @@ class ProbesCheckTest {
   }
 
   @Test
-  void readsThatAskTheSame_shareSomething() {
+  void identicalReads_mustCoalesce() {
     ops.seen.add(new CoalescedReads("readers", 60, 1));
     ops.assertClean(Invariant.NOT_SHARED);
     ops.seen.add(new CoalescedReads("readers", 60, 0));
@@ -49,7 +49,7 @@ class ProbesCheckTest {
   }
 
   @Test
-  void onlyWriter_findsWhatWasKept() {
+  void onlyWriter_findsAcknowledgedMessages() {
     ops.seen.add(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L, 2L, 4L)));
     ops.assertClean(Invariant.LOST_WRITE);
     ops.seen.add(new PageExpectation("a page", Set.of(1L, 2L), Set.of(3L), Set.of(1L)));

@@ -98,7 +98,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void olderForOthers_isFine_asLongAsTheyKnowNothing() {
+  void staleRead_passesForSessionsThatSawNothingNewer() {
     assertClean(
         told.write(1, 10, 0)
             .write(1, 10, 1)
@@ -109,32 +109,32 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void whatWasHandedOver_isSeenByTheOther() {
+  void handedOverWrite_isVisibleToTheReceiver() {
     HistoryBuilder handed = told.write(1, 10, 0).read(2, ALL).takeOver(2, 1);
     assertClean(handed);
     assertViolates(Invariant.HANDED_OVER, handed.read(2, ALL));
   }
 
   @Test
-  void whatWasLearnedAfterTheHandOver_isNotHanded() {
+  void writeAfterTheHandOver_isNotRequired() {
     assertClean(told.takeOver(2, 1).write(1, 10, 0).read(2, ALL));
   }
 
   @Test
-  void handedOn_countsForTheThird() {
+  void handOver_isTransitive() {
     assertViolates(
         Invariant.HANDED_OVER, told.write(1, 10, 0).takeOver(2, 1).takeOver(3, 2).read(3, ALL));
   }
 
   @Test
-  void deletedLongAgo_staysDeleted_forEverybody() {
+  void oldDeletion_isVisibleToAllSessions() {
     HistoryBuilder gone = told.write(1, 10, 0).write(1, 10, DELETED).read(2, ALL, at(10, 0));
     assertClean(gone);
     assertViolates(Invariant.RESURRECTED, gone.pause(1_500).read(3, ALL, at(10, 0)));
   }
 
   @Test
-  void acknowledgedLongAgo_isThere_forEverybody() {
+  void oldWrite_isVisibleToAllSessions() {
     assertViolates(Invariant.WHOLE_PAGE, told.write(1, 10, 0).pause(1_500).read(3, ALL));
     assertViolates(
         Invariant.LOST_WRITE,
@@ -142,7 +142,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void page_thatRepeats_orDisorders_orStrays_isNotWhole() {
+  void pageWithDuplicateUnsortedOrOutOfRangeIds_violates() {
     HistoryBuilder two = told.write(1, 10, 0).write(1, 20, 0);
     assertClean(two.read(2, ALL, at(20, 0), at(10, 0)));
     assertViolates(Invariant.WHOLE_PAGE, two.read(2, ALL, at(20, 0), at(20, 0), at(10, 0)));
@@ -155,7 +155,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void values_thatNobodyWrote_areSeen() {
+  void unwrittenValues_areDetected() {
     assertViolates(Invariant.OWN_VALUE, told.read(2, ALL, at(66, 0)));
     assertViolates(
         Invariant.OWN_VALUE,
@@ -166,7 +166,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void whatWasReportedFailed_isNeverThere_neitherLaterNorBefore() {
+  void failedWrite_isNeverVisible() {
     assertViolates(
         Invariant.HONEST_OUTCOME,
         told.write(1, 10, 0).write(1, 10, 1, Outcome.FAILED).read(2, ALL, at(10, 1)));
@@ -181,7 +181,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void whatFailed_andWasAskedForAgain_mayBeThere() {
+  void failedWriteThatWasRetried_mayBeVisible() {
     assertClean(
         told.write(1, 10, 0)
             .write(1, 10, 1, Outcome.FAILED)
@@ -233,7 +233,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void degradedAnswer_showsNothingThatNobodyWrote_andDeletesNothing() {
+  void degradedAnswer_showsNoUnwrittenValue_andProvesNoDeletion() {
     assertViolates(
         Invariant.OWN_VALUE,
         told.write(1, 10, 0).add(read(1, 10, ReadLevel.SESSION, DEGRADED, at(10, 7))));
@@ -248,7 +248,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void eventualRead_isPromisedNothing() {
+  void eventualRead_mayBeStale() {
     assertClean(
         told.write(1, 10, 0)
             .add(read(1, 10, ReadLevel.EVENTUAL, ResponseMetadata.NOTHING))
@@ -257,7 +257,7 @@ class SessionGuaranteesCheckTest {
 
   /** One replica may hold a write that a quorum of the others lacks. */
   @Test
-  void eventualRead_promisesNothing() {
+  void eventualRead_doesNotBindLaterReads() {
     assertClean(
         told.write(1, 10, 0)
             .write(1, 10, 1, Outcome.UNKNOWN)
@@ -267,7 +267,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void strongRead_showsWhatAnybodyWasAcknowledged() {
+  void strongRead_showsEveryAcknowledgedWrite() {
     assertViolates(
         Invariant.STALE_STRONG,
         told.write(1, 10, 0).add(read(2, 10, ReadLevel.STRONG, ResponseMetadata.NOTHING)));
@@ -290,7 +290,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void whatIsLongAgo_saysNothingToAnotherRegion() {
+  void oldWrite_mayBeMissingInAnotherRegion() {
     HistoryBuilder old = told.write(1, 10, 0).pause(2_000).read(2, ALL);
     assertViolates(Invariant.WHOLE_PAGE, old);
     assertThat(Checkers.sessions(old.done(), CheckerSettings.ofSeveralRegions()).isClean())
@@ -298,7 +298,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void editOfWhatIsOnItsWayHere_saysNothing_ofAMessageThatItsSessionNeverSaw() {
+  void editOfAnUnseenMessage_doesNotRequireTheMessage() {
     HistoryBuilder blind = told.write(1, 10, 0).write(2, 10, 1).read(2, ALL);
     assertViolates(Invariant.READ_YOUR_WRITES, blind);
     assertThat(Checkers.sessions(blind.done(), CheckerSettings.ofSeveralRegions()).isClean())
@@ -306,7 +306,7 @@ class SessionGuaranteesCheckTest {
   }
 
   @Test
-  void editOfWhatItsSessionSaw_isThere_inAnyRegion() {
+  void editOfASeenMessage_isVisibleInEveryRegion() {
     HistoryBuilder seeing =
         told.write(1, 10, 0).read(2, ALL, at(10, 0)).write(2, 10, 1).read(2, ALL);
     assertThat(Checkers.sessions(seeing.done(), CheckerSettings.ofSeveralRegions()).violations())

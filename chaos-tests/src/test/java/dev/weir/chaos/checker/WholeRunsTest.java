@@ -21,7 +21,7 @@ class WholeRunsTest {
   private static final double CAUGHT = 0.6;
 
   @Test
-  void nothingWrong_nothingFound_andAllLookedAt() {
+  void correctRuns_pass_andExerciseAllChecks() {
     Map<Invariant, Long> judged = new EnumMap<>(Invariant.class);
     for (long seed = 0; seed < SEEDS; seed++) {
       RegionsModel model = new RegionsModel(seed);
@@ -54,7 +54,7 @@ class WholeRunsTest {
   }
 
   @Test
-  void oneThingSpoilt_isMostlyFound() {
+  void singleCorruption_isUsuallyDetected() {
     Map<HistoryCorruption, int[]> found = new EnumMap<>(HistoryCorruption.class);
     for (long seed = 0; seed < SEEDS; seed++) {
       for (HistoryCorruption corruption : HistoryCorruption.values()) {

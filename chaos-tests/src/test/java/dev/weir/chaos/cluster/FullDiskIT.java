@@ -35,7 +35,7 @@ class FullDiskIT {
       new NodeAddress("127.5.%d.%d".formatted(port / 256 % 256, 1 + port % 254), 9042);
 
   @Test
-  void node_worksAgain_onceItsDiskHasRoom(@TempDir Path directory) throws Exception {
+  void node_worksAgain_onceItsDiskHasSpace(@TempDir Path directory) throws Exception {
     Path log = directory.resolve("node.log");
     try (FillableDisk disk = FillableDisk.mount(directory.resolve("database"), DISK_BYTES);
         EmbeddedNodeProcess _ = EmbeddedNodeProcess.start(plan, database, directory);

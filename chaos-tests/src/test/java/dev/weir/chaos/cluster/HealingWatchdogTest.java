@@ -25,7 +25,7 @@ class HealingWatchdogTest {
   }
 
   @Test
-  void whatIsHealed_isLeftAlone() {
+  void healedFault_isNotHealedAgain() {
     HealingWatchdog watchdog = watch(LONG);
     assertThat(watchdog.isAlive()).isTrue();
     watchdog.close();
@@ -35,7 +35,7 @@ class HealingWatchdogTest {
 
   /** Killing the parent closes the pipe without the "healed" message. */
   @Test
-  void deathOfTheOneWhoHarms_heals() throws Exception {
+  void deathOfTheInjector_heals() throws Exception {
     Process starter =
         new ProcessBuilder(
                 JavaCommand.of(

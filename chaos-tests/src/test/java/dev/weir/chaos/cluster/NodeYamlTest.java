@@ -14,7 +14,7 @@ class NodeYamlTest {
   private static final List<RegionPlan> ALL = List.of(EU, US, AP);
 
   @Test
-  void others_areInTheOrderOfThePlan_afterTheOwnOne() {
+  void remoteRegions_followTheLocalOneInPlanOrder() {
     assertThat(NodeYaml.ofOthers(ALL, US, US.nodes().getFirst()))
         .isEqualTo(
             """
@@ -27,14 +27,14 @@ class NodeYamlTest {
   }
 
   @Test
-  void whoIsAlone_orOfNoPlan_knowsNoOthers() {
+  void singleOrUnplannedRegion_hasNoRemoteRegions() {
     assertThat(NodeYaml.ofOthers(List.of(EU), EU, EU.nodes().getFirst())).isEmpty();
     RegionPlan stranger = region("eu", 0, 7500);
     assertThat(NodeYaml.ofOthers(ALL, stranger, stranger.nodes().getFirst())).isEmpty();
   }
 
   @Test
-  void own_namesMates_andTheRegionsToMake() {
+  void nodeFile_listsPeers_andRegionsToCreate() {
     assertThat(NodeYaml.of(ALL, EU, EU.nodes().getFirst()))
         .contains(
             "id: eu-1\n",

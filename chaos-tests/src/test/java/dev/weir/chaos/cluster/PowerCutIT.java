@@ -54,7 +54,7 @@ class PowerCutIT {
       new NodeAddress("127.4.%d.%d".formatted(port / 256 % 256, 1 + port % 254), 9042);
 
   @Test
-  void whatWasAcknowledged_isThere(@TempDir Path directory) throws Exception {
+  void acknowledgedWrites_survive(@TempDir Path directory) throws Exception {
     List<String> lines = SampleHistory.lines(LINES);
     AtomicLong settled = new AtomicLong();
     EmbeddedNodeProcess first = EmbeddedNodeProcess.start(plan, database, directory);

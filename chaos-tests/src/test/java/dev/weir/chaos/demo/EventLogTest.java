@@ -14,7 +14,7 @@ class EventLogTest {
   private final EventLog events = new EventLog();
 
   @Test
-  void news_areToldOnce_andKept() {
+  void events_areReportedOnce_andKept() {
     events.append(at(0, "kill eu"));
     assertThat(events.drainUnseen()).containsExactly(at(0, "kill eu"));
     assertThat(events.drainUnseen()).isEmpty();
@@ -22,7 +22,7 @@ class EventLogTest {
   }
 
   @Test
-  void all_areInTheOrderOfTime_notOfTelling() {
+  void events_areSortedByTime() {
     events.append(at(5, "later"));
     events.append(at(3, "earlier, heard of late"));
     assertThat(events.all()).containsExactly(at(3, "earlier, heard of late"), at(5, "later"));

@@ -31,7 +31,7 @@ final class ExpiringFaultsTest {
   }
 
   @Test
-  void eachFault_startsTheExpiryAnew_andClosingHeals() {
+  void eachFault_startsTheExpiryAgain_andClosingHeals() {
     timer.setRemoveOnCancelPolicy(true);
     faults.apply(command("kill eu-1"), Duration.ofHours(1));
     faults.apply(command("kill eu-2"), Duration.ofHours(36));

@@ -13,7 +13,7 @@ class PromptCommandTest {
   private static final List<RegionPlan> REGIONS = DemoPlan.regions(7400, "127.0.1");
 
   @Test
-  void victims_areRegionsDatabasesAndNodes() {
+  void targets_areRegionsDatabasesAndNodes() {
     RegionPlan us = REGIONS.get(1);
     assertThat(parse("kill us")).isEqualTo(new PromptCommand.Kill(new Target.WholeRegion(us)));
     assertThat(parse("kill us-db")).isEqualTo(new PromptCommand.Kill(new Target.Database(us)));
@@ -24,7 +24,7 @@ class PromptCommandTest {
   }
 
   @Test
-  void harm_isSaidAgainAsItWasSaid() {
+  void faultCommand_printsAsItWasParsed() {
     assertThat(parse("freeze eu-db").word()).isEqualTo("freeze eu-db");
     assertThat(parse("spoil eu-db").word()).isEqualTo("spoil eu-db");
     assertThat(parse("restart eu-1").word()).isEqualTo("restart eu-1");
@@ -48,7 +48,7 @@ class PromptCommandTest {
   }
 
   @Test
-  void others_standAlone() {
+  void otherCommands_takeNoArguments() {
     assertThat(parse("heal")).isInstanceOf(PromptCommand.Heal.class);
     assertThat(parse("status")).isInstanceOf(PromptCommand.Status.class);
     assertThat(parse("hot")).isInstanceOf(PromptCommand.Hot.class);
@@ -59,7 +59,7 @@ class PromptCommandTest {
   }
 
   @Test
-  void mistakes_areAnsweredWithWhatThereIs() {
+  void errors_listTheValidChoices() {
     assertThatThrownBy(() -> parse("kill asia"))
         .hasMessageContaining("kill needs one of eu, eu-db, eu-1, eu-2, us, us-db, us-1, us-2");
     assertThatThrownBy(() -> parse("slow")).hasMessageContaining("slow needs one of");

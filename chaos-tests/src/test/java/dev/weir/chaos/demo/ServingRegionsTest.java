@@ -14,13 +14,13 @@ class ServingRegionsTest {
   private final ServingRegions eu = new ServingRegions(REGIONS.getFirst(), REGIONS);
 
   @Test
-  void atHome_isNoNews() {
+  void servedAtHome_isNotReported() {
     assertThat(look(100, 0)).isEmpty();
     assertThat(look(1_000, 4)).isEmpty();
   }
 
   @Test
-  void moves_areToldOnce_thereAndBack() {
+  void moves_areReportedOnce_thereAndBack() {
     assertThat(look(0, 100)).contains("is answered by us 100 %");
     assertThat(look(0, 90)).isEmpty();
     assertThat(look(31, 69)).contains("is answered by eu 30 %, us 70 %");
@@ -28,7 +28,7 @@ class ServingRegionsTest {
   }
 
   @Test
-  void few_sayNothing() {
+  void fewAnswers_areIgnored() {
     assertThat(look(0, 9)).isEmpty();
   }
 

@@ -21,7 +21,7 @@ class CapacityCheckTest {
   private static final DrillSpec LOSS = spec("region-loss");
 
   @Test
-  void enoughToSpare_isTakenOn() {
+  void enoughSpareCapacity_isAccepted() {
     CapacityCheck capacity = CapacityCheck.of(LOSS, view(500, "fresh", true, 2_000, 300));
     assertThat(capacity.refusal()).isEmpty();
     assertThat(capacity.explained()).contains("eu has 500 requests/s", "have 1700/s");
@@ -33,13 +33,13 @@ class CapacityCheckTest {
   }
 
   @Test
-  void aRegionThatIsNotWell_standsInForNobody() {
+  void unhealthyRegion_addsNoCapacity() {
     assertThat(CapacityCheck.of(LOSS, view(10, "stale", true, 9_000, 0)).refusal()).isPresent();
     assertThat(CapacityCheck.of(LOSS, view(10, "fresh", false, 9_000, 0)).refusal()).isPresent();
   }
 
   @Test
-  void whatTakesNothingAway_needsNobodyToStandIn() {
+  void drillWithoutCapacityLoss_needsNoSpareCapacity() {
     assertThat(CapacityCheck.of(spec("link-cut"), view(500, "stale", true, 0, 0)).refusal())
         .isEmpty();
   }

@@ -56,7 +56,7 @@ class DrillIT {
    * processes on two processors may miss the preconditions.
    */
   @Test
-  void aDatabaseIsLost_andTheReportTellsIt() throws Exception {
+  void databaseLoss_appearsInTheReport() throws Exception {
     DrillReport told = databaseLoss();
     for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {
       told = databaseLoss();
@@ -98,7 +98,7 @@ class DrillIT {
   }
 
   @Test
-  void whoControlsItIsKilled_andEverythingHealsByItself() throws Exception {
+  void killedController_leavesNoFaultBehind() throws Exception {
     Map<String, String> set = new LinkedHashMap<>();
     set.put("mode", "pause");
     set.put("hold", "100s");

@@ -54,7 +54,7 @@ class PlantedBugsDrillIT {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void wrongNodes_missIt(Case planted) throws Exception {
+  void buggyNodes_failTheDrill(Case planted) throws Exception {
     Path classes = directory.resolve("classes");
     new MutantLoader(getClass().getClassLoader(), BugZoo.named(planted.bug()).mutations())
         .writeTo(classes);
@@ -72,7 +72,7 @@ class PlantedBugsDrillIT {
   }
 
   @Test
-  void rightNodes_doNot() throws Exception {
+  void correctNodes_passTheDrill() throws Exception {
     try (DemoProcess demo = demo();
         var _ = demo.await(data(), System::nanoTime)) {
       for (Case planted : cases()) {

@@ -29,7 +29,7 @@ class RecentOperationsTest {
   }
 
   @Test
-  void whereNobodyAsks_nobodyIsAtHome() {
+  void regionWithoutRequests_isNotBack() {
     ask(0, 1_000, 0);
     assertThat(isAtHome(5_000)).isFalse();
   }
@@ -41,7 +41,7 @@ class RecentOperationsTest {
   }
 
   @Test
-  void whatIsOld_isForgotten() {
+  void oldOperations_areDropped() {
     ask(0, 20_000, 0);
     assertThat(recent.stats(0, 0, nanos(5_000)).operations()).isZero();
     assertThat(recent.stats(0, nanos(15_000), nanos(20_000)).operations()).isEqualTo(100);

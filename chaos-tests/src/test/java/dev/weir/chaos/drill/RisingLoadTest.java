@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class RisingLoadTest {
 
   @Test
-  void risesWhileAllIsAnswered_upToTheMost() {
+  void load_risesToTheMaximum_whileAllIsAnswered() {
     RisingLoad surge = new RisingLoad(32_000);
     int steps = 0;
     while (surge.rise(surge.perSecond(), 0) > 0) {
@@ -18,7 +18,7 @@ class RisingLoadTest {
   }
 
   @Test
-  void staysWhereSomeIsRefused_andGoesOnWhenNoneIs() {
+  void load_holdsWhileRequestsAreRefused() {
     RisingLoad surge = new RisingLoad(6_400);
     assertThat(surge.rise(0, 0)).isEqualTo(100);
     assertThat(surge.rise(97, 3)).isZero();
@@ -27,7 +27,7 @@ class RisingLoadTest {
   }
 
   @Test
-  void whatIsNotAskedFor_neverRises() {
+  void unrequestedLoad_neverRises() {
     assertThat(new RisingLoad(0).rise(0, 0)).isZero();
   }
 }

@@ -23,7 +23,7 @@ class StopConditionMonitorTest {
   @TempDir private Path directory;
 
   @Test
-  void calm_goesOn() {
+  void healthyDrill_continues() {
     assertThat(tooMuch(CALM, CALM)).isEmpty();
     assertThat(tooMuch(stretch(50, 50, 10), stretch(95, 5, 1_000))).isEmpty();
   }
@@ -43,13 +43,13 @@ class StopConditionMonitorTest {
   }
 
   @Test
-  void aFewRequests_sayNothing() {
+  void fewRequests_areIgnored() {
     assertThat(tooMuch(stretch(0, StopConditionMonitor.MIN_REQUESTS - 1, 10), stretch(0, 3, 5_000)))
         .isEmpty();
   }
 
   @Test
-  void theFileOfDrillStop_pullsIt() throws Exception {
+  void stopFile_abortsTheDrill() throws Exception {
     Path file = directory.resolve("stop");
     StopConditionMonitor stopMonitor = new StopConditionMonitor(CONDITIONS, file);
     assertThatCode(stopMonitor::throwIfStopRequested).doesNotThrowAnyException();
@@ -60,7 +60,7 @@ class StopConditionMonitorTest {
   }
 
   @Test
-  void whoPullsItFirst_isTold() {
+  void firstStopReason_isReported() {
     StopConditionMonitor stopMonitor =
         new StopConditionMonitor(CONDITIONS, directory.resolve("stop"));
     stopMonitor.requestStop("interrupted");

@@ -33,7 +33,7 @@ class CoveredIdRangeTest {
   }
 
   @Test
-  void pageThatIsNeitherFullNorCut_holdsAllThatThereIs() {
+  void pageThatIsNeitherFullNorPartial_coversEverything() {
     assertThat(of(Slice.newest(), page(true, 30)))
         .isEqualTo(new CoveredIdRange(Long.MIN_VALUE, ALL));
     assertThat(of(Slice.before(id(40)), page(true)))
@@ -47,7 +47,7 @@ class CoveredIdRangeTest {
   }
 
   @Test
-  void emptyPage_thatEndedEarly_saysNothing() {
+  void emptyPartialPage_coversNothing() {
     Page cut = new Page(List.of(), Optional.of(before(5)), Optional.empty(), true);
     assertThat(of(Slice.before(id(40)), cut).contains(39)).isFalse();
     assertThat(of(Slice.after(id(10)), cut).contains(11)).isFalse();

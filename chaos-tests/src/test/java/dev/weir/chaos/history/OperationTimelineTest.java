@@ -24,7 +24,7 @@ class OperationTimelineTest {
   private final RecordedHistory history = new RecordedHistory();
 
   @Test
-  void stretch_countsWhatBeganInIt() {
+  void stats_countOperationsStartedInThePeriod() {
     add(0, 999, 1_009, HOME);
     add(0, 1_000, 1_010, HOME);
     add(0, 1_500, 1_530, AWAY);
@@ -40,7 +40,7 @@ class OperationTimelineTest {
   }
 
   @Test
-  void stretch_withoutOperations_isEmpty() {
+  void stats_withoutOperations_areEmpty() {
     OperationStats none = OperationStats.of(history, 0, nanos(1_000), each -> true);
     assertThat(none.operations()).isZero();
     assertThat(none.p99Millis()).isZero();
@@ -48,7 +48,7 @@ class OperationTimelineTest {
   }
 
   @Test
-  void takeOvers_areNoRequests() {
+  void handOvers_areNotRequests() {
     history.add(
         new Operation(
             1,

@@ -118,7 +118,7 @@ class HostFaultsIT {
   }
 
   @Test
-  void smallDisk_ofTheDead_goesWithTheNext() throws Exception {
+  void smallDisk_ofADeadProcess_isRemovedByTheNextMount() throws Exception {
     Path left = Files.createDirectory(directory.resolve("left")).toRealPath();
     ExternalCommand.run("root", "mount", "-t", "tmpfs", "weir-" + deadPid(), left.toString());
     FillableDisk.mount(directory.resolve("disk"), 1 << 20).close();

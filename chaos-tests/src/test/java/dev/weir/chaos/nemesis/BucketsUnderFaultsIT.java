@@ -72,7 +72,7 @@ class BucketsUnderFaultsIT {
   private Messages store;
 
   @Test
-  void walks_showWhatWasAcknowledged(@TempDir Path directory) {
+  void scans_showAcknowledgedWrites(@TempDir Path directory) {
     CassandraMember member =
         new CassandraMember(
             "eu-db", "127.12.0." + (1 + ProcessHandle.current().pid() % 250), "eu", "r1");

@@ -77,14 +77,14 @@ class DatabaseFaultProxyTest {
   }
 
   @Test
-  void passesOn_whatItDoesNotSpoil() throws IOException {
+  void unaffectedFrames_areForwarded() throws IOException {
     CqlFrame answer = ask(7, EXECUTE);
     assertThat(answer.isResult()).isTrue();
     assertThat(answer.stream()).isEqualTo((short) 7);
   }
 
   @Test
-  void spoils_statements_withErrorsOfAllKinds_andNothingElse() throws IOException {
+  void errorsOfAllKinds_areInjectedOnlyIntoStatements() throws IOException {
     proxy.injectErrors(1);
     int errors = 0;
     for (int i = 0; i < 200; i++) {

@@ -136,7 +136,7 @@ class ScyllaStandInIT {
   }
 
   @Test
-  void keyspaceWithTablets_isRefusedAtTheStart_withTheWayOut() {
+  void keyspaceWithTablets_isRefusedAtTheStart_withAdvice() {
     open("made_by_hand").close();
     scylla.close();
     scylla = ScyllaStandIn.before(database.contactPoints().getFirst());
@@ -180,7 +180,7 @@ class ScyllaStandInIT {
 
   /** Mistaking a busy replica for a tombstone failure turns one page into 17 reads. */
   @Test
-  void busyReplicas_areNotAskedAgainAndAgain() {
+  void busyReplicas_areNotAskedRepeatedly() {
     try (CqlStore store = open("busy")) {
       append(store, 1);
       scylla.failReads(100);

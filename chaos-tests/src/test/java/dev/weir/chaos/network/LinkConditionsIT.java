@@ -60,7 +60,7 @@ class LinkConditionsIT {
   }
 
   @Test
-  void perfectLink_isTheKernels() throws IOException {
+  void perfectLink_staysInTheKernel() throws IOException {
     send(first, 2, 10);
     assertThat(numbers(second, 10)).isEqualTo(upTo(10));
     assertThat(network.link(1, 2)).isEqualTo(LinkConditions.PERFECT);
@@ -155,7 +155,7 @@ class LinkConditionsIT {
   }
 
   @Test
-  void cut_takesWhatIsUnderWay() throws IOException {
+  void cut_dropsPacketsInTransit() throws IOException {
     network.set(1, 2, LinkConditions.PERFECT.withLatency(Duration.ofMillis(300), Duration.ZERO));
     PacketCounts before = network.traffic(1, 2);
     send(first, 2, 5);

@@ -64,7 +64,7 @@ class VirtualNetworkIT {
 
   /** Devices disappear with their process; the next network removes the rest. */
   @Test
-  void deathOfItsMaker_leavesNothing() throws Exception {
+  void deathOfTheOwningProcess_leavesNothing() throws Exception {
     Process maker =
         new ProcessBuilder(
                 JavaCommand.of(

@@ -34,7 +34,7 @@ class OlderDataIT {
 
   @ParameterizedTest
   @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void data_isReadWhole_andWritingGoesOn(OlderRelease release, @TempDir Path directory)
+  void data_isReadWhole_andWritingContinues(OlderRelease release, @TempDir Path directory)
       throws Exception {
     Path expected = release.folder().resolve("data.txt");
     List<String> lines = Files.readAllLines(expected);

@@ -28,7 +28,7 @@ class ReleasedListTest {
   }
 
   @Test
-  void whatIsGone_fails_evenIfItMayAppend() {
+  void removedEntry_fails_evenInAppendMode() {
     ReleasedList list = new ReleasedList(file, true, SEAL);
     assertThatThrownBy(() -> list.check(List.of("pear")))
         .hasMessageContaining("gone or changed")
@@ -37,7 +37,7 @@ class ReleasedListTest {
   }
 
   @Test
-  void whatIsNew_fails_untilItIsAppended() throws IOException {
+  void newEntry_fails_untilItIsAppended() throws IOException {
     List<String> more = List.of("apple", "cherry", "pear", "banana");
     assertThatThrownBy(() -> new ReleasedList(file, false, SEAL).check(more))
         .hasMessageContaining("\"cherry\", \"banana\"")
@@ -51,7 +51,7 @@ class ReleasedListTest {
   }
 
   @Test
-  void whatComesAndGoes_needNotBeListed() throws IOException {
+  void transientEntry_needNotBeListed() throws IOException {
     new ReleasedList(file, false, SEAL).check(List.of("apple", "pear", "cherry"), List.of("pear"));
   }
 

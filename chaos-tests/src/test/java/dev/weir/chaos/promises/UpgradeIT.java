@@ -38,7 +38,7 @@ class UpgradeIT {
 
   @ParameterizedTest
   @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void bothVersions_areOneRegion_andTheWayBackIsOpen(OlderRelease release, @TempDir Path directory)
+  void bothVersions_formOneRegion_andRollbackWorks(OlderRelease release, @TempDir Path directory)
       throws Exception {
     String database = OlderDatabase.of(release).database();
     Path log = directory.resolve("node.log");

@@ -61,7 +61,7 @@ class TcpProxyIT {
   }
 
   @Test
-  void nothing_harmsNothing() throws IOException {
+  void withoutToxics_bytesPassUnchanged() throws IOException {
     say(client, server);
     say(server, client);
     client.shutdownOutput();
@@ -127,7 +127,7 @@ class TcpProxyIT {
   }
 
   @Test
-  void resetPeer_isFeltByBoth() throws IOException {
+  void resetPeer_reachesBothEnds() throws IOException {
     proxy.set(Direction.DOWNSTREAM, new Toxic.ResetPeer(Duration.ofMillis(50)));
     server.getOutputStream().write(WORDS);
     assertReset(client);
@@ -168,7 +168,7 @@ class TcpProxyIT {
   }
 
   @Test
-  void lostAnswer_wasGiven() throws IOException {
+  void lostAnswer_followsAServedRequest() throws IOException {
     proxy.set(Direction.DOWNSTREAM, new Toxic.LostAnswer(1));
     say(client, server);
     server.getOutputStream().write(WORDS);
@@ -194,7 +194,7 @@ class TcpProxyIT {
 
   @Test
   @Tag("long")
-  void between_needsNoWord() throws IOException {
+  void between_interceptsTransparently() throws IOException {
     try (VirtualNetwork network = VirtualNetwork.create(2, 1, System::nanoTime);
         ServerSocket there = listen(network);
         TcpProxy unseen = TcpProxy.between(network, 1, 2, 5_000, 1, System::nanoTime);

@@ -28,7 +28,7 @@ class PlantedBugsIT {
     "budget-ignored, F22+F28:0",
     "never-shares, F27:0",
   })
-  void wrongNodes_areCaught(String name, String schedule, @TempDir Path directory)
+  void buggyNodes_areDetected(String name, String schedule, @TempDir Path directory)
       throws Exception {
     PlantedBug bug = BugZoo.named(name);
     Path classes = directory.resolve("classes");

@@ -35,7 +35,7 @@ class CoalescingCounterTest {
   }
 
   @Test
-  void whoComesByHimself_orAtAnotherTime_isNot() {
+  void loneOrLaterRead_isNotCounted() {
     asked(5, Role.ALONE, MANY - 1);
     asked(6, Role.ALONE, 1);
     asked(8, Role.LED, MANY);

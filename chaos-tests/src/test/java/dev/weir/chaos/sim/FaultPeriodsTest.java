@@ -23,18 +23,18 @@ class FaultPeriodsTest {
   }
 
   @Test
-  void others_areFeltForTenSecondsMore() {
+  void otherFaults_countForTenSecondsAfterHealing() {
     assertThat(periods(KILLED, planned(Fault.PAUSES, 30, 5), planned(Fault.LOSS, 0, 5)))
         .containsExactly(seconds(115, 130), seconds(145, 170));
   }
 
   @Test
-  void shortStretch_provesNothing() {
+  void shortPeriod_isIgnored() {
     assertThat(periods(KILLED, planned(Fault.PAUSES, 14, 60))).isEmpty();
   }
 
   @Test
-  void healingOfAll_endsIt() {
+  void finalHealing_endsThePeriod() {
     assertThat(periods(planned(Fault.NODE_KILLED, 80, 60))).containsExactly(seconds(180, 200));
   }
 

@@ -21,7 +21,7 @@ class PlanShrinkerTest {
   private final List<String> steps = new ArrayList<>();
 
   @Test
-  void faultsThatNeedNotBe_areLeftOut() {
+  void unneededFaults_areRemoved() {
     SimPlan plan =
         FakeSimulation.plan(17, Fault.LOSS, Fault.PARTITION, Fault.CLOCKS, Fault.MERGE, Fault.LOSS);
     PlanShrinker.Shrunk shrunk =
@@ -32,7 +32,7 @@ class PlanShrinkerTest {
   }
 
   @Test
-  void operations_areHalved_untilFewTooFewAreLeft() {
+  void operations_areBisected() {
     PlanShrinker.Shrunk shrunk =
         shrink(FakeSimulation.plan(17, Fault.LOSS), failingWith(Set.of(), 321), WHOLE);
     assertThat(shrunk.failure().operations()).isBetween(321L, 330L);
@@ -55,7 +55,7 @@ class PlanShrinkerTest {
   }
 
   @Test
-  void otherInvariant_isNoReasonToGoOn() {
+  void otherViolation_doesNotCountAsTheSameFailure() {
     FakeSimulation simulation =
         new FakeSimulation((plan, operations) ->
             List.of(new InvariantBreach(plan.faults().isEmpty() ? "I12" : "I2", "seen")));
@@ -65,7 +65,7 @@ class PlanShrinkerTest {
   }
 
   @Test
-  void planThatWasCutBefore_isToldAgainstTheWholeOne() {
+  void reducedPlan_isReportedRelativeToTheFullPlan() {
     SimPlan whole =
         FakeSimulation.plan(
             17, Fault.LOSS, Fault.PARTITION, Fault.CLOCKS, Fault.MERGE, Fault.STORM);

@@ -12,7 +12,7 @@ class RetryAmplificationTest {
   private final RetryAmplification amplification = new RetryAmplification();
 
   @Test
-  void longTimeWithoutFailures_isNoLicenceForAStorm() {
+  void longHealthyPeriod_doesNotHideARetryStorm() {
     amplification.sample(1_000, 0);
     amplification.sample(2_000, 0);
     amplification.sample(2_010, 60);
@@ -22,7 +22,7 @@ class RetryAmplificationTest {
   }
 
   @Test
-  void failuresThatArePaidForMeanwhile_areStretchesOfTheirOwn() {
+  void repaidRetries_formSeparatePeriods() {
     amplification.sample(10, 5);
     amplification.sample(100, 5);
     amplification.sample(110, 9);

@@ -70,7 +70,7 @@ class SeedSweepTest {
   }
 
   @Test
-  void failingSeeds_areToldWithTheirReplay() {
+  void failingSeeds_areReportedWithTheirReplay() {
     SweepReport report = sweep(SEVENS_FAIL, new SeedSweep.Scope(1, 14, LENGTH, ALL, false));
     assertThat(report.isGood()).isFalse();
     Map<String, Object> json = json(report);
@@ -108,7 +108,7 @@ class SeedSweepTest {
   }
 
   @Test
-  void invariantThatNoRunJudged_isToldAndFails() {
+  void invariantThatNoRunChecked_isReportedAndFails() {
     FakeSimulation blind =
         new FakeSimulation(
             (plan, operations) -> List.of(),
@@ -122,7 +122,7 @@ class SeedSweepTest {
 
   /** Some invariants can only be checked under particular faults. */
   @Test
-  void sweepOfSomeFaults_needNotJudgeEverything() {
+  void sweepOfSomeFaults_needNotCheckEverything() {
     FakeSimulation blind =
         new FakeSimulation((plan, operations) -> List.of(), EnumSet.of(Invariant.LOST_WRITE));
     Set<Fault> some = EnumSet.of(Fault.LOSS);
@@ -130,7 +130,7 @@ class SeedSweepTest {
   }
 
   @Test
-  void whereNothingIsValid_nothingIsGood() {
+  void sweepWithoutAValidRun_fails() {
     SweepReport report =
         sweep(
             plan -> GOOD.apply(plan.withOperations(1)),

@@ -24,7 +24,7 @@ class SeedsTest {
   private static final Duration LENGTH = Duration.ofMinutes(5);
 
   @Test
-  void firstSeeds_breakNothing_andDoTheSameTwice() {
+  void firstSeeds_pass_andAreDeterministic() {
     long first = FreshSeeds.first();
     assertSound(scope(first, TWICE, true), scope(first + TWICE, FIRST - TWICE, false));
   }

@@ -28,7 +28,7 @@ class SimulationTest {
   }
 
   @Test
-  void runWithoutFaults_isWell() {
+  void runWithoutFaults_passes() {
     SimPlan calm = SimPlan.draw(7, LENGTH, Set.of());
     SimResult result = Simulation.run(calm);
     assertThat(calm.faults()).isEmpty();
@@ -38,7 +38,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @CsvSource({"ALL_SLOW, NOT_SERVED", "NODE_CUT_OFF, NOTICED", "ONE_CLOCK, NOTICED"})
-  void faultThatNodesBear_isJudged_whereItIsAlone(Fault fault, Invariant invariant) {
+  void toleratedFault_isCheckedWhenItOccursAlone(Fault fault, Invariant invariant) {
     SimResult result = Simulation.run(SimPlan.draw(8, LENGTH, Set.of(fault)));
     assertThat(result.fired()).containsOnlyKeys(fault);
     assertThat(result.judged().get(invariant)).isGreaterThan(100);

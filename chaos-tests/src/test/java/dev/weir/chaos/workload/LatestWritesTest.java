@@ -17,7 +17,7 @@ class LatestWritesTest {
   private final LatestWrites latest = new LatestWrites(new SplittableRandom(1));
 
   @Test
-  void ofNone_thereIsNoneToRepeat() {
+  void withoutWrites_nothingIsRepeated() {
     assertThat(latest.any()).isEmpty();
   }
 

@@ -19,7 +19,7 @@ class OwnMessagesTest {
   private final OwnMessages own = new OwnMessages(new SplittableRandom(1), defects::add);
 
   @Test
-  void whatWasDeleted_isStillEdited_butNotDeletedAgain() {
+  void deletedMessage_canBeEdited_butNotDeletedAgain() {
     own.appended(3, ID);
     OwnMessage edited = own.edit(APPENDED_MICROS + 10);
     OwnMessage deleted = own.delete(APPENDED_MICROS + 20);
@@ -33,7 +33,7 @@ class OwnMessagesTest {
   }
 
   @Test
-  void clockBehindTheLastChange_isToldOf_butNotBehindTheAppend() {
+  void clockBehindTheLastEdit_isReported_butNotBehindTheAppend() {
     own.appended(3, ID);
     OwnMessage first = own.edit(APPENDED_MICROS - 1_000);
     assertThat(defects).as("whoever edits dates after the message").isEmpty();

@@ -11,7 +11,7 @@ class SessionBehaviourTest {
 
   /** The classes have validated constants and must initialise in any order. */
   @Test
-  void quirks_mayBeginBeforeHabits() throws ReflectiveOperationException {
+  void classes_initialiseInAnyOrder() throws ReflectiveOperationException {
     ClassLoader anew = new Anew();
     Class.forName(RareBehaviour.class.getName(), true, anew);
     Class<?> behaviour = Class.forName(SessionBehaviour.class.getName(), true, anew);

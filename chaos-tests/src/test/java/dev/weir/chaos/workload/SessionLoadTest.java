@@ -12,13 +12,13 @@ class SessionLoadTest {
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "OVERLOADED", "TOO_MANY_REQUESTS", "NOT_CONNECTED"})
-  void whatWasKeptNowhere_hasFailed(ErrorCode code) {
+  void unappliedWrite_hasFailed(ErrorCode code) {
     assertThat(SessionLoad.outcome(code)).isEqualTo(Outcome.FAILED);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"OUTCOME_UNKNOWN", "DEADLINE_EXCEEDED", "CONNECTION_LOST", "INTERNAL"})
-  void whatMayHaveBeenKept_isUnknown(ErrorCode code) {
+  void possiblyAppliedWrite_isUnknown(ErrorCode code) {
     assertThat(SessionLoad.outcome(code)).isEqualTo(Outcome.UNKNOWN);
   }
 }

@@ -16,7 +16,7 @@ class AwayTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 101})
-  void shareThatIsNone_isMalformed_andNeverSaid(int share) {
+  void invalidShare_isMalformed_andNeverWritten(int share) {
     ResponseFrame frame = new ResponseFrame(7, 1, Optional.empty(), OptionalInt.of(1), PONG);
     ByteBuffer bytes = ByteBuffer.allocate(Codec.sizeOf(frame));
     Codec.encode(frame, bytes);

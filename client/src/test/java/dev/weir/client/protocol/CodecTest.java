@@ -310,7 +310,7 @@ class CodecTest {
   }
 
   @Test
-  void restamped_differsInWhoIsToServe_thereAndBack() {
+  void restamped_setsAndClearsTheRoutingFlag() {
     byte[] before = ask(newest());
     ByteBuffer whole = ByteBuffer.allocate(4 + before.length);
     Codec.encode(frame(newest()), whole);
@@ -328,7 +328,7 @@ class CodecTest {
   }
 
   @Test
-  void targetTooSmall_isTheCallersMistake() {
+  void targetTooSmall_isTheCallersError() {
     assertThatThrownBy(() -> Codec.encode(frame(newest()), ByteBuffer.allocate(10)))
         .isInstanceOf(BufferOverflowException.class);
     ResponseFrame pong = new ResponseFrame(7, 1, new Reply.Pong());

@@ -37,7 +37,7 @@ class RangeTableFieldsTest {
   }
 
   @Test
-  void tableThatNoRegionCanMean_isMalformed() {
+  void inconsistentTable_isMalformed() {
     Member member = new Member(new NodeId("a"), new NodeAddress("h", 1));
     RangeTable table = RangeTable.ofOne(new Region("eu"), new Epoch(1, member.node()), member, 2);
     byte[] frame = content(table);

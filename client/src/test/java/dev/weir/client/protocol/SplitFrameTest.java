@@ -78,7 +78,7 @@ class SplitFrameTest {
   }
 
   @Test
-  void whatHasNoMessages_isNotSplit() {
+  void replyWithoutMessages_isNotSplit() {
     ResponseFrame frame = new ResponseFrame(7, 8, new Reply.Pong());
     assertThatThrownBy(() -> SplitFrame.headSizeOf(frame)).isInstanceOf(WeirException.class);
   }

@@ -69,7 +69,7 @@ class LegacyKeyFormatsTest {
   }
 
   @Test
-  void damagedKey_isToldByItsFile() throws Exception {
+  void damagedKey_isReportedWithItsFile() throws Exception {
     for (byte[] damaged : new byte[][] {{48}, {48, 5, 1}, {48, (byte) 130, 1}, {48, 0}}) {
       Path file = file("EC PRIVATE KEY", damaged);
       assertThatThrownBy(() -> Pem.privateKey(file))

@@ -97,7 +97,7 @@ class AdminAuthFilterTest {
   }
 
   @Test
-  void nobody_seesWhetherTheNodeLives_andNothingElse() throws Exception {
+  void anonymousCaller_seesOnlyHealth() throws Exception {
     Tls nobody = Tls.trusting(authority.certificate());
     assertThat(ask(nobody, "GET", "/livez", Optional.empty())).isEqualTo(200);
     assertThat(ask(nobody, "GET", "/readyz", Optional.empty())).isIn(200, 503);

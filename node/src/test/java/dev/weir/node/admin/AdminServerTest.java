@@ -113,7 +113,7 @@ class AdminServerTest {
   }
 
   @Test
-  void unknownPaths_teach() throws Exception {
+  void unknownPaths_getAdvice() throws Exception {
     HttpResponse<String> answer = get("/");
     assertThat(answer.statusCode()).isEqualTo(404);
     assertThat(answer.body()).contains("/readyz?verbose");
@@ -228,7 +228,7 @@ class AdminServerTest {
   }
 
   @Test
-  void drain_isRefusedToWebPages_andToWhoeverMistypes() throws Exception {
+  void drain_refusesWebPages_andMistypedRequests() throws Exception {
     assertThat(
             send(request("/drain")
                     .header("Origin", "http://evil.example")
@@ -240,7 +240,7 @@ class AdminServerTest {
   }
 
   @Test
-  void regions_areAskedFor_andOrdersPosted() throws Exception {
+  void regions_areListed_andOverridesPosted() throws Exception {
     assertThat(JSON.readTree(get("/regions").body()).get("bridged").asBoolean()).isFalse();
     HttpResponse<String> answer =
         post("/regions/eu/evacuate?expires_s=60&steps=5,100&step_ms=0&force&by=ann%20o");
@@ -266,7 +266,7 @@ class AdminServerTest {
         "declare-lost",
         "restore?force"
       })
-  void ordersThatMakeNoSense_areRefused(String order) throws Exception {
+  void invalidOverrides_areRefused(String order) throws Exception {
     HttpResponse<String> answer = post("/regions/eu/" + order);
     assertThat(answer.statusCode()).isEqualTo(400);
     assertThat(JSON.readTree(answer.body()).get("code").asString()).isEqualTo("INVALID_ARGUMENT");
@@ -274,7 +274,7 @@ class AdminServerTest {
   }
 
   @Test
-  void orders_areRefusedToWebPages_andWhenTheNodeRefuses() throws Exception {
+  void overrides_areRefusedToWebPages_andWhenTheNodeRefuses() throws Exception {
     HttpRequest.Builder page =
         request("/regions/eu/restore").header("Origin", "http://evil.example");
     assertThat(send(page.POST(BodyPublishers.noBody())).statusCode()).isEqualTo(403);
@@ -289,7 +289,7 @@ class AdminServerTest {
   }
 
   @Test
-  void otherMethods_areToldWhichWouldDo() throws Exception {
+  void wrongMethod_listsTheAllowedOnes() throws Exception {
     HttpResponse<String> got = get("/drain");
     assertThat(got.statusCode()).isEqualTo(405);
     assertThat(got.headers().firstValue("Allow")).hasValue("POST");
@@ -300,7 +300,7 @@ class AdminServerTest {
   }
 
   @Test
-  void defect_isAnAnswerToo() throws Exception {
+  void internalError_isAnswered() throws Exception {
     operations.onDrain =
         () -> {
           throw new IllegalStateException("broken on purpose");

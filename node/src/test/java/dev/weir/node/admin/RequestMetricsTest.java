@@ -18,7 +18,7 @@ class RequestMetricsTest {
   private final RequestMetrics times = new RequestMetrics(registry);
 
   @Test
-  void requests_areTold_byOperationAndOutcome() {
+  void requests_areReported_byOperationAndOutcome() {
     times.add(Get.class, 1_500, null);
     times.add(Get.class, 500, null);
     times.add(

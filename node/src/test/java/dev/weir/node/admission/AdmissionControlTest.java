@@ -134,7 +134,7 @@ class AdmissionControlTest {
   }
 
   @Test
-  void mostPrecious_isNext() {
+  void highestPriority_isNext() {
     meet();
     List<String> order = new ArrayList<>();
     begun(CALL, LIMIT);
@@ -186,7 +186,7 @@ class AdmissionControlTest {
 
   /** A slot becomes free every 2 ms. */
   @Test
-  void queueThatStands_takesFewerAndFewer() {
+  void standingQueue_admitsFewerAndFewer() {
     work = handler(new AdmissionLimits(8_192, true, 1, 1, 0));
     Call unmeasured = CALL.at(ReadLevel.STRONG);
     meet();
@@ -289,7 +289,7 @@ class AdmissionControlTest {
 
   /** A large answer counts as several requests. */
   @Test
-  void clientOfLargePages_hasFewUnderWay_andLeavesRoomForOthers() {
+  void clientOfLargePages_hasFewInFlight_andLeavesCapacityForOthers() {
     work = handler(new AdmissionLimits(256, false, 1, 1, 0));
     Call greedy = CALL.with(new Named());
     Call other = CALL.with(new Named());
@@ -303,7 +303,7 @@ class AdmissionControlTest {
   }
 
   @Test
-  void clientsThatFillTheQueue_leaveRoomForAnother() {
+  void clientsThatFillTheQueue_leaveCapacityForAnother() {
     work = handler(new AdmissionLimits(4_096, true, 1, 1, 0));
     RequestHandler node = new InFlightLimitHandler(work, 4_096);
     List<Call> greedy = Stream.generate(() -> CALL.with(new Named())).limit(8).toList();
@@ -314,7 +314,7 @@ class AdmissionControlTest {
   }
 
   @Test
-  void failures_makeRoomToo() {
+  void failures_freeCapacityToo() {
     ask(CALL);
     behind.remove().completeExceptionally(new IllegalStateException());
     assertThat(work.count()).isZero();
@@ -322,7 +322,7 @@ class AdmissionControlTest {
   }
 
   @Test
-  void priority_isByWhatIsAskedAndForWhom() {
+  void priority_dependsOnOperationAndOrigin() {
     Append append = new Append(CHANNEL, ID, 1, Body.of(""));
     AppendAll all = new AppendAll(CHANNEL, List.of(Message.created(ID, 1, Body.of(""))));
     History history = new History(CHANNEL, Slice.newest(), 1);
@@ -352,7 +352,7 @@ class AdmissionControlTest {
   }
 
   @Test
-  void whatSaysNothingOfTheDatabasesLoad_isNotMeasured() {
+  void outcomeUnrelatedToDatabaseLoad_isNotMeasured() {
     work = handler(new AdmissionLimits(4_096, true, 16, 1, 0));
     answerAll(CALL, 10, null);
     answerAll(CALL, 2_000, ErrorCode.OVERLOADED);

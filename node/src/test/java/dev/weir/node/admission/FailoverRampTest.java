@@ -30,7 +30,7 @@ class FailoverRampTest {
   }
 
   @Test
-  void trickle_doesNotOpenTheGate() {
+  void trickle_doesNotRaiseTheShare() {
     for (int second = 0; second < 100; second++) {
       assertThat(admits(second, 1)).isTrue();
     }
@@ -38,7 +38,7 @@ class FailoverRampTest {
   }
 
   @Test
-  void nothingForHalfAMinute_beginsAnew() {
+  void nothingForHalfAMinute_startsOver() {
     admits(0, 50);
     admits(1, 50);
     admits(2, 50);
@@ -47,7 +47,7 @@ class FailoverRampTest {
   }
 
   @Test
-  void steadyWork_isNeverTurnedAway() {
+  void steadyWork_isNeverRefused() {
     for (int second = 0; second < 20; second++) {
       admits(second, 30);
     }

@@ -73,7 +73,7 @@ class InFlightLimitHandlerTest {
   }
 
   @Test
-  void failures_makeRoomToo() {
+  void failures_freeCapacityToo() {
     ask();
     behind.remove().completeExceptionally(new IllegalStateException());
     assertThat(inFlight.count()).isZero();

@@ -38,7 +38,7 @@ class MessageIdServiceTest {
   }
 
   @Test
-  void name_sortsAfterWhatTheClientHasSeen() {
+  void id_sortsAfterTheClientsObservedTime() {
     MessageId seen = MessageId.of(NOW_MILLIS + 500, 7, 510, 1_023);
     assertThat(idService.apply(seen.unixMicros())).isGreaterThan(seen);
     assertThat(idService.apply(0)).isGreaterThan(seen);
@@ -46,7 +46,7 @@ class MessageIdServiceTest {
 
   /** A client that read a message from the future must not move other clients' ids there. */
   @Test
-  void clientThatHasSeenTheFuture_takesNobodyAlong() {
+  void clientWithAFutureClock_affectsNoOtherClient() {
     MessageId seen = MessageId.of(NOW_MILLIS + 59_000, 7, 510, 1_023);
     assertThat(idService.apply(seen.unixMicros())).isGreaterThan(seen);
     assertThat(idService.apply(0).unixMillis()).isEqualTo(NOW_MILLIS);
@@ -54,7 +54,7 @@ class MessageIdServiceTest {
 
   /** Ids generated ahead of time are not repeated when that time arrives. */
   @Test
-  void namesOfTheFuture_areNeverGivenAgain() {
+  void futureIds_areNeverReused() {
     Set<MessageId> names = new HashSet<>();
     long aheadMicros = (NOW_MILLIS + 2_000) * 1_000 + 1;
     for (int i = 0; i < 2_000; i++) {
@@ -68,7 +68,7 @@ class MessageIdServiceTest {
 
   /** Many appends within one millisecond keep their ids at wall time. */
   @Test
-  void timeWithinAMillisecond_doesNotPushTheNamesOn() {
+  void timeWithinAMillisecond_doesNotAdvanceIds() {
     for (int i = 0; i < 500; i++) {
       MessageId name = idService.apply(NOW_MILLIS * 1_000 + 1);
       assertThat(name.unixMillis()).isEqualTo(NOW_MILLIS);
@@ -86,7 +86,7 @@ class MessageIdServiceTest {
   }
 
   @Test
-  void withoutALease_nothingIsNamed_untilThereIsOne() {
+  void withoutALease_noIdIsGenerated() {
     lease(NOW_MILLIS - 2, NOW_MILLIS - 1);
     assertThatThrownBy(() -> idService.apply(0))
         .isInstanceOfSatisfying(

@@ -171,7 +171,7 @@ class OverloadTest {
 
   /** A freshly started node gets a burst as large as one connection's in-flight limit. */
   @Test
-  void burstOnAColdDatabase_isNotJudgedByTheFirstSecond() {
+  void burstOnAColdDatabase_isNotCheckedByTheFirstSecond() {
     database(30, 20e6, true);
     database.cool(10, 500);
     Client client = new Client(CALL, Duration.ofSeconds(5));
@@ -183,7 +183,7 @@ class OverloadTest {
   }
 
   @Test
-  void burst_isNoOverload_becauseLessPreciousWorkAlwaysWaits() {
+  void burst_isNoOverload_becauseLowerPriorityWorkAlwaysWaits() {
     database(30, 20e6, true);
     Client deferrable = new Client(CALL.at(ReadLevel.EVENTUAL), Duration.ofSeconds(5));
     for (int i = 0; i < 500; i++) {
@@ -199,7 +199,7 @@ class OverloadTest {
   }
 
   @Test
-  void threeTimesTooMuch_nearlyAllThatCanBeDoneIsAnswered_andAllAfterwards() {
+  void tripleOverload_keepsGoodput_andRecovers() {
     offer(0.7 * CAPACITY, 20);
     assertThat(offer(3 * CAPACITY, 60)).isGreaterThan(0.95 * CAPACITY);
     assertThat(offer(0.7 * CAPACITY, 30)).isGreaterThan(0.95 * 0.7 * CAPACITY);
@@ -216,7 +216,7 @@ class OverloadTest {
 
   /** The control case: the same load with a fixed limit. */
   @Test
-  void limitThatLearnsNothing_answersNearlyNothingInTime() {
+  void fixedLimit_answersNearlyNothingInTime() {
     database(SERVERS, SERVICE_NANOS, false);
     offer(0.7 * CAPACITY, 20);
     assertThat(offer(3 * CAPACITY, 30)).isLessThan(0.2 * CAPACITY);
@@ -226,7 +226,7 @@ class OverloadTest {
   /** The gradient alone would accept overload as its baseline after some minutes. */
   @Test
   @Tag("long")
-  void overloadOfAQuarterOfAnHour_isNotGotUsedTo() {
+  void longOverload_doesNotBecomeTheBaseline() {
     offer(0.7 * CAPACITY, 20);
     offer(3 * CAPACITY, 900);
     assertThat(offer(3 * CAPACITY, 30)).isGreaterThan(0.95 * CAPACITY);
@@ -235,7 +235,7 @@ class OverloadTest {
 
   /** Overload from the start leaves no healthy baseline. */
   @Test
-  void overloadFromTheStart_isBorne() {
+  void overloadFromTheStart_isTolerated() {
     offer(3 * CAPACITY, 5);
     assertThat(offer(3 * CAPACITY, 60)).isGreaterThan(0.95 * CAPACITY);
   }
@@ -267,7 +267,7 @@ class OverloadTest {
 
   /** The database runs a quarter of the time and should reach a quarter of its throughput. */
   @Test
-  void databaseThatStopsAgainAndAgain_doesAllItCan() {
+  void databaseThatStopsRepeatedly_doesAllItCan() {
     database.freeze(Duration.ofMillis(450), Duration.ofMillis(600));
     Client client = new Client(CALL, Duration.ofSeconds(5)).arrive(CAPACITY);
     database.pass(10);
@@ -277,7 +277,7 @@ class OverloadTest {
   }
 
   @Test
-  void clientThatAsksForMuch_waitsForItself() {
+  void greedyClient_delaysOnlyItself() {
     Client calm = new Client(CALL, Duration.ofSeconds(5)).arrive(20);
     database.pass(30);
     double alone = calm.p99Millis();
@@ -295,7 +295,7 @@ class OverloadTest {
   }
 
   @Test
-  void lessPrecious_isRefusedFirst() {
+  void lowerPriority_isRefusedFirst() {
     Client home = new Client(CALL, SECOND).arrive(0.5 * CAPACITY);
     Client deferrable = new Client(CALL.at(ReadLevel.EVENTUAL), SECOND).arrive(3 * CAPACITY);
     database.pass(10);

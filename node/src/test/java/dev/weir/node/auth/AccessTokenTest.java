@@ -96,7 +96,7 @@ class AccessTokenTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Ed25519", "EC"})
-  void good_letsIn_withItsRights(String algorithm) {
+  void validToken_grantsItsRights(String algorithm) {
     key = TestCertificateAuthority.issuer(keys, algorithm);
     authenticator.refresh();
     AuthenticatedClient principal = admit(good());
@@ -114,7 +114,7 @@ class AccessTokenTest {
   }
 
   @Test
-  void others_areRefused() {
+  void foreignTokens_areRefused() {
     PrivateKey stranger =
         TestCertificateAuthority.issuer(directory.resolve("stranger.pem"), "Ed25519");
     assertRefused(issue(stranger, "weir", NOW, NOW + 60), "not signed by a known issuer");
@@ -125,7 +125,7 @@ class AccessTokenTest {
   }
 
   @Test
-  void whatItSaysOfItsSignature_isNotBelieved() {
+  void declaredAlgorithm_isNotTrusted() {
     String[] parts = good().split("\\.");
     assertRefused(
         encoded("{\"alg\":\"none\"}") + "." + parts[1] + ".", "not signed by a known issuer");
@@ -150,7 +150,7 @@ class AccessTokenTest {
   }
 
   @Test
-  void revoked_endsThoseWhoAreIn() throws IOException {
+  void revocation_endsExistingGrants() throws IOException {
     Payload token = payload(good());
     AuthenticatedClient principal = authenticator.authenticate(token, Optional.empty());
     assertThat(authenticator.revalidate(principal, token, Optional.empty())).isSameAs(principal);
@@ -190,7 +190,7 @@ class AccessTokenTest {
   }
 
   @Test
-  void badFile_leavesWhatWasThere() throws IOException {
+  void badFile_keepsThePreviousState() throws IOException {
     Files.writeString(keys, "half a fi");
     assertThatThrownBy(authenticator::refresh)
         .hasMessageContaining("holds no -----BEGIN PUBLIC KEY-----");
@@ -198,7 +198,7 @@ class AccessTokenTest {
   }
 
   @Test
-  void pass_endsWithTheToken() {
+  void grant_expiresWithTheToken() {
     Payload token = payload(good());
     AuthenticatedClient principal = authenticator.authenticate(token, Optional.empty());
     seconds.addAndGet(70);

@@ -45,7 +45,7 @@ final class RevocationsTest {
   }
 
   @Test
-  void whatCannotBeMeant_isDoubtful() {
+  void implausibleLine_isFlagged() {
     Revocations read = Revocations.of(List.of("token=4711", "4712"));
     assertThat(read.unrecognized()).containsExactly("token=4711");
     assertThat(read.contains("4712")).isTrue();

@@ -59,7 +59,7 @@ class BridgeCodecTest {
   }
 
   @Test
-  void digest_comesBack() {
+  void digest_roundTrips() {
     RegionDigest digest = digest(3);
     assertThat(BridgeCodec.digest(BridgeCodec.of(digest))).contains(digest);
     RegionDigest empty =
@@ -77,7 +77,7 @@ class BridgeCodecTest {
   }
 
   @Test
-  void report_comesBack_andIsNoDigest() {
+  void report_roundTrips_andIsNoDigest() {
     MemberReport report =
         new MemberReport(
             STAMP,
@@ -99,7 +99,7 @@ class BridgeCodecTest {
   }
 
   @Test
-  void whatANewerNodeAdds_isPassedOver_anotherVersionIsNot() {
+  void extraFields_areSkipped_butAnotherVersionIsNot() {
     byte[] bytes = BridgeCodec.of(digest(2));
     byte[] longer = Arrays.copyOf(bytes, bytes.length + 9);
     assertThat(BridgeCodec.digest(longer)).contains(digest(2));
@@ -110,7 +110,7 @@ class BridgeCodecTest {
   /** Flipped bits, truncation and noise never make the decoder throw. */
   @Test
   @Timeout(60)
-  void whateverComes_isReadOrNothing() {
+  void anyBytes_areDecodedOrIgnored() {
     SplittableRandom random = new SplittableRandom(SEED);
     byte[] report =
         BridgeCodec.of(

@@ -36,7 +36,7 @@ class EvacuationPreflightTest {
     // already at its limit
     "5000, 400, 400, 5000",
   })
-  void node_carriesWhatLittlesLawSays_withinBounds(
+  void nodeCapacity_followsLittlesLaw_withinBounds(
       long rate, long inFlight, long limit, long carries) {
     RegionDigest one =
         digest("us", List.of(node("us-1", new NodeLoad(rate, inFlight, limit), true, WELL)));
@@ -53,7 +53,7 @@ class EvacuationPreflightTest {
   }
 
   @Test
-  void othersThatHaveAFifthMore_canCarryIt_oneRequestLessIsTooLittle() {
+  void remoteRegions_needTwentyPercentHeadroom() {
     // us: capacity 4,000, load 1,000, spare 3,000.
     RemoteRegionStatus us = region("us", NOW, 1_000, WELL);
     assertThat(preflight(region("eu", NOW, 2_500, WELL), us).refusal()).isEmpty();
@@ -112,7 +112,7 @@ class EvacuationPreflightTest {
   }
 
   @Test
-  void regionNobodyHeardOf_isNotEvacuatedBlindly() {
+  void regionWithoutADigest_isNotEvacuatedBlindly() {
     RemoteRegionStatus unknown =
         new RemoteRegionStatus(EU, OptionalInt.empty(), Optional.empty(), NOW, Optional.empty());
     assertThat(preflight(unknown, region("us", NOW, 0, WELL)).refusal())

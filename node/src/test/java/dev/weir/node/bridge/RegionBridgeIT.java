@@ -51,7 +51,7 @@ class RegionBridgeIT {
   }
 
   @Test
-  void regionsHearOfEachOther_survivorsTakeOver_andASilentRegionIsStale() throws Exception {
+  void regionsExchangeDigests_survivorsTakeOver_andASilentRegionIsStale() throws Exception {
     Process eu1 = start("eu-1");
     Process us1 = start("us-1");
     RegionOverrides bookOfEu = book(EU, ordersOfEu);
@@ -94,7 +94,7 @@ class RegionBridgeIT {
   }
 
   @Test
-  void takenPort_isTold_whicheverOfTheFourItIs() throws Exception {
+  void takenPort_isReported_whicheverOfTheFourItIs() throws Exception {
     try (RegionOverrides book = BridgeProcess.book(EU, ordersOfEu);
         ServerSocket taken =
             new ServerSocket(

@@ -47,7 +47,7 @@ class RemoteRegionTrackerTest {
   }
 
   @Test
-  void strangeRegion_isNotListenedTo() {
+  void unknownRegion_isIgnored() {
     RegionDigest strange =
         digest(new Region("mars"), new SenderStamp(new NodeId("mars-1"), 1, 1, 0));
     assertThat(watch.accept(strange, 0, 0)).isFalse();
@@ -88,7 +88,7 @@ class RemoteRegionTrackerTest {
   }
 
   @Test
-  void whoIsNotTheSiteMaster_takesOverWhatItsSiteMasterFound() {
+  void otherNodes_adoptTheSiteMastersResults() {
     watch.accept(us(2, new ClockEcho(new NodeId("eu-2"), 1_000, 0), 0), SECOND, 9_000);
     assertThat(seen(SECOND).clock()).isEmpty();
     ClockOffset found = new ClockOffset(US, 7, 8);

@@ -13,7 +13,7 @@ class RequestRateMeterTest {
       new RequestRateMeter(requests::get, () -> 7, () -> 64, nanos::get);
 
   @Test
-  void rate_isThatOfTheTimeSinceTheLastLook() {
+  void rate_coversTheTimeSinceTheLastSample() {
     requests.addAndGet(300);
     nanos.addAndGet(2_000_000_000L);
     assertThat(rateMeter.sample()).isEqualTo(new NodeLoad(150, 7, 64));
@@ -22,7 +22,7 @@ class RequestRateMeterTest {
   }
 
   @Test
-  void looksCloseTogether_seeTheSame() {
+  void closeSamples_giveTheSameRate() {
     requests.addAndGet(100);
     nanos.addAndGet(1_000_000_000L);
     assertThat(rateMeter.sample().requestsPerSecond()).isEqualTo(100);

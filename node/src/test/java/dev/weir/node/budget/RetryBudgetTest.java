@@ -45,7 +45,7 @@ class RetryBudgetTest {
   }
 
   @Test
-  void noCredit_isForNobody() {
+  void zeroCredit_disablesRetries() {
     RetryBudget none = new RetryBudget(0);
     for (int i = 0; i < 1_000; i++) {
       none.deposit();

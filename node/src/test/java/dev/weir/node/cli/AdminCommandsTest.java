@@ -47,7 +47,7 @@ class AdminCommandsTest {
   }
 
   @Test
-  void neighbours_shareALine() {
+  void adjacentRanges_shareALine() {
     assertThat(fixture.run("ranges", "ls")).isZero();
     assertThat(fixture.out())
         .isEqualTo(
@@ -75,7 +75,7 @@ class AdminCommandsTest {
   }
 
   @Test
-  void rangesOfAnUnknownNode_areAMistake() {
+  void rangesOfAnUnknownNode_areAnError() {
     assertThat(fixture.run("ranges", "ls", "--node", "eu-9")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.err()).contains("no node 'eu-9' in this region; it has: eu-1, eu-2");
   }
@@ -124,7 +124,7 @@ class AdminCommandsTest {
   }
 
   @Test
-  void top_saysWhoseReadsAreMissing_butNotOfThoseWhoAreGone() {
+  void top_reportsUnreachableNodes_butNotDepartedOnes() {
     region.node("eu-1").top = List.of(new HotChannel("42", 500, 2, 2));
     region.stop("eu-2");
     assertThat(fixture.run("top")).isEqualTo(ExitStatus.FAILED);
@@ -135,7 +135,7 @@ class AdminCommandsTest {
   }
 
   @Test
-  void wrongAddresses_areMistakes() {
+  void wrongAddresses_areErrors() {
     assertThat(fixture.run("top", "--admin", "nowhere")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("top", "--limit", "0")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("ranges", "ls", "--limit", "0")).isEqualTo(ExitStatus.USAGE);

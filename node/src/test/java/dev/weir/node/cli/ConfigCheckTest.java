@@ -51,7 +51,7 @@ final class ConfigCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"200000000000000d", "9223372036854775807s", "99999999999999999999ms"})
-  void durationThatOverflows_isAMistakeAmongOthers(String duration) throws IOException {
+  void durationThatOverflows_isAnErrorAmongOthers(String duration) throws IOException {
     fixture.run(
         "config",
         "check",

@@ -51,7 +51,7 @@ class DrainCommandTest {
   }
 
   @Test
-  void drainThatTakesTooLong_isLate_andGoesOn() {
+  void drainThatTakesTooLong_isLate_andContinues() {
     region.node("eu-2").onDrain = () -> become("eu-2", MemberView.DRAINING, 12);
     assertThat(fixture.run("drain", "eu-2", "--wait", "100ms", "-o", "json"))
         .isEqualTo(ExitStatus.UNAVAILABLE);
@@ -60,7 +60,7 @@ class DrainCommandTest {
   }
 
   @Test
-  void drainWithoutWaiting_tellsHowItStands() {
+  void drainWithoutWaiting_reportsItsState() {
     region.node("eu-2").onDrain = () -> become("eu-2", MemberView.DRAINING, 12);
     assertThat(fixture.run("drain", "eu-2", "--wait", "0s", "-o", "json")).isZero();
     assertThat(fixture.json().get("state").asString()).isEqualTo("DRAINING");
@@ -79,13 +79,13 @@ class DrainCommandTest {
   }
 
   @Test
-  void unknownNode_isAMistake_thatNamesTheOthers() {
+  void unknownNode_isAnError_thatNamesTheOthers() {
     assertThat(fixture.run("drain", "eu-9")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.err()).contains("no node 'eu-9' in this region; it has: eu-1, eu-2");
   }
 
   @Test
-  void unreachableNode_isSaid() {
+  void unreachableNode_isReported() {
     region.stop("eu-2");
     assertThat(fixture.run("drain", "eu-2", "-o", "json")).isEqualTo(ExitStatus.UNAVAILABLE);
     assertThat(fixture.json().at("/error/code").asString()).isEqualTo("NOT_CONNECTED");
@@ -111,7 +111,7 @@ class DrainCommandTest {
   }
 
   @Test
-  void nodeThatIsGone_isSaid() {
+  void nodeThatIsGone_isReported() {
     region.change("eu-2", FakeRegion::gone);
     assertThat(fixture.run("drain", "eu-2")).isEqualTo(ExitStatus.UNAVAILABLE);
     assertThat(fixture.err()).contains("eu-2 is gone");

@@ -79,7 +79,7 @@ class ExplainTest {
   }
 
   @Test
-  void explanation_ofPrograms_isInTheDocument() {
+  void jsonOutput_includesTheExplanation() {
     explained(FOLLOWED, ALONE);
     for (String command : List.of("get 42 " + id, "history 42")) {
       fixture.run((command + " --explain -o json").split(" "));
@@ -95,7 +95,7 @@ class ExplainTest {
   }
 
   @Test
-  void nobodyAskedForIt_nothingIsExplained() {
+  void withoutTheOption_nothingIsExplained() {
     fixture.run("history", "42");
     assertThat(fixture.err()).isEmpty();
     assertThat(fixture.node.calls()).noneMatch(Call::explained);
@@ -112,7 +112,7 @@ class ExplainTest {
   }
 
   @Test
-  void degradedAnswer_isAlwaysSaid() {
+  void degradedAnswer_isAlwaysReported() {
     fixture.node.giveReceipts(
         new Receipt(Optional.empty(), Optional.of(DEGRADED), Optional.empty()));
     for (String command : List.of("get 42 " + id, "history 42", "history 42 --all")) {

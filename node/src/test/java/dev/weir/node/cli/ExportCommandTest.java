@@ -119,7 +119,7 @@ class ExportCommandTest {
   }
 
   @Test
-  void slips_destroyNothing() throws IOException {
+  void usageErrors_destroyNothing() throws IOException {
     Files.writeString(file, "precious");
     refused("--all", "exists; --force");
     refused("42 --all", "either channels or --all");

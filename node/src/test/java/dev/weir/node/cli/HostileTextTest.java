@@ -38,7 +38,7 @@ final class HostileTextTest {
         "node --set region=?",
         "region restore ?"
       })
-  void mistakes(String command) {
+  void errors(String command) {
     assertDefused(
         Arrays.stream(command.split(" "))
             .map(word -> word.replace("?", HostileText.TEXT))
@@ -81,7 +81,7 @@ final class HostileTextTest {
   }
 
   @Test
-  void verbThatEscapesNothing_keepsItsOwnColoursOnly() {
+  void commandThatEscapesNothing_keepsItsOwnColoursOnly() {
     fixture.terminals = Set.of(1, 2);
     fixture.run(List.of(new Careless()), "careless", "--debug");
     assertThat(fixture.out()).startsWith("\u001b[1m").endsWith("\u001b[0m\n");

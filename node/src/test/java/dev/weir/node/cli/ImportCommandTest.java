@@ -53,7 +53,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void table_isForPeople() {
+  void table_isHumanReadable() {
     assertThat(fixture.run("import", file.toString())).isZero();
     assertThat(fixture.out())
         .startsWith(
@@ -69,7 +69,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void badLines_areToldAndCounted() throws IOException {
+  void badLines_areReportedAndCounted() throws IOException {
     Files.writeString(file, "bad\n".repeat(30) + lines(0, 3) + "\n\nbad \u001b[2J\n");
 
     assertThat(fixture.run("import", file.toString(), "-o", "json")).isEqualTo(ExitStatus.FAILED);
@@ -85,7 +85,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void failure_saysHowToGoOn_andTheSameCommandDoes() {
+  void failure_saysHowToResume_andTheSameCommandResumes() {
     AtomicInteger appends = new AtomicInteger();
     fixture.node.failWhen(request ->
         request instanceof AppendAll && appends.incrementAndGet() > 5
@@ -106,7 +106,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void interrupted_stopsCleanly_andRestartBeginsAnew() {
+  void interrupted_stopsCleanly_andRestartStartsOver() {
     Path state = folder.resolve("state");
     AtomicInteger appends = new AtomicInteger();
     fixture.node.failWhen(request -> {
@@ -132,7 +132,7 @@ class ImportCommandTest {
   }
 
   @Test
-  void missingFile_isTold() {
+  void missingFile_isReported() {
     assertThat(fixture.run("import", folder.resolve("nowhere").toString(), "-o", "json"))
         .isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.json().at("/error/code").asString()).isEqualTo("FILE_UNREADABLE");

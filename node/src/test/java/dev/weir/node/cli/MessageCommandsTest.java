@@ -39,7 +39,7 @@ class MessageCommandsTest {
   }
 
   @Test
-  void history_saysHowToGoOn() {
+  void history_saysHowToContinue() {
     List<MessageId> ids = storeTen();
 
     fixture.run("history", "42", "--limit", "3", "--contact", "eu-1:7400");
@@ -95,7 +95,7 @@ class MessageCommandsTest {
   }
 
   @Test
-  void history_ofPrograms_isThePage() {
+  void historyAsJson_isThePage() {
     List<MessageId> ids = storeTen();
 
     fixture.run("history", "42", "-n", "2", "-o", "json");
@@ -207,7 +207,7 @@ class MessageCommandsTest {
   }
 
   @Test
-  void whatIsMissing_isAFailure() {
+  void missingMessage_isAFailure() {
     assertThat(fixture.run("get", "42", "1", "-o", "json")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.json().get("message").isNull()).isTrue();
     assertThat(fixture.run("edit", "42", "1", "text")).isEqualTo(ExitStatus.FAILED);
@@ -216,7 +216,7 @@ class MessageCommandsTest {
   }
 
   @Test
-  void deleteBefore_goesOnUntilAllIsDone() {
+  void deleteBefore_continuesUntilAllIsDone() {
     storeTen();
     fixture.node.deleteInSteps(3);
 

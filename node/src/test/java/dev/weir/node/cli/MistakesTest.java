@@ -62,7 +62,7 @@ class MistakesTest {
           token issue --key missing --subject a | 1 | cannot be read: no such file or directory
           config check missing.yaml | 1 | missing.yaml: no such file or directory
           """)
-  void mistake_isExplained_andChangesNothing(String command, int status, String message) {
+  void error_isExplained_andChangesNothing(String command, int status, String message) {
     assertThat(run(command)).isEqualTo(status);
     assertThat(fixture.err()).contains(message);
     assertThat(fixture.out()).doesNotContain("deleted");

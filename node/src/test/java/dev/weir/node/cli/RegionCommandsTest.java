@@ -65,7 +65,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void statusOfAllRegions_showsLoadsAndOrders() {
+  void statusOfAllRegions_showsLoadsAndOverrides() {
     assertThat(fixture.run("region", "status")).isZero();
     assertThat(fixture.out())
         .isEqualTo(
@@ -84,7 +84,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void evacuation_isAskedFor_andTheNumbersAreTold() {
+  void evacuation_isAskedFor_andTheNumbersAreReported() {
     assertThat(fixture.run("region", "evacuate", "eu", "--expires", "2h")).isZero();
     assertThat(region.node("eu-1").asked)
         .containsExactly(
@@ -124,7 +124,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void refusal_isToldInTheNodesOwnWords_andNobodyElseIsAsked() {
+  void refusal_isQuoted_andNoOtherNodeIsTried() {
     region.node("eu-1").refusal =
         Optional.of(new WeirException(ErrorCode.EVACUATION_REFUSED, "too little to spare: 3 < 4"));
     String contacts = region.admin("eu-1") + "," + region.admin("eu-2");
@@ -137,7 +137,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void nodeThatIsSilent_isPassedOver() {
+  void nodeThatIsSilent_isSkipped() {
     region.stop("eu-1");
     String contacts = region.admin("eu-1") + "," + region.admin("eu-2");
     assertThat(fixture.run("region", "restore", "eu", "--admin", contacts)).isZero();
@@ -145,7 +145,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void loss_isDeclaredOnlyByWhoIsSure() {
+  void declaringALoss_needsConfirmation() {
     assertThat(fixture.run("region", "declare-lost", "us")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.err()).contains("--yes-i-am-sure").contains("acknowledged without us");
     assertThat(region.node("eu-1").asked).isEmpty();
@@ -158,7 +158,7 @@ class RegionCommandsTest {
   }
 
   @Test
-  void mistakes() {
+  void errors() {
     assertThat(fixture.run("region", "evacuate", "eu")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("region", "evacuate", "EU?", "--expires", "2h"))
         .isEqualTo(ExitStatus.USAGE);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 final class ShutdownSignalsTest {
 
   @Test
-  void verbThatTakesLong_isNotCutOff() throws Exception {
+  void slowCommand_isNotCutOff() throws Exception {
     ShutdownSignals signals = new ShutdownSignals();
     CountDownLatch asked = new CountDownLatch(1);
     signals.register(asked::countDown, Duration.ofMinutes(15));
@@ -23,14 +23,14 @@ final class ShutdownSignalsTest {
   }
 
   @Test
-  void verbThatAskedForNoTime_isCutOff() {
+  void commandWithoutAGracePeriod_isCutOff() {
     ShutdownSignals signals = new ShutdownSignals();
     signals.register(() -> {});
     signals.stop(Duration.ofMillis(1));
   }
 
   @Test
-  void statusOfTheVerb_countsAfterASignal_onlyOnRequest() {
+  void commandsStatus_countsAfterASignal_onlyOnRequest() {
     ShutdownSignals signals = new ShutdownSignals();
     ShutdownSignals.Registration registration = signals.register(() -> {});
     signals.stop(Duration.ZERO);

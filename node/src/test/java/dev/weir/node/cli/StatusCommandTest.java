@@ -86,7 +86,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void degradedMember_standsOut_whoeverIsAskedFirst() {
+  void degradedMember_standsOut_fromAnyContact() {
     region.node("eu-3").degraded = true;
 
     assertThat(status()).isEqualTo(ExitStatus.FAILED);
@@ -160,7 +160,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void differentEpochs_areTold() {
+  void differentEpochs_areReported() {
     region.node("eu-3").epoch = Optional.of(new EpochView(6, "eu-3"));
     assertThat(status()).isZero();
     assertThat(fixture.out())
@@ -168,7 +168,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void differentMembers_areTold() {
+  void differentMembers_areReported() {
     region.node("eu-2").members = region.members().subList(0, 2);
     assertThat(status()).isZero();
     assertThat(fixture.out())
@@ -178,7 +178,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void programs_getAnObject() {
+  void jsonOutput_isAnObject() {
     region.node("eu-2").degraded = true;
     assertThat(status("-o", "json")).isEqualTo(ExitStatus.FAILED);
     JsonNode json = fixture.json();
@@ -202,7 +202,7 @@ class StatusCommandTest {
   }
 
   @Test
-  void nobodyThere_isNotConnected() {
+  void noReachableNode_isNotConnected() {
     region.close();
     assertThat(status("-o", "json")).isEqualTo(ExitStatus.UNAVAILABLE);
     assertThat(fixture.json().at("/error/code").asString()).isEqualTo("NOT_CONNECTED");

@@ -54,7 +54,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void token_isTheOnlyOutput_andLetsIn() {
+  void token_isTheOnlyOutput_andAdmits() {
     assertThat(weir.run("token", "issue", "--key", key.toString(), "--subject", "api")).isZero();
     AuthenticatedClient principal = admit(weir.out());
     assertThat(principal.subject()).isEqualTo("api");
@@ -92,7 +92,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void mistakes_areNamed() {
+  void errors_areNamed() {
     String[] good = {"token", "issue", "--key", key.toString(), "--subject", "x"};
     assertThat(weir.run(and(good, "--role", "king"))).isEqualTo(2);
     assertThat(weir.err()).contains("unknown role 'king': use read, write, observe, admin");
@@ -110,7 +110,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void whoTheUserIs_isSaidByOptions_orByTheEnvironment() throws IOException {
+  void credentials_comeFromOptionsOrEnvironment() throws IOException {
     Path token = Files.writeString(directory.resolve("my.token"), "abc\n");
     assertThat(weir.run("history", "42")).isZero();
     assertThat(weir.security.tls()).isEmpty();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 final class WeirProcessTest {
   @Test
   @EnabledOnOs(OS.LINUX)
-  void orderInAPersianLocale_arrives_andAResultOnAFullDiskIsAnError() throws Exception {
+  void overrideInAPersianLocale_arrives_andAResultOnAFullDiskIsAnError() throws Exception {
     FakeOperations operations = new FakeOperations("eu-1");
     try (AdminServer node =
         operations.served(

@@ -45,7 +45,7 @@ class WeirTest {
           errors NONSENSE        | unknown error 'NONSENSE'
           help histor            | unknown command 'histor'; did you mean history?
           """)
-  void mistakes_areToldWithWhatToDo(String command, String message) {
+  void errors_areReportedWithWhatToDo(String command, String message) {
     assertThat(fixture.run(command.split(" "))).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.err())
         .startsWith("weir: INVALID_ARGUMENT: ")
@@ -159,7 +159,7 @@ class WeirTest {
   }
 
   @Test
-  void defects_areToldWithoutATrace_unlessDebugging() {
+  void defects_areReportedWithoutATrace_unlessDebugging() {
     List<CliCommand> commands = List.of(new Broken());
 
     assertThat(fixture.run(commands, "broken", "-o", "json")).isEqualTo(ExitStatus.FAILED);
@@ -173,7 +173,7 @@ class WeirTest {
   }
 
   @Test
-  void version_isToldToProgramsToo() {
+  void version_isAvailableAsJson() {
     assertThat(fixture.run("version", "-o", "JSON")).isZero();
     assertThat(fixture.json().get("java").asString()).startsWith("25");
   }

@@ -31,7 +31,7 @@ class UnreachableMemberIT {
   private static final Duration SOON = Duration.ofSeconds(2);
 
   @Test
-  void othersHearEachOther_whileItIsTried() throws Exception {
+  void otherMembers_stayConnected_whileItIsDialled() throws Exception {
     InetAddress loopback = InetAddress.getByName("127.0.0.1");
     // With a full accept backlog, further connection attempts hang.
     try (ServerSocket deaf = new ServerSocket(BASE_PORT + 2, 1, loopback);

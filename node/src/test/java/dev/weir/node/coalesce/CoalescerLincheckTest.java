@@ -159,7 +159,7 @@ class CoalescerLincheckTest {
   }
 
   @Test
-  void joinedByAnybody_isNoRegister() {
+  void unconditionalJoining_isNoRegister() {
     assertThatThrownBy(() -> modelChecking().check(JoinedByAnybody.class))
         .isInstanceOf(LincheckAssertionError.class)
         .satisfies(found -> assertThat(found).hasMessageContaining("Invalid execution results"));

@@ -75,7 +75,7 @@ class CoalescerTest {
   }
 
   @Test
-  void failure_isToldToAll_andNotKept() {
+  void failure_reachesAllWaiters_andIsNotCached() {
     CompletableFuture<?> one = fixture.send(CoalescerFixture.LATEST);
     CompletableFuture<?> other = fixture.send(CoalescerFixture.LATEST);
     fixture.fail(fixture.queries.getFirst(), ErrorCode.OVERLOADED);
@@ -85,7 +85,7 @@ class CoalescerTest {
   }
 
   @Test
-  void strongReads_joinNobody_andNobodyJoinsThem() {
+  void strongReads_neverCoalesce() {
     fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.STRONG));
     fixture.send(CoalescerFixture.LATEST);
     fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.STRONG));
@@ -94,7 +94,7 @@ class CoalescerTest {
   }
 
   @Test
-  void certainReads_doNotJoinUncertainOnes_butTheOtherWayRound() {
+  void sessionReads_doNotJoinEventualOnes_butTheReverseWorks() {
     fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.EVENTUAL));
     fixture.send(CoalescerFixture.LATEST);
     fixture.send(CoalescerFixture.LATEST, fixture.call().at(ReadLevel.EVENTUAL));
@@ -103,7 +103,7 @@ class CoalescerTest {
   }
 
   @Test
-  void lateWaiter_leavesByItsOwnDeadline_andHurtsNobody() {
+  void waiter_expiresAtItsOwnDeadline_withoutAffectingOthers() {
     CompletableFuture<?> hurried = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(200);
     CompletableFuture<?> patient = fixture.send(CoalescerFixture.LATEST);
@@ -117,7 +117,7 @@ class CoalescerTest {
   }
 
   @Test
-  void lastWaiter_leaves_andTheFlightEnds() {
+  void lastWaiter_expires_andTheFlightEnds() {
     boolean[] gone = {false};
     CompletableFuture<?> left =
         fixture.send(CoalescerFixture.LATEST, fixture.call().with(() -> gone[0]));
@@ -148,7 +148,7 @@ class CoalescerTest {
   }
 
   @Test
-  void explanation_saysWhoLedAndWhoFollowed() {
+  void explanation_namesLeaderAndFollowers() {
     CompletableFuture<Served<Page>> led =
         fixture.send(CoalescerFixture.LATEST, fixture.call().explain());
     fixture.nowNanos += 5_000;
@@ -184,7 +184,7 @@ class CoalescerTest {
   }
 
   @Test
-  void whatReadersBringFromAnotherRegion_isNoBurdenForThoseWhoStayed() {
+  void remoteTokens_doNotAffectLocalReaders() {
     fixture.send(
         CoalescerFixture.LATEST,
         fixture.call().after(Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 3))));
@@ -204,7 +204,7 @@ class CoalescerTest {
   }
 
   @Test
-  void followersFromAnotherRegion_gatherAmongThemselves() {
+  void followersFromAnotherRegion_areBatchedSeparately() {
     Tokens tokens = Tokens.of(new Token(CoalescerFixture.REGION + 1, 3, 3));
     for (int i = 1; i <= 10; i++) {
       History after =

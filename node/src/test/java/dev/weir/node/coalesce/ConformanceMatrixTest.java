@@ -10,18 +10,18 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ConformanceMatrixTest {
 
   @Test
-  void ours_getsEverySituationRight() {
+  void coalescer_handlesEveryCase() {
     assertThat(ConformanceScenarios.wrongWith(new ProductionDesign())).isEmpty();
   }
 
   @Test
-  void withoutMistakes_theNaiveOneDoes_too() {
+  void referenceWithoutBugs_handlesEveryCase() {
     assertThat(ConformanceScenarios.wrongWith(new NaiveDesign(NaiveDesign.Flaw.NONE))).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource(value = NaiveDesign.Flaw.class, mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  void eachKnownMistake_isNoticed(NaiveDesign.Flaw flaw) {
+  void eachKnownBug_isDetected(NaiveDesign.Flaw flaw) {
     assertThat(ConformanceScenarios.wrongWith(new NaiveDesign(flaw))).isNotEmpty();
   }
 }

@@ -63,13 +63,13 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void readerOfThisRegion_isReadHere() {
+  void readerOfThisRegion_isReadLocally() {
     read(Tokens.of(new Token(CoalescerFixture.REGION, 1, 1)), ReadLevel.SESSION);
     assertThat(level(0)).isEqualTo(ReadLevel.SESSION);
   }
 
   @Test
-  void readerOfAnotherRegion_isReadEverywhere() {
+  void readerOfAnotherRegion_isReadFromAllRegions() {
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.SESSION);
     assertThat(level(0)).isEqualTo(ReadLevel.STRONG);
     database.nowNanos += 5;
@@ -79,7 +79,7 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void whatAReadOfAllRegionsHasBroughtHere_isReadHere() {
+  void rangeRepairedByAnAllRegionsRead_isReadLocally() {
     read(Tokens.of(SEEN), ReadLevel.SESSION);
     database.complete(database.queries.getFirst(), Page.EMPTY);
     reachable = false;
@@ -93,7 +93,7 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void answerThatWentFurtherBackThanThat_isReadEverywhere() {
+  void pageBeyondTheRepairedRange_isReadFromAllRegions() {
     read(Tokens.of(SEEN), ReadLevel.SESSION);
     database.complete(database.queries.getFirst(), pageDownTo(100));
     CompletableFuture<Served<Page>> again = read(Tokens.of(SEEN), ReadLevel.SESSION);
@@ -110,7 +110,7 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void regionThatCannotBeAsked_isSaid() {
+  void regionThatCannotBeAsked_isReported() {
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.SESSION);
     database.fail(database.queries.getFirst(), ErrorCode.UNAVAILABLE);
     assertThat(told).containsExactly("failed after 0");
@@ -138,7 +138,7 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void whoWaitsForRegionsThatAreGivenUp_waitsNoLonger() {
+  void readWaitingForUnavailableRegions_stopsWaiting() {
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.SESSION);
     handler.tick();
     assertThat(database.queries).hasSize(1);
@@ -150,7 +150,7 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void half_ofTheTimeIsLeft_forWhatIsHere() {
+  void halfOfTheTimeout_isReservedForTheLocalRead() {
     Call call = database.call();
     read(Tokens.of(SEEN), ReadLevel.SESSION);
     assertWaitsFor((call.deadline().atNanos() - database.nowNanos) / 2);
@@ -176,7 +176,7 @@ class CrossRegionReadsTest {
 
   /** The limit on cross-region statements must see the query complete. */
   @Test
-  void readThatNobodyWaitsForAnyMore_hasItsTime() {
+  void readWithoutWaiters_keepsItsTimeout() {
     Call call = database.call();
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.SESSION);
     assertThat(database.queries.getFirst().call().deadline()).isEqualTo(call.deadline());
@@ -190,7 +190,7 @@ class CrossRegionReadsTest {
   }
 
   @Test
-  void whoDoesNotCare_isReadHere() {
+  void eventualRead_isReadLocally() {
     CompletableFuture<Served<Page>> reader = read(Tokens.of(SEEN), ReadLevel.EVENTUAL);
     database.complete(database.queries.getFirst(), Page.EMPTY);
     assertThat(reader.join().receipt().degraded()).isEmpty();

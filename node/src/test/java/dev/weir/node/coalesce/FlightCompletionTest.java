@@ -39,7 +39,7 @@ class FlightCompletionTest {
   }
 
   @Test
-  void many_areToldOnTheirThread_inTurnsThatLeaveOthersTheirs() {
+  void manyWaiters_completeOnTheirThread_inFairBatches() {
     Queue<Runnable> turns = new ArrayDeque<>();
     Queue<Runnable> others = new ArrayDeque<>();
     List<CompletableFuture<Served<Page>>> readers = readers(turns::add, 600);
@@ -60,7 +60,7 @@ class FlightCompletionTest {
   }
 
   @Test
-  void thread_thatIsNoMore_leavesNobodyWaiting() {
+  void terminatedThread_strandsNoWaiter() {
     List<CompletableFuture<Served<Page>>> readers =
         readers(
             task -> {

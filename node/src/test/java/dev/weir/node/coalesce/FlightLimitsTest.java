@@ -31,7 +31,7 @@ class FlightLimitsTest {
 
   /** Otherwise each new read would lead its own flight while flights keep failing. */
   @Test
-  void thoseWhoseFlightFailed_takeNobodysSeat() {
+  void waitersOfAFailedFlight_displaceNoOtherWaiter() {
     CoalescerFixture wide =
         new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
     for (int i = 0; i < 10; i++) {
@@ -109,7 +109,7 @@ class FlightLimitsTest {
   }
 
   @Test
-  void whoeverWaitsForAPlace_hasOneAfterTheCutOff_whateverIsStuck() {
+  void queuedRead_startsAfterTheCutOff_despiteStuckQueries() {
     CoalescerFixture busy =
         new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 1, 64));
     busy.send(CoalescerFixture.LATEST);
@@ -125,7 +125,7 @@ class FlightLimitsTest {
   }
 
   @Test
-  void whoeverWaitsForAPlace_leavesByItsDeadline() {
+  void queuedRead_expiresAtItsDeadline() {
     CoalescerFixture busy =
         new CoalescerFixture(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
     busy.send(CoalescerFixture.LATEST);
@@ -140,7 +140,7 @@ class FlightLimitsTest {
 
   /** Otherwise reads with short deadlines would pile up queries behind a slow one. */
   @Test
-  void queryWhoseReadersHaveLeft_keepsItsPlace_untilItEnds() {
+  void queryWithoutWaiters_keepsItsSlot_untilItEnds() {
     CoalescerFixture busy =
         new CoalescerFixture(new FlightSettings(Duration.ofSeconds(5), 100, 100, 100, 1, 64));
     busy.send(CoalescerFixture.LATEST);
@@ -158,7 +158,7 @@ class FlightLimitsTest {
   }
 
   @Test
-  void queryThatWasOvertaken_keepsItsPlace_untilItEnds() {
+  void overtakenQuery_keepsItsSlot_untilItEnds() {
     CoalescerFixture busy =
         new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 100, 100, 100, 2, 64));
     busy.send(CoalescerFixture.LATEST);
@@ -181,7 +181,7 @@ class FlightLimitsTest {
 
   /** At the owner it may find a flight older than the tokens observed here. */
   @Test
-  void readBeyondTheLimit_saysWhatItComesAfter() {
+  void readBeyondTheLimit_carriesItsTokens() {
     Token written = fixture.write();
     for (int i = 0; i < 3; i++) {
       fixture.send(new Get(CoalescerFixture.CHANNEL, CoalescerFixture.id(i)));
@@ -201,7 +201,7 @@ class FlightLimitsTest {
   }
 
   @Test
-  void moreFollowersThanAFlightCarries_leaveOneFlightAfterTheOther() {
+  void moreFollowersThanAFlightHolds_useSuccessiveFlights() {
     CoalescerFixture wide =
         new CoalescerFixture(new FlightSettings(Duration.ofMillis(250), 3, 20, 40, 8, 64));
     for (int i = 8; i > 0; i--) {

@@ -74,9 +74,9 @@ class FlightsOfManyThreadsTest {
   }
 
   @Test
-  void everythingEnded_nobodyIsLeft() throws Exception {
+  void afterAllReadsEnd_noWaiterRemains() throws Exception {
     long seed = ThreadLocalRandom.current().nextLong(1L << 48);
-    System.out.println("everythingEnded_nobodyIsLeft: seed " + seed);
+    System.out.println("afterAllReadsEnd_noWaiterRemains: seed " + seed);
     try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
       List<Future<?>> ends = new ArrayList<>();
       for (int i = 0; i < THREADS; i++) {

@@ -34,7 +34,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void writeUnderWay_closesNothing() {
+  void writeInFlight_closesNothing() {
     fixture.send(CoalescerFixture.LATEST);
     fixture.send(CoalescerFixture.append());
     fixture.send(CoalescerFixture.LATEST);
@@ -42,7 +42,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void writer_hearsOfItsWriteOnlyOnceTheFlightIsClosed() {
+  void write_isAcknowledgedOnlyAfterTheFlightIsClosed() {
     fixture.send(CoalescerFixture.LATEST);
     CompletableFuture<?> reread =
         fixture
@@ -54,7 +54,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void failedWrite_mayHaveBeenKept_andClosesTheFlightToo() {
+  void failedWrite_mayHaveBeenStored_andClosesTheFlightToo() {
     fixture.send(CoalescerFixture.LATEST);
     fixture.send(CoalescerFixture.append());
     fixture.fail(fixture.queries.get(1), ErrorCode.OUTCOME_UNKNOWN);
@@ -87,7 +87,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void whatWasWitnessedBefore_isCoveredByWhatBeginsNow() {
+  void earlierTokens_areCoveredByANewFlight() {
     fixture.send(CoalescerFixture.LATEST);
     Token first = fixture.complete(fixture.queries.getFirst(), Page.EMPTY);
     fixture.send(CoalescerFixture.LATEST);
@@ -97,7 +97,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void moreTokensThanCanBeSaid_joinNothing() {
+  void overflowingTokens_joinNoFlight() {
     fixture.send(CoalescerFixture.LATEST);
     fixture.send(CoalescerFixture.LATEST, fixture.call().after(new Tokens(List.of(), true)));
     assertThat(reads()).isEqualTo(2);
@@ -105,7 +105,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void fenceWithoutRoom_forgetsTheOldest_neverWhatAReaderBrought() {
+  void fullFence_evictsTheOldestToken_neverTheReadersOwn() {
     Tokens observed = Tokens.NONE;
     for (int i = 0; i < Tokens.MAX + 3; i++) {
       observed = ObservedTokens.remember(observed, new Token(1, i, i));
@@ -118,7 +118,7 @@ class JoinAfterWriteTest {
   }
 
   @Test
-  void fenceFullOfTokensFromTheFuture_makesRoomForOthers() {
+  void fenceFullOfFutureTokens_stillAcceptsOthers() {
     Tokens observed = Tokens.NONE;
     for (int i = 0; i < Tokens.MAX; i++) {
       observed = ObservedTokens.remember(observed, new Token(1, i, Long.MAX_VALUE));

@@ -48,7 +48,7 @@ class PageOverlapTest {
   }
 
   @Test
-  void followerFromFurtherOn_getsItsPart_ofWhatTheOtherGets() {
+  void followerWithALaterCursor_getsItsPartOfThePage() {
     fixture.send(after(1, 50));
     CompletableFuture<Served<Page>> later = fixture.send(after(7, 50));
     fixture.send(after(0, 50));
@@ -59,7 +59,7 @@ class PageOverlapTest {
   }
 
   @Test
-  void follower_whosePartIsNotThere_asksForItself() {
+  void followerNotCoveredByThePage_runsItsOwnQuery() {
     fixture.send(after(0, 5));
     CompletableFuture<Served<Page>> further = fixture.send(after(7, 5));
     fixture.complete(fixture.queries.getFirst(), CoalescerFixture.page(5, 1));

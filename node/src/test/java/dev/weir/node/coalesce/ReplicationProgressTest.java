@@ -26,7 +26,7 @@ class ReplicationProgressTest {
   private final ReplicationProgress progress = new ReplicationProgress(HERE, 64);
 
   @Test
-  void whoSawNoMoreThanTheReadCameAfter_findsItHere() {
+  void sessionCoveredByAnAllRegionsRead_readsLocally() {
     ask(newest(), seen(7), 100);
     assertThat(progress.from(newest(), seen(7))).contains(id(100));
     assertThat(progress.from(newest(), seen(6))).contains(id(100));
@@ -37,7 +37,7 @@ class ReplicationProgressTest {
   }
 
   @Test
-  void whatLiesFurtherBack_isNotKnownToBeHere() {
+  void olderMessages_areNotKnownToBeLocal() {
     ask(newest(), seen(7), 100);
     assertThat(progress.from(get(100), seen(7))).isPresent();
     assertThat(progress.from(get(99), seen(7))).isEmpty();
@@ -52,7 +52,7 @@ class ReplicationProgressTest {
   }
 
   @Test
-  void pageThatJoinsOn_lengthensWhatIsKnown() {
+  void adjacentPage_extendsTheKnownRange() {
     ask(newest(), seen(7), 100);
     ask(part(Slice.before(id(90))), seen(9), 50);
     assertThat(progress.from(newest(), seen(7))).as("a gap from 90 to 100").contains(id(100));
@@ -72,7 +72,7 @@ class ReplicationProgressTest {
   }
 
   @Test
-  void laterRead_cameAfterAllThatAnEarlierOneDid() {
+  void laterRead_coversTheTokensOfAnEarlierOne() {
     ask(newest(), seen(7), 100);
     ask(newest(), Tokens.of(new Token(THERE, 2, 1)), 110);
     assertThat(progress.from(newest(), seen(7).and(new Token(THERE, 2, 1)))).contains(id(110));

@@ -26,13 +26,13 @@ class SessionGuaranteesPropertyTest {
   private static final int LONG_RUNS = 4_000;
 
   @Test
-  void ours_keepsItsPromises() {
+  void coalescer_keepsItsGuarantees() {
     assertPromisesKept(RUNS);
   }
 
   @Test
   @Tag("long")
-  void ours_keepsItsPromises_inManyMoreRuns() {
+  void coalescer_keepsItsGuarantees_inManyMoreRuns() {
     assertPromisesKept(LONG_RUNS);
   }
 
@@ -40,7 +40,11 @@ class SessionGuaranteesPropertyTest {
     long seed =
         Long.getLong(ModelContract.SEED_PROPERTY, ThreadLocalRandom.current().nextLong(1L << 48));
     System.out.println(
-        "ours_keepsItsPromises: -D" + ModelContract.SEED_PROPERTY + "=" + seed + ", and following");
+        "coalescer_keepsItsGuarantees: -D"
+            + ModelContract.SEED_PROPERTY
+            + "="
+            + seed
+            + ", and following");
     for (long run = seed; run < seed + runs; run++) {
       RandomGenerator dice = new SplittableRandom(run);
       ProductionDesign design = new ProductionDesign(anySettings(dice));
@@ -60,7 +64,7 @@ class SessionGuaranteesPropertyTest {
   }
 
   @Test
-  void withoutMistakes_theNaiveOneKeepsThem_too() {
+  void referenceWithoutBugs_keepsTheGuarantees() {
     assertThat(firstWrong(NaiveDesign.Flaw.NONE, RUNS)).isEmpty();
   }
 
@@ -75,7 +79,7 @@ class SessionGuaranteesPropertyTest {
         "KEY_TOO_COARSE",
         "SENT_ON_IN_CIRCLES"
       })
-  void eachKnownMistake_isFound(NaiveDesign.Flaw flaw) {
+  void eachKnownBug_isFound(NaiveDesign.Flaw flaw) {
     assertThat(firstWrong(flaw, LONG_RUNS)).isPresent();
   }
 

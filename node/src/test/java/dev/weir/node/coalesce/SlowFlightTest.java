@@ -33,7 +33,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void thoseWhoJoinedInTime_waitNoLongerThanTheCutOffForASecondRead() {
+  void earlyWaiters_getASecondReadAtTheCutOff() {
     final CompletableFuture<?> stuck = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(240);
     final CompletableFuture<?> joined = fixture.send(CoalescerFixture.LATEST);
@@ -48,7 +48,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void slowFlight_hasOneSecond_andNoThird() {
+  void slowFlight_isHedgedOnlyOnce() {
     fixture.send(CoalescerFixture.LATEST);
     for (int i = 0; i < 3; i++) {
       fixture.advanceMillis(251);
@@ -58,7 +58,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void second_isGivenUp_onceTheFirstHasLanded() {
+  void hedge_isAbandoned_onceTheFirstFlightCompletes() {
     fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(251);
     fixture.coalescer.tick();
@@ -79,7 +79,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void successOfTheSecond_isForThoseOfTheFirst() {
+  void secondFlightsAnswer_servesTheFirstFlightsWaiters() {
     final CompletableFuture<Served<Page>> stuck = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(251);
     final CompletableFuture<Served<Page>> fresh = fixture.send(CoalescerFixture.LATEST);
@@ -93,7 +93,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void successOfTheFirst_isNotForThoseOfTheSecond() {
+  void firstFlightsAnswer_doesNotServeTheSecondFlightsWaiters() {
     final CompletableFuture<?> stuck = fixture.send(CoalescerFixture.LATEST);
     fixture.write();
     final CompletableFuture<?> fresh = fixture.send(CoalescerFixture.LATEST);
@@ -115,7 +115,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void failureOfTheSecond_isNotForThoseOfTheFirst() {
+  void secondFlightsFailure_sparesTheFirstFlightsWaiters() {
     final CompletableFuture<?> stuck = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(251);
     final CompletableFuture<?> fresh = fixture.send(CoalescerFixture.LATEST);
@@ -127,7 +127,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void oneOfThree_fails_andTheOthersKeepEachOther() {
+  void oneOfThreeFlightsFails_andTheOthersStayLinked() {
     final CompletableFuture<?> first = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(251);
     final CompletableFuture<?> second = fixture.send(CoalescerFixture.LATEST);
@@ -142,7 +142,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void lessCertainSecond_doesNotServeTheFirst() {
+  void weakerSecondFlight_doesNotServeTheFirst() {
     final CompletableFuture<?> stuck = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(251);
     final CompletableFuture<?> careless =
@@ -167,7 +167,7 @@ class SlowFlightTest {
   }
 
   @Test
-  void waitersOfTheFirst_leaveByTheirDeadlines_too() {
+  void waitersOfTheFirstFlight_expireAtTheirDeadlines() {
     final CompletableFuture<?> stuck = fixture.send(CoalescerFixture.LATEST);
     fixture.advanceMillis(600);
     fixture.send(CoalescerFixture.LATEST);

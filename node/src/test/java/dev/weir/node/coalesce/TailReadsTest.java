@@ -39,7 +39,7 @@ class TailReadsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 50, 1_000})
-  void thousand_ofDifferentPlaces_costTwoQueries(int limit) {
+  void thousandDifferentCursors_costTwoQueries(int limit) {
     write(999);
     List<Integer> places = new ArrayList<>(IntStream.range(0, 1_000).boxed().toList());
     Collections.shuffle(places, new Random(7));
@@ -81,7 +81,7 @@ class TailReadsTest {
   }
 
   @Test
-  void stuckFlight_holdsThoseWhoGatherNoLongerThanTheCutOff() {
+  void stuckFlight_delaysQueuedReadsNoLongerThanTheCutOff() {
     write(10);
     follow(5, 50);
     CompletableFuture<?> batched = follow(3, 50);
@@ -96,7 +96,7 @@ class TailReadsTest {
   }
 
   @Test
-  void flightThatFails_letsThoseLeaveWhoGathered() {
+  void failedFlight_startsTheQueuedReads() {
     write(10);
     CompletableFuture<?> failed = follow(5, 50);
     CompletableFuture<?> batched = follow(3, 50);
@@ -107,7 +107,7 @@ class TailReadsTest {
   }
 
   @Test
-  void whoGathers_leavesByItsDeadline() {
+  void queuedRead_expiresAtItsDeadline() {
     follow(5, 50);
     CompletableFuture<?> batched = follow(3, 50);
     fixture.advanceMillis(1_001);
@@ -121,7 +121,7 @@ class TailReadsTest {
    * Two clients page forward through old messages without pause, so a tail read is always running.
    */
   @Test
-  void whoeverAsksWhatIsNew_isAnswered_whileOthersPageForward() {
+  void followers_areAnswered_whileOthersPageForward() {
     write(3_000);
     pageForward(0);
     pageForward(1_000);
@@ -137,7 +137,7 @@ class TailReadsTest {
    * then all read concurrently.
    */
   @Test
-  void thoseWhoAreFarBehind_readAtTheSameTime() {
+  void readersFarBehind_readConcurrently() {
     write(3_000);
     IntStream.rangeClosed(1, 20).forEach(reader -> follow(reader * 50, 50));
     int rounds = 0;

@@ -31,7 +31,7 @@ class TransientFailureTest {
           FlightEvents.NONE);
 
   @Test
-  void failureInPassing_underAThousandReaders_costsOneMoreQuery_andNoError() {
+  void transientFailure_underAThousandReaders_costsOneMoreQuery_andNoError() {
     List<CompletableFuture<?>> readers = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       readers.add(read());
@@ -44,7 +44,7 @@ class TransientFailureTest {
   }
 
   @Test
-  void secondFailure_isToldToAll() {
+  void secondFailure_reachesAllWaiters() {
     CompletableFuture<?> reader = read();
     database.fail(database.queries.getFirst(), ErrorCode.UNAVAILABLE);
     database.fail(database.queries.get(1), ErrorCode.UNAVAILABLE);
@@ -53,7 +53,7 @@ class TransientFailureTest {
   }
 
   @Test
-  void overload_isNotTriedAgain() {
+  void overload_isNotRetried() {
     CompletableFuture<?> reader = read();
     database.fail(database.queries.getFirst(), ErrorCode.OVERLOADED);
     CoalescerTest.assertFailed(reader, ErrorCode.OVERLOADED);
@@ -61,7 +61,7 @@ class TransientFailureTest {
   }
 
   @Test
-  void write_isNotTriedAgain() {
+  void write_isNotRetried() {
     CompletableFuture<?> write =
         coalescer.handle(CoalescerFixture.append(), database.call()).toCompletableFuture();
     database.fail(database.queries.getFirst(), ErrorCode.UNAVAILABLE);
@@ -70,7 +70,7 @@ class TransientFailureTest {
   }
 
   @Test
-  void budget_boundsWhatIsTriedAgain_toATenth() {
+  void budget_boundsWhatIsRetried_toATenth() {
     int failed = 0;
     for (int i = 0; i < 1_000; i++) {
       CompletableFuture<?> reader = readOf(new ChannelId(i));
@@ -84,7 +84,7 @@ class TransientFailureTest {
   }
 
   @Test
-  void nobodyLeft_nothingIsTriedAgain() {
+  void withoutWaiters_nothingIsRetried() {
     boolean[] gone = {false};
     coalescer.handle(CoalescerFixture.LATEST, database.call().with(() -> gone[0]));
     gone[0] = true;

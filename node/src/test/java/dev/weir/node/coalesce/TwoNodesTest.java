@@ -91,7 +91,7 @@ class TwoNodesTest {
   }
 
   @Test
-  void nodesThatTakeEachOtherForTheOwner_answerAllTheSame() {
+  void nodesThatTakeEachOtherForTheOwner_answerAnyway() {
     tables.put(A.node(), ownedBy(B, A));
     tables.put(B.node(), ownedBy(A, B));
     List<CompletableFuture<Served<Page>>> readers = List.of(read(A), read(B), read(A), read(B));
@@ -103,7 +103,7 @@ class TwoNodesTest {
   }
 
   @Test
-  void whatOneNodeWitnessed_isDemandedOfTheOther() {
+  void tokenSeenByOneNode_isRequiredOfTheOther() {
     read(A);
     // B has observed a write unknown to A, perhaps through another owner.
     Token elsewhere = new Token(CoalescerFixture.REGION, 99, 5);

@@ -20,7 +20,7 @@ class WaiterAllocationTest {
   private final CoalescerFixture fixture = new CoalescerFixture();
 
   @Test
-  void follower_costsLittle_whileItWaits_andWhenItIsTold() {
+  void follower_isCheapToHoldAndToComplete() {
     measure(Page.EMPTY);
     long ofSmall = measure(CoalescerFixture.page(1, 1));
     long ofLarge = measure(CoalescerFixture.page(1_000, 1));

@@ -57,7 +57,7 @@ class SettingsTest {
   }
 
   @Test
-  void sectionThatStandsTwice_isAMistake() {
+  void sectionThatStandsTwice_isAnError() {
     Settings settings =
         settings("limits:\n  size: 1\nregion: eu\nlimits:\n  size: 2\n", Map.of(), Map.of());
     assertThatThrownBy(settings::check)
@@ -65,7 +65,7 @@ class SettingsTest {
   }
 
   @Test
-  void timeThatIsLongerThanAny_isAMistake() {
+  void overflowingDuration_isAnError() {
     Settings settings = settings("wait: 200000000000000d\n", Map.of(), Map.of());
     settings.get(WAIT);
     assertThatThrownBy(settings::check).hasMessageContaining("use 1ms to 1h");
@@ -101,7 +101,7 @@ class SettingsTest {
   }
 
   @Test
-  void whatIsNoYaml_isSaid() {
+  void invalidYaml_isReported() {
     assertThatThrownBy(() -> settings("a: [b\n", Map.of(), Map.of()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("node.yaml")

@@ -47,7 +47,7 @@ final class MemberProcessTest {
   }
 
   @Test
-  void childDies_waitersGetStatusAndLastWords() {
+  void childDies_waitersGetStatusAndLastOutput() {
     run("echo \"line 1\" > logs/system.log; echo 'no such flag' >&2; exit 3");
 
     assertThatExceptionOfType(DatabaseException.class)

@@ -29,7 +29,7 @@ class AllRegionsBreakerTest {
   }
 
   @Test
-  void eachSecond_oneIsLetThrough_andBringsTheOthersBack() {
+  void oneTrialPerSecond_restoresAllRegionsReads() {
     leave();
     advance(1_001);
     assertThat(breaker.tryAcquire()).isTrue();
@@ -40,7 +40,7 @@ class AllRegionsBreakerTest {
   }
 
   @Test
-  void oneThatIsLost_barsTheWayForASecond_byTheNodesOwnTime_andWithoutAThread() {
+  void lostRequest_blocksOthersForASecond_onTheNodesTicker() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     leave();
     advance(1_001);

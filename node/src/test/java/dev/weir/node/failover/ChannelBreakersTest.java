@@ -53,7 +53,7 @@ class ChannelBreakersTest {
   }
 
   @Test
-  void failuresOfLongAgo_holdNobodyUp() {
+  void oldFailures_blockNoRequest() {
     fail(1, 5);
     nowNanos += 9_000_000_000L;
     assertThat(breakers.admits(channel(1))).isTrue();
@@ -64,7 +64,7 @@ class ChannelBreakersTest {
   }
 
   @Test
-  void tryThatSaidNothing_leavesAnotherOne() {
+  void inconclusiveTrial_allowsAnother() {
     fail(1, 5);
     nowNanos += 1_100_000_000;
     assertThat(breakers.admits(channel(1))).isTrue();
@@ -73,7 +73,7 @@ class ChannelBreakersTest {
   }
 
   @Test
-  void newOne_replacesTheOneThatWasNotAskedForLongest() {
+  void newBreaker_evictsTheLeastRecentlyUsed() {
     for (int i = 1; i <= 4; i++) {
       fail(i, 4);
     }
@@ -101,7 +101,7 @@ class ChannelBreakersTest {
   }
 
   @Test
-  void poisonousChannel_goesElsewhere_andTheRegionIsNotBlamed() {
+  void failingChannel_failsOver_withoutOpeningTheRegionsBreaker() {
     FailoverFixture fixture = new FailoverFixture("us");
     fixture.us().answering();
     fixture.eu.failing(ErrorCode.UNAVAILABLE);
@@ -121,7 +121,7 @@ class ChannelBreakersTest {
   }
 
   @Test
-  void poisonousChannel_withNowhereToGo_failsFast() {
+  void failingChannel_withoutAnotherRegion_failsFast() {
     FailoverFixture alone = new FailoverFixture();
     alone.eu.failing(ErrorCode.UNAVAILABLE);
     for (int i = 0; i < 6; i++) {
@@ -134,7 +134,7 @@ class ChannelBreakersTest {
   }
 
   @Test
-  void regionThatIsLeft_acquitsItsChannels() {
+  void openRegionBreaker_resetsChannelBreakers() {
     FailoverFixture fixture = new FailoverFixture("us");
     fixture.us().answering();
     fixture.eu.failing(ErrorCode.UNAVAILABLE);

@@ -34,7 +34,7 @@ class CrossRegionBatchingTest {
   private final CrossRegionBatching batching = new CrossRegionBatching(far, () -> nowNanos);
 
   @Test
-  void readsOfOneChannel_keepApart() {
+  void readsOfOneChannel_areSpacedOut() {
     read(1);
     CompletableFuture<Served<Page>> second = read(1);
     assertThat(far.requests).hasSize(1);
@@ -48,7 +48,7 @@ class CrossRegionBatchingTest {
   }
 
   @Test
-  void whatComesSeldom_waitsForNothing() {
+  void infrequentReads_doNotWait() {
     for (int i = 0; i < 10; i++) {
       read(1);
       read(2);
@@ -67,7 +67,7 @@ class CrossRegionBatchingTest {
   }
 
   @Test
-  void failuresOfThoseWhoWaited_areTold() {
+  void failuresOfDelayedReads_areReported() {
     read(1);
     CompletableFuture<Served<Page>> second = read(1);
     pass(20);

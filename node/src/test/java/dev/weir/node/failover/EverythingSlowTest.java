@@ -121,7 +121,7 @@ class EverythingSlowTest {
   }
 
   @Test
-  void thirdRegionThatIsWell_getsAllRequests() {
+  void healthyThirdRegion_getsAllRequests() {
     fixture = new FailoverFixture("us", "ap");
     fixture.ap().answering();
     assertThat(sentAwayOfSixty(() -> 500, () -> 500)).isZero();
@@ -148,7 +148,7 @@ class EverythingSlowTest {
   }
 
   @Test
-  void slowHomeThatDies_isLeftForTheRegionThatWasNoBetter() {
+  void slowLocalRegionThatDies_failsOverToAnEquallySlowOne() {
     sentAwayOfSixty(() -> 500, () -> 500);
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
     fixture.eu.silent();
@@ -159,7 +159,7 @@ class EverythingSlowTest {
   }
 
   @Test
-  void regionThatIsAsSlow_isNoRefuge() {
+  void equallySlowRegion_isNoFailoverTarget() {
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SLOW;
     assertThat(failed(askFor(10, fixture.eu, fixture.us()))).isZero();
     int sentAway = fixture.us().asked.size();

@@ -18,7 +18,7 @@ class FailoverAndFailbackTest {
   private final FailoverFixture fixture = new FailoverFixture("us", "ap");
 
   @Test
-  void databaseThatIsKilled_isLeft_andNobodyFails() {
+  void killedDatabase_opensTheBreaker_andNoRequestFails() {
     fixture.eu.failing(ErrorCode.UNAVAILABLE);
     fixture.us().answering();
     for (int i = 0; i < 10; i++) {
@@ -31,7 +31,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void halfOfTheCalls_isNeeded() {
+  void opening_needsHalfOfTheCallsToFail() {
     for (int i = 0; i < 60; i++) {
       var read = fixture.readOf(i);
       if (i % 5 >= 3) {
@@ -82,7 +82,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void databaseThatIsSlow_isLeft() {
+  void slowDatabase_opensTheBreaker() {
     List<FailoverFixture.Asked> slow = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       fixture.readOf(i);
@@ -96,7 +96,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void databaseThatIsStopped_isLeftForItsSilence_andThoseWhoWaitAreSentOn() {
+  void stalledDatabase_opensTheBreaker_andWaitingRequestsFailOver() {
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
     fixture.pass(10);
     List<CompletableFuture<?>> all = new ArrayList<>();
@@ -114,7 +114,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void databaseThatAnswersProbes_servesAnotherRegion_thoughItIsLeft() {
+  void databaseThatAnswersProbes_servesAnotherRegion_despiteAnOpenBreaker() {
     fixture.stallLocalDatabase();
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.GOOD;
     fixture.pass(300);
@@ -233,7 +233,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void aBadProbe_beginsTheCountAnew() {
+  void failedProbe_resetsTheCount() {
     fixture.stallLocalDatabase();
     fixture.pass(2_000);
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.GOOD;
@@ -283,7 +283,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void withNoOtherRegion_theBreakerIsShown_butNobodyIsRefused() {
+  void withNoOtherRegion_theBreakerIsShown_butRefusesNothing() {
     FailoverFixture alone = new FailoverFixture();
     alone.stallLocalDatabase();
     assertThat(alone.home().state()).isEqualTo(BreakerState.OPEN);
@@ -302,7 +302,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void otherRegionThatFails_isLeftForASecond_andTried() {
+  void failingRemoteRegion_isSkippedForASecond_thenTried() {
     fixture.stallLocalDatabase();
     fixture.us().failing(ErrorCode.UNAVAILABLE);
     fixture.ap().answering();
@@ -323,7 +323,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void whatAnotherRegionFailedAtLongAgo_saysNothing() {
+  void oldRemoteFailures_areIgnored() {
     for (int i = 0; i < 9; i++) {
       hedgedInVain(i);
     }
@@ -344,7 +344,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void otherRegionThatWasLeft_andNotTriedSince_isAskedByAllAgain() {
+  void remoteBreakerWithoutRecentTrials_admitsAllRequestsAgain() {
     for (int i = 0; i < 10; i++) {
       hedgedInVain(i);
     }
@@ -361,7 +361,7 @@ class FailoverAndFailbackTest {
   }
 
   @Test
-  void whatNeedsAllRegions_isNoWordAboutTheOneThatStandsIn() {
+  void allRegionsFailure_doesNotCountAgainstTheFailoverTarget() {
     FailoverFixture two = new FailoverFixture("us");
     two.stallLocalDatabase();
     two.us().failing(ErrorCode.UNAVAILABLE);

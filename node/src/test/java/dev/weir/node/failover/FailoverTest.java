@@ -48,7 +48,7 @@ class FailoverTest {
         "CLIENT_CLOSED",
         "TOO_MANY_REQUESTS"
       })
-  void failureOfARegion_goesOnToTheNext_asTheVerySameRequest(ErrorCode code) {
+  void failureOfARegion_continuesToTheNext_asTheVerySameRequest(ErrorCode code) {
     fixture.eu.failing(code);
     fixture.us().failing(code);
     var write = fixture.write();
@@ -64,7 +64,7 @@ class FailoverTest {
   @EnumSource(
       value = ErrorCode.class,
       names = {"OVERLOADED", "INVALID_ARGUMENT", "CONTENT_TOO_LARGE", "INTERNAL"})
-  void whatAnotherRegionCannotMend_isToldAtOnce(ErrorCode code) {
+  void nonRetryableError_isReturnedAtOnce(ErrorCode code) {
     fixture.eu.failing(code);
     assertThat(failureOf(fixture.read())).isEqualTo(code);
     assertThat(failureOf(fixture.write())).isEqualTo(code);
@@ -81,7 +81,7 @@ class FailoverTest {
   }
 
   @Test
-  void silentRegion_isNotWaitedFor_butStillHeard() {
+  void stalledRegion_isNotAwaited_butItsAnswerCounts() {
     var write = fixture.write();
     fixture.pass(690);
     assertThat(fixture.us().asked).isEmpty();
@@ -114,7 +114,7 @@ class FailoverTest {
   }
 
   @Test
-  void writeThatMayHaveBeenKept_isNeverCalledUnavailable() {
+  void writeThatMayHaveBeenStored_isNeverCalledUnavailable() {
     fixture.eu.failing(ErrorCode.OUTCOME_UNKNOWN);
     fixture.us().failing(ErrorCode.UNAVAILABLE);
     fixture.ap().failing(ErrorCode.NOT_CONNECTED);
@@ -143,7 +143,7 @@ class FailoverTest {
   }
 
   @Test
-  void silentWrite_thatNobodyElseTakes_isInDoubt() {
+  void stalledWrite_withoutAnotherRegion_isInDoubt() {
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
     var write = fixture.write();
     fixture.us().failing(ErrorCode.UNAVAILABLE);
@@ -167,7 +167,7 @@ class FailoverTest {
   }
 
   @Test
-  void requestOfAnotherRegion_isRefusedWhileTheDatabaseIsLeft() {
+  void requestOfAnotherRegion_isRefusedWhileTheBreakerIsOpen() {
     fixture.stallLocalDatabase();
     var read = fixture.send(FailoverFixture.READ, fixture.call(1_000).stay());
     assertThat(failureOf(read)).isEqualTo(ErrorCode.UNAVAILABLE);
@@ -224,7 +224,7 @@ class FailoverTest {
   }
 
   @Test
-  void readThatFailsInPassing_withNobodyElse_isTriedOnceMore() {
+  void transientReadFailure_withoutAnotherRegion_isRetriedOnce() {
     fixture.peers.forEach(peer -> peer.reachable = false);
     var read = fixture.read();
     fixture.eu.last().fail(ErrorCode.UNAVAILABLE);
@@ -256,7 +256,7 @@ class FailoverTest {
   }
 
   @Test
-  void writeToEveryRegion_goesElsewhere_onlyWhileHomeIsLeft() {
+  void everyRegionWrite_failsOverOnlyWhileTheLocalBreakerIsOpen() {
     Call kept = fixture.call(3_000).kept(Durability.EVERY_REGION);
     fixture.eu.failing(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(failureOf(fixture.send(FailoverFixture.append(), kept)))
@@ -306,7 +306,7 @@ class FailoverTest {
   }
 
   @Test
-  void bulkDeletion_goesOn_asAnyOtherWrite() {
+  void bulkDeletion_continues_asAnyOtherWrite() {
     fixture.eu.failing(ErrorCode.OUTCOME_UNKNOWN);
     DeleteBulk bulk = deletion(new DeleteBulk.Ids(List.of(OLD)));
     fixture.send(bulk, fixture.call(3_000));

@@ -61,7 +61,7 @@ class FirstAttemptCountsTest {
   }
 
   @Test
-  void refusalOfTheSecondRegion_isToldWhenTheFirstOneFails_too() {
+  void refusalOfTheSecondRegion_isReportedWhenTheFirstOneFails_too() {
     fixture.us().failing(ErrorCode.OVERLOADED);
     var write = slowWrite();
     fixture.eu.last().fail(ErrorCode.UNAVAILABLE);
@@ -97,7 +97,7 @@ class FirstAttemptCountsTest {
 
   /** The same race without remote regions must not abort the tick for other requests. */
   @Test
-  void requestOnItsWay_doesNotKeepOthersFromBeingLookedAfter() {
+  void requestInFlight_doesNotDelayChecksOfOthers() {
     FailoverFixture alone = new FailoverFixture(ONE_AT_A_TIME, 1_000);
     var first = alone.read();
     alone.meanwhile = alone.failover::tick;

@@ -79,7 +79,7 @@ class GuardsTest {
   }
 
   @Test
-  void otherRegionThatIsFull_isPassedOver_andOverloadAtLast() {
+  void otherRegionThatIsFull_isSkipped_andOverloadAtLast() {
     fixture.stallLocalDatabase();
     for (int i = 0; i < 4; i++) {
       fixture.write();

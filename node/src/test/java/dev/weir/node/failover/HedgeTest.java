@@ -23,14 +23,14 @@ class HedgeTest {
   }
 
   @Test
-  void slowWrite_isNotRaced() {
+  void slowWrite_isNotHedged() {
     fixture.write();
     fixture.pass(400);
     assertThat(fixture.us().asked).isEmpty();
   }
 
   @Test
-  void answerThatMayLackSomething_waitsUntilHomeHasFailed() {
+  void degradedAnswer_waitsUntilTheLocalReadFails() {
     var read = fixture.read();
     fixture.pass(250);
     fixture.us().last().succeedDegraded();
@@ -40,7 +40,7 @@ class HedgeTest {
   }
 
   @Test
-  void answerThatMayLackSomething_makesRoomForAWholeOne() {
+  void degradedAnswer_yieldsToACompleteOne() {
     var read = fixture.read();
     fixture.pass(250);
     fixture.us().last().succeedDegraded();
@@ -50,7 +50,7 @@ class HedgeTest {
   }
 
   @Test
-  void answerThatMayLackSomething_isGivenAtTheTimeLimit() {
+  void degradedAnswer_isReturnedAtTheTimeLimit() {
     var read = fixture.read();
     fixture.pass(250);
     fixture.us().last().succeedDegraded();
@@ -61,7 +61,7 @@ class HedgeTest {
   }
 
   @Test
-  void answerThatMayLackSomething_isGivenWhenHomeIsLeft() {
+  void degradedAnswer_isReturnedWhenTheLocalBreakerOpens() {
     fixture.probeBehaviour = FailoverFixture.ProbeBehaviour.SILENT;
     var read = fixture.read();
     fixture.readOf(1);
@@ -86,7 +86,7 @@ class HedgeTest {
   }
 
   @Test
-  void withoutBudget_nothingIsRaced_andItIsCountedOnce() {
+  void withoutBudget_nothingIsHedged_andItIsCountedOnce() {
     FailoverFixture poor = new FailoverFixture(FailoverSettings.DEFAULT, 1, "us");
     poor.readOf(1);
     poor.readOf(2);
@@ -96,7 +96,7 @@ class HedgeTest {
   }
 
   @Test
-  void databaseThatIsAlwaysSlow_isRacedLater() {
+  void alwaysSlowDatabase_isHedgedLater() {
     for (int i = 0; i < 20; i++) {
       fixture.readOf(i);
       fixture.pass(200);

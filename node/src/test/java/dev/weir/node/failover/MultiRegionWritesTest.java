@@ -56,7 +56,7 @@ class MultiRegionWritesTest {
   }
 
   @Test
-  void noRegionLost_theDatabaseSeesToIt() {
+  void noRegionLost_theDatabaseReplicatesTheWrite() {
     ask(APPEND, CALL);
     assertThat(regions.get(0).calls).containsExactly(CALL.kept(Durability.EVERY_REGION));
     assertThat(regions.get(1).calls).isEmpty();
@@ -70,7 +70,7 @@ class MultiRegionWritesTest {
   }
 
   @Test
-  void regionLost_eachOfTheOthersKeepsItByItself_andTheWriterIsTold() {
+  void regionLost_eachOtherRegionStoresTheWrite_andTheAnswerIsDegraded() {
     lost.add(2);
     CompletableFuture<Served<Acknowledged>> write = ask(APPEND, CALL);
     Call one = CALL.kept(Durability.REGION).stay();
@@ -106,7 +106,7 @@ class MultiRegionWritesTest {
   }
 
   @Test
-  void oneOfThemFails_nobodyCanTell() {
+  void oneRegionFails_theOutcomeIsUnknown() {
     lost.add(2);
     CompletableFuture<Served<Acknowledged>> write = ask(APPEND, CALL);
     regions.get(0).answer(new Acknowledged());
@@ -131,7 +131,7 @@ class MultiRegionWritesTest {
   }
 
   @Test
-  void bulkDeletion_goesOnWithWhatIsLeftAnywhere() {
+  void bulkDeletion_continuesWithWhatIsLeftAnywhere() {
     lost.add(2);
     DeleteBulk all = before(9);
     CompletableFuture<Served<BulkProgress>> bulk = ask(all, CALL);

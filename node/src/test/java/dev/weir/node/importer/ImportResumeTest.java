@@ -49,7 +49,7 @@ class ImportResumeTest {
   }
 
   @Test
-  void interruptedAfterAnyRequest_goesOnToTheSameMessages() {
+  void interruptedAfterAnyRequest_continuesToTheSameMessages() {
     int requests = 0;
     while (interruptedAfter(requests)) {
       requests++;
@@ -85,7 +85,7 @@ class ImportResumeTest {
   }
 
   @Test
-  void stopped_endsAfterTheWindowsUnderWay() {
+  void stopped_endsAfterTheWindowsInFlight() {
     ImportFixture fixture = fixture();
     Importer importer = fixture.importer();
     AtomicInteger appends = new AtomicInteger();
@@ -167,7 +167,7 @@ class ImportResumeTest {
   }
 
   @Test
-  void databaseMadeAnew_startsOver() {
+  void databaseMadeAgain_startsOver() {
     interruptImport("eu");
     ImportFixture restart = fixture();
 
@@ -179,7 +179,7 @@ class ImportResumeTest {
   }
 
   @Test
-  void streamThatDiffersBehindItsBeginning_isNotPassedOver() {
+  void streamThatDiffersBehindItsBeginning_isNotSkipped() {
     String[] lines = new String[4_000];
     for (int i = 0; i < lines.length; i++) {
       lines[i] = ImportFixture.line("#ubuntu", 1_600_000_000_000L + i, "text " + i);

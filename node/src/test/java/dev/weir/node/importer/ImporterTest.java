@@ -94,7 +94,7 @@ class ImporterTest {
   }
 
   @Test
-  void emptyChannel_isLookedAtOnce() {
+  void emptyChannel_isCheckedOnce() {
     fixture.options = fixture.options.withWindowLines(100);
     fixture.run(chat(2_000));
 
@@ -227,7 +227,7 @@ class ImporterTest {
 
   /** Older nodes write only a tombstone, and no deletion log. */
   @Test
-  void deletionThatNobodyNoted_isToldAllTheSame() {
+  void unrecordedDeletion_isStillReported() {
     String[] lines = chat(700);
     MessageId after = MessageId.floor(1_600_000_000_700L);
     ImportFixture older = new ImportFixture();
@@ -341,7 +341,7 @@ class ImporterTest {
   }
 
   @Test
-  void failuresThatPass_areRepeated() {
+  void transientFailures_areRetried() {
     AtomicInteger failures = new AtomicInteger(2);
     node.failWhen(request ->
         request instanceof AppendAll && failures.getAndDecrement() > 0
@@ -353,7 +353,7 @@ class ImporterTest {
   }
 
   @Test
-  void failuresThatLast_endTheImportWithItsPlace() {
+  void lastingFailures_endTheImportWithItsPosition() {
     fixture.options = fixture.options.withWindowLines(10);
     AtomicInteger appends = new AtomicInteger();
     node.failWhen(request ->
@@ -370,7 +370,7 @@ class ImporterTest {
   }
 
   @Test
-  void failuresThatNeverPass_areNotRepeated() {
+  void permanentFailures_areNotRetried() {
     node.failWhen(request -> failure(ErrorCode.UNAUTHENTICATED));
 
     assertThatThrownBy(() -> fixture.run(chat(10))).hasMessageContaining("as the test wants it");

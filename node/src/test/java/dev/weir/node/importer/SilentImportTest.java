@@ -61,7 +61,7 @@ class SilentImportTest {
 
   /** Happens during a rolling upgrade or a rollback. */
   @Test
-  void importThatMeetsAnOlderNodeOnTheWay_goesOn() {
+  void importThatMeetsAnOlderNodeOnTheWay_continues() {
     fixture.options = fixture.options.withWindowLines(1).withConcurrency(1);
     AtomicInteger told = new AtomicInteger();
     fixture.node.failWhen(request ->

@@ -30,7 +30,7 @@ final class LogSetupTest {
 
   @ParameterizedTest
   @EnumSource
-  void messagesAndExceptions_startNoLine_andCommandNoTerminal(LogFormat format) {
+  void messagesAndExceptions_haveControlCharactersEscaped(LogFormat format) {
     Exception thrown =
         new IllegalStateException(HostileText.TEXT, new IOException(HostileText.TEXT));
     thrown.addSuppressed(new IOException(HostileText.TEXT));
@@ -42,7 +42,7 @@ final class LogSetupTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/logback.xml", "/dev/weir/node/embedded/logback.xml"})
-  void logsOfCommandsAndOfTheDatabase_doTheSame(String resource, @TempDir Path directory)
+  void commandAndDatabaseLogs_haveControlCharactersEscaped(String resource, @TempDir Path directory)
       throws Exception {
     context.putProperty("cassandra.logdir", directory.toString());
     JoranConfigurator configurator = new JoranConfigurator();

@@ -38,7 +38,7 @@ final class NonBlockingAppenderTest {
   }
 
   @Test
-  void logThatNobodyReads_holdsNobodyUp_andSaysWhatIsMissing() {
+  void blockedLog_blocksNoCaller_andReportsDroppedLines() {
     LoggerContext context = new LoggerContext();
     context.setMDCAdapter(new LogbackMDCAdapter());
     Terminal terminal = new Terminal();

@@ -58,7 +58,7 @@ class RegionOperationsTest {
   }
 
   @Test
-  void evacuation_isRefusedWhereNobodyTakesOver_butCanBeForced() {
+  void evacuation_isRefusedWithoutSpareCapacity_unlessForced() {
     assertThatThrownBy(() -> desk.override("eu", EVACUATE, "me"))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.EVACUATION_REFUSED))
@@ -78,7 +78,7 @@ class RegionOperationsTest {
   }
 
   @Test
-  void regions_areShown_withTheirOrdersUntilThoseExpire() {
+  void regions_showOverridesUntilTheyExpire() {
     desk.override("eu", FORCED, "me");
     RegionsView view = desk.regions();
     assertThat(view.bridged()).isFalse();
@@ -93,7 +93,7 @@ class RegionOperationsTest {
   }
 
   @Test
-  void ordersThatMakeNoSense_areRefused() {
+  void invalidOverrides_areRefused() {
     assertRefused("us", new RegionCommand.DeclareLost(), "no region 'us'; known are eu");
     assertRefused("eu", new RegionCommand.DeclareLost(), "use a node of another region");
     assertRefused("eu", new RegionCommand.Restore(), "eu is not evacuated");

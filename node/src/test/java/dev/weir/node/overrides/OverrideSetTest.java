@@ -19,7 +19,7 @@ class OverrideSetTest {
   private static final Instant NOON = Instant.parse("2026-06-01T12:00:00Z");
 
   @Test
-  void laterOrderOfARegion_holds_whicheverComesLater() {
+  void laterOverride_wins_inAnyArrivalOrder() {
     RegionOverride first = order("eu", 1, new RegionOverride.Lost());
     RegionOverride second = order("eu", 2, new RegionOverride.Serve());
     assertThat(of(first).merge(of(second)).of(new Region("eu"))).contains(second);
@@ -27,7 +27,7 @@ class OverrideSetTest {
   }
 
   @Test
-  void ordersOfOtherRegions_stay() {
+  void overridesOfOtherRegions_stay() {
     OverrideSet both =
         of(order("eu", 1, new RegionOverride.Lost()))
             .merge(of(order("us", 2, new RegionOverride.Lost())));
@@ -38,7 +38,7 @@ class OverrideSetTest {
   }
 
   @Test
-  void whatOneLacks_isNewer() {
+  void missingOverride_countsAsNewer() {
     RegionOverride old = order("eu", 1, new RegionOverride.Lost());
     RegionOverride later = order("eu", 2, new RegionOverride.Serve());
     RegionOverride other = order("us", 1, new RegionOverride.Lost());

@@ -39,7 +39,7 @@ class RegionOverrideTest {
   }
 
   @Test
-  void stepsOfNoTime_areTheLastAtOnce() {
+  void zeroLengthSteps_jumpToTheLast() {
     assertThat(evacuation(List.of(1, 60), Duration.ZERO).awayShare(NOON)).isEqualTo(60);
   }
 

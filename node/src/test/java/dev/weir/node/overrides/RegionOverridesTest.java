@@ -32,7 +32,7 @@ class RegionOverridesTest {
   }
 
   @Test
-  void orderIsObeyed_kept_andReadByOthers() {
+  void override_isApplied_stored_andReadByOthers() {
     assertThat(book.applyAndWait(evacuation("eu", 1))).isTrue();
     assertThat(book.awayShare()).isEqualTo(1);
     now.set(NOON.plusSeconds(30));
@@ -45,13 +45,13 @@ class RegionOverridesTest {
   }
 
   @Test
-  void orderOfAnotherRegion_sendsNothingAwayHere() {
+  void overrideOfAnotherRegion_shiftsNoLocalTraffic() {
     book.applyAndWait(evacuation("us", 1));
     assertThat(book.awayShare()).isZero();
   }
 
   @Test
-  void deadDatabase_delaysOnlyThatItIsKept() {
+  void deadDatabase_delaysOnlyPersistence() {
     table.die(true);
     assertThat(book.applyAndWait(evacuation("eu", 1))).isFalse();
     assertThat(book.awayShare()).isEqualTo(1);
@@ -60,7 +60,7 @@ class RegionOverridesTest {
   }
 
   @Test
-  void whatOthersTell_isObeyed_andKeptHereToo() {
+  void overrideFromOtherNodes_isAppliedAndStored() {
     book.merge(OverrideSet.of(List.of(evacuation("eu", 7))));
     assertThat(book.awayShare()).isEqualTo(1);
     await().until(() -> table.kept().of(EU).isPresent());

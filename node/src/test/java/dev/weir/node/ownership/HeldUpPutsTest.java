@@ -65,7 +65,7 @@ class HeldUpPutsTest {
   }
 
   @Test
-  void cardThatWaits_holdsUpNoTable() {
+  void pendingMemberRecord_delaysNoTable() {
     map.records.close();
     ownership.drain(true);
     await().until(() -> map.records.waiting() == 1);

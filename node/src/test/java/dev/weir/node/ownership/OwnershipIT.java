@@ -106,7 +106,7 @@ class OwnershipIT {
   }
 
   @Test
-  void tls_letsInOnlyThoseWithACertificate(@TempDir Path directory) throws Exception {
+  void tls_admitsOnlyThoseWithACertificate(@TempDir Path directory) throws Exception {
     Optional<ClusterConfig.Tls> tls = Optional.of(certificate(directory));
     List<Ownership> two = List.of(join(1, fixed(), tls), join(2, fixed(), tls));
     awaitOneTable(two, 2);
@@ -151,7 +151,7 @@ class OwnershipIT {
   }
 
   @Test
-  void portTaken_isSaid() {
+  void portTaken_isReported() {
     join(1, fixed());
     assertThatThrownBy(() -> join(2, address(1), fixed()))
         .isInstanceOfSatisfying(
@@ -161,7 +161,7 @@ class OwnershipIT {
   }
 
   @Test
-  void secondNodeWithAnId_isRefused_andToldWhereTheFirstOneIs() {
+  void duplicateNodeId_isRefused_withTheFirstNodesAddress() {
     Ownership first = join(1, fixed());
     assertThatThrownBy(() -> join(1, address(2), fixed()))
         .isInstanceOfSatisfying(

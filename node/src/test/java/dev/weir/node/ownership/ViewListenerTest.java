@@ -25,7 +25,7 @@ class ViewListenerTest {
   private final InfinispanMap.ViewListener views = new InfinispanMap.ViewListener(told::add);
 
   @Test
-  void thePresentViewIsToldFirst() {
+  void thePresentViewIsReportedFirst() {
     views.begin(() -> TWO);
     views.changed(of(THREE));
 
@@ -33,7 +33,7 @@ class ViewListenerTest {
   }
 
   @Test
-  void anOlderViewIsNotToldAfterANewerOne() {
+  void anOlderViewIsNotReportedAfterANewerOne() {
     views.changed(of(THREE));
     views.begin(() -> TWO);
 

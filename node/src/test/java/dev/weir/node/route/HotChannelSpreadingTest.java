@@ -56,7 +56,7 @@ class HotChannelSpreadingTest {
   }
 
   @Test
-  void readersWhoMayCome_areSpreadBeforehand_andForgottenIfTheyDoNot() {
+  void expectedReaders_areSpreadInAdvance_andExpire() {
     HotChannelSpreading spreading = spreading("n0", 5);
     awaited.set(250);
     assertThat(spreading.nodes(HOT)).isEqualTo(3);
@@ -67,7 +67,7 @@ class HotChannelSpreadingTest {
   }
 
   @Test
-  void readersWhoMayCome_addToThoseWhoAreHere() {
+  void expectedReaders_addToCurrentOnes() {
     HotChannelSpreading spreading = spreading("n0", 5);
     second(90);
     awaited.set(20);
@@ -101,7 +101,7 @@ class HotChannelSpreadingTest {
   }
 
   @Test
-  void otherThanTheOwner_hasNothingToSay() {
+  void nonOwner_givesNoAdvice() {
     HotChannelSpreading spreading = spreading("n1", 5);
     second(1_000);
     assertThat(spreading.nodes(HOT)).isEqualTo(1);

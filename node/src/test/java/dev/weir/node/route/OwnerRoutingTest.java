@@ -96,7 +96,7 @@ class OwnerRoutingTest {
   }
 
   @Test
-  void unreachedOwner_isReplacedByTheStandby_whereAllMeetAgain() {
+  void unreachableOwner_isReplacedByTheStandby_forAllNodes() {
     lost = List.of(A.node());
     peersFail = Optional.of(ErrorCode.NOT_CONNECTED);
     ask(C, table(A, B), CALL);
@@ -125,7 +125,7 @@ class OwnerRoutingTest {
 
   @ParameterizedTest
   @EnumSource(names = {"OVERLOADED", "UNAVAILABLE"})
-  void write_thatTheOwnerMayHaveKept_isUnknown_ifNobodyElseKeepsIt(ErrorCode refusal) {
+  void writeThatTheOwnerMayHaveStored_isUnknown_ifNoOtherNodeStoresIt(ErrorCode refusal) {
     assertThat(writeRefusedBy(ErrorCode.CONNECTION_LOST, refusal))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(writeRefusedBy(ErrorCode.NOT_CONNECTED, refusal)).isEqualTo(refusal);

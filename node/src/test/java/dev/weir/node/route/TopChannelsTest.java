@@ -66,7 +66,7 @@ class TopChannelsTest {
   }
 
   @Test
-  void rarestKey_givesItsPlace_andItsCountIsTheNewOnesError() {
+  void rarestKey_isEvicted_andItsCountIsTheNewKeysError() {
     SpaceSavingCounter counts = new SpaceSavingCounter(2);
     for (long key : new long[] {1, 1, 1, 2, 3}) {
       counts.add(key);

@@ -73,7 +73,7 @@ class BurstTest {
   private final Database database = new Database();
 
   @Test
-  void whatCameInAPause_isNotAllPassedOnAtOnce() throws Exception {
+  void backlogAfterAPause_isNotDispatchedAtOnce() throws Exception {
     try (WeirServer server = server();
         RawClient client = RawClient.welcomed(server.start())) {
       client.ask(REQUESTS, get());

@@ -72,7 +72,7 @@ class DittoTest {
   }
 
   @Test
-  void thoseWhoGetTheSameInARow_areToldOnce() throws Exception {
+  void consecutiveEqualAnswers_areSentOnce() throws Exception {
     List<FakeMessages.Asked> asked = ask(6);
     SharedAnswer<Answer> one = share(whole);
     SharedAnswer<Answer> two = share(other);
@@ -86,7 +86,7 @@ class DittoTest {
   }
 
   @Test
-  void clientThatDidNotNameDitto_getsEveryAnswerWhole() throws Exception {
+  void clientWithoutTheFeature_getsEveryAnswerInFull() throws Exception {
     try (RawClient older = RawClient.welcomed(address)) {
       SharedAnswer<Answer> one = share(whole);
       together(ask(older, 3), List.of(one, one, one));
@@ -98,7 +98,7 @@ class DittoTest {
   }
 
   @Test
-  void whatWasSaidBefore_isSaidAgain_whenAnythingCameBetween() throws Exception {
+  void answer_isResentAfterAnotherFrame() throws Exception {
     SharedAnswer<Answer> one = share(whole);
     for (int round = 0; round < 2; round++) {
       ask(1).get(0).tell(one);
@@ -134,7 +134,7 @@ class DittoTest {
   }
 
   @Test
-  void moreThanOneDittoHolds_getThePageAgain() throws Exception {
+  void moreIdsThanOneRepeatHolds_getThePageAgain() throws Exception {
     int readers = Reply.Ditto.MAX_IDS + 3;
     SharedAnswer<Answer> one = share(whole);
     together(ask(readers), LongStream.range(0, readers).mapToObj(i -> one).toList());

@@ -27,7 +27,7 @@ class EventLoopWatchdogTest {
   }
 
   @Test
-  void aBlockedThread_isSilent_untilItGoesOn() throws InterruptedException {
+  void aBlockedThread_isSilent_untilItContinues() throws InterruptedException {
     EventLoopWatchdog signs = new EventLoopWatchdog(threads, now::get);
     CountDownLatch blocked = new CountDownLatch(1);
     threads

@@ -89,7 +89,7 @@ class InMemoryServerTest {
   }
 
   @Test
-  void oneTooMany_isTurnedAway() {
+  void oneTooMany_isRefused() {
     client().welcomed();
     client().welcomed();
     InMemoryClient third = client();
@@ -135,7 +135,7 @@ class InMemoryServerTest {
   }
 
   @Test
-  void whoHasRoomAgain_getsTheRest() throws Exception {
+  void writableAgain_sendsTheRest() throws Exception {
     InMemoryClient client = client().welcomed();
     client.capacity = 10;
     Message large = Message.created(ID, 7, Body.of("x".repeat(60_000)));

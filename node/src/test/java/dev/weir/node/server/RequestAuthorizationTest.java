@@ -90,7 +90,7 @@ class RequestAuthorizationTest {
   }
 
   @Test
-  void reader_readsHisChannels_andNothingElse() throws Exception {
+  void reader_readsOnlyItsChannels() throws Exception {
     WeirClient reader = secured.connect(secured.config(secured.token("1", HOUR, Role.READ)));
     assertServes(reader, get(42), new Found(Optional.empty()));
     assertRefused(reader, get(100), ErrorCode.FORBIDDEN, "'shop' lacks channel 100");
@@ -101,7 +101,7 @@ class RequestAuthorizationTest {
   }
 
   @Test
-  void writer_writesToHisChannels() throws Exception {
+  void writer_writesToItsChannels() throws Exception {
     WeirClient writer = secured.connect(secured.config(secured.token("1", HOUR, Role.WRITE)));
     assertServes(writer, append(42), new Acknowledged());
     assertRefused(writer, append(-1), ErrorCode.FORBIDDEN, "lacks channel -1");
@@ -109,7 +109,7 @@ class RequestAuthorizationTest {
   }
 
   @Test
-  void badToken_isNotLetIn() throws IOException {
+  void badToken_isRejected() throws IOException {
     assertNotLetIn(secured.token("1", Duration.ofSeconds(-1), Role.READ), "expired at");
     assertNotLetIn(Payload.of((byte) 'x'), "not a JSON Web Token");
     Files.writeString(secured.revoked, "stolen\n");
@@ -118,7 +118,7 @@ class RequestAuthorizationTest {
   }
 
   @Test
-  void revoked_endsWhoeverIsIn_butNotOthers() throws Exception {
+  void revocation_endsOnlyConnectionsWithThatToken() throws Exception {
     WeirClient thief = secured.connect(secured.config(secured.token("stolen", HOUR, Role.READ)));
     WeirClient other = secured.connect(secured.config(secured.token("other", HOUR, Role.READ)));
     assertServes(thief, get(1), new Found(Optional.empty()));

@@ -80,7 +80,7 @@ class ResponseWriterTest {
   }
 
   @Test
-  void connectionEnds_whenThoseWhoGetTheSame_cannotBeTold() {
+  void connectionEnds_whenARepeatedAnswerCannotBeSent() {
     channel.config().setAllocator(memory);
     Reply.Welcome welcome = new Reply.Welcome(1, new NodeId("eu-1"), new Region("eu"), 2);
     writer.welcome(1, welcome, Set.of(Feature.DITTO));

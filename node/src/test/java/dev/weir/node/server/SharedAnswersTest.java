@@ -127,7 +127,7 @@ class SharedAnswersTest {
   }
 
   @Test
-  void whoeverComesLate_getsItsOwn_andOtherAnswersAreNotShared() throws Exception {
+  void lateRequest_getsItsOwnEncoding_andOtherAnswersAreNotShared() throws Exception {
     Page page = page(3, 10);
     EncodeOnce whole = new EncodeOnce(page);
     whole.close();
@@ -164,7 +164,7 @@ class SharedAnswersTest {
   }
 
   @Test
-  void whatCannotBeEncoded_isRefused_butNotToWhoeverDoesNotGetIt() throws Exception {
+  void unencodableMessage_failsOnlyPagesThatContainIt() throws Exception {
     Message bad = new Message(id(9), 1, Body.of("\uD800"), Optional.empty());
     Page page = new Page(List.of(bad, message(8, 5)), Optional.empty(), Optional.empty(), false);
     client(0).ask(1, history(1));
@@ -181,7 +181,7 @@ class SharedAnswersTest {
   }
 
   @Test
-  void whatExceedsAFrame_isRefused_butNotItsParts() throws Exception {
+  void oversizedAnswer_isRefused_butNotItsParts() throws Exception {
     Page page = page(3, Body.MAX_BYTES);
     client(0).ask(1, history(1));
     client(0).ask(2, history(2));

@@ -71,7 +71,7 @@ class TableFollowingTest {
   }
 
   @Test
-  void table_isNotSentToWhoDoesNotFollowIt() throws Exception {
+  void table_isSentOnlyToFollowers() throws Exception {
     try (RawClient client = RawClient.welcomed(address)) {
       server.acceptor().serveBy(table(1));
       client.send(3, new Query.Ping());

@@ -150,7 +150,7 @@ class TlsHandlersTest {
 
   /** Encryption must not modify the shared bytes. */
   @Test
-  void answerForMany_isWhatEachGets() throws Exception {
+  void sharedAnswer_reachesEachClient() throws Exception {
     WeirClient client = secured.connect(secured.config(secured.authority.issue("peer", true)));
     List<CompletableFuture<Found>> asked = Stream.generate(() -> get(client)).limit(100).toList();
     Found found = new Found(Optional.of(message(300)));
@@ -187,7 +187,7 @@ class TlsHandlersTest {
   }
 
   @Test
-  void clientInTheClear_isToldWhatItLacks() {
+  void plaintextClient_getsAdvice() {
     ClientConfig config = ClientConfig.of(secured.address.toString());
     assertThatThrownBy(() -> secured.connect(config))
         .isInstanceOfSatisfying(
@@ -196,7 +196,7 @@ class TlsHandlersTest {
   }
 
   @Test
-  void clientWithoutCertificateOrToken_isToldSo() {
+  void clientWithoutCertificateOrToken_getsAdvice() {
     assertThatThrownBy(() -> secured.connect(secured.config()))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAUTHENTICATED))
@@ -212,7 +212,7 @@ class TlsHandlersTest {
   }
 
   @Test
-  void clientOfAnotherAuthority_isNotLetIn() {
+  void clientOfAnotherAuthority_isRejected() {
     TestCertificateAuthority.Leaf stranger =
         new TestCertificateAuthority(directory, "other").issue("peer", true);
     assertThatThrownBy(() -> secured.connect(hurried(secured.config(stranger))))
@@ -267,7 +267,7 @@ class TlsHandlersTest {
 
   /** A full CA rotation is invisible to the client. */
   @Test
-  void authorities_areReplaced_andNobodyIsDropped() throws Exception {
+  void authorities_areReplaced_withoutDroppingConnections() throws Exception {
     WeirClient before = secured.connect(secured.config(secured.authority.issue("peer", true)));
     CompletableFuture<Found> inFlight = get(before);
     FakeMessages.Asked asked = secured.messages.take();
@@ -305,7 +305,7 @@ class TlsHandlersTest {
 
   /** Key and certificate do not match between the writes of their two files. */
   @Test
-  void halfReplaced_leavesWhatWasThere() throws Exception {
+  void halfReplacedFiles_keepThePreviousKeys() throws Exception {
     Path key = directory.resolve("node.key");
     String old = Files.readString(key);
     secured.authority.issue("node", true);

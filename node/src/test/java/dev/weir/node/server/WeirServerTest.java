@@ -235,7 +235,7 @@ class WeirServerTest {
   }
 
   @Test
-  void names_areGivenOnce() throws Exception {
+  void ids_areUnique() throws Exception {
     Set<MessageId> names = new HashSet<>();
     try (RawClient client = RawClient.welcomed(address)) {
       for (int i = 0; i < 100; i++) {
@@ -287,7 +287,7 @@ class WeirServerTest {
   }
 
   @Test
-  void closedConnections_makeRoom() throws Exception {
+  void closedConnections_freeTheirSlots() throws Exception {
     restart(LONG, LONG, LONG, 1);
     RawClient.welcomed(address).close();
     await().until(() -> server.acceptor().connections() == 0);
@@ -295,7 +295,7 @@ class WeirServerTest {
   }
 
   @Test
-  void whoeverDoesNotRead_isClosed() throws Exception {
+  void clientThatDoesNotRead_isClosed() throws Exception {
     restart(LONG, LONG, SHORT, 100);
     Message large = Message.created(GET.id(), 7, Body.of("x".repeat(Body.MAX_BYTES)));
     RawClient client = RawClient.welcomed(address);
@@ -313,7 +313,7 @@ class WeirServerTest {
   }
 
   @Test
-  void drain_answersWhatIsInFlight_andThenCloses() throws Exception {
+  void drain_answersPendingRequests_andThenCloses() throws Exception {
     try (RawClient client = RawClient.welcomed(address)) {
       client.ask(1, GET);
       FakeMessages.Asked asked = messages.take();

@@ -69,7 +69,7 @@ final class BucketTest {
   }
 
   @Test
-  void attempts_areFewAndFarBetween() {
+  void backgroundAttempts_areRateLimited() {
     SettableClock wall = CqlStores.wall();
     BackgroundLimiter<Integer> limiter = new BackgroundLimiter<>(wall);
     for (int i = 0; i < 16; i++) {

@@ -17,7 +17,7 @@ class CqlOverridesIT {
   private static final Instant NOON = Instant.parse("2026-06-01T12:00:00Z");
 
   @Test
-  void orders_comeBack_andTheLaterOneStays_whicheverIsWrittenLater() {
+  void overrides_roundTrip_andTheLaterOneWinsInAnyWriteOrder() {
     try (CqlStore store =
         CqlStores.open(CqlStores.settings(), CqlStores.wall(), StoreEvents.NONE)) {
       OverrideStore table = store.regionOrders();

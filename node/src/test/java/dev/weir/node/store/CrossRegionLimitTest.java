@@ -36,7 +36,7 @@ class CrossRegionLimitTest {
   }
 
   @Test
-  void regionThatIsAway_holdsAFewPlacesOnly() {
+  void unreachableRegion_holdsFewSlots() {
     int stuck = 0;
     for (int round = 0; round < 100; round++) {
       int taken = enterAll();
@@ -53,7 +53,7 @@ class CrossRegionLimitTest {
   }
 
   @Test
-  void refusal_freesThePlaceAtOnce() {
+  void refusal_freesTheSlotAtOnce() {
     int taken = enterAll();
     for (int i = 0; i < taken; i++) {
       limit.onError();
@@ -76,7 +76,7 @@ class CrossRegionLimitTest {
   }
 
   @Test
-  void outageLongAgo_isForgiven() {
+  void oldOutage_isForgotten() {
     for (int i = 0; i < 10; i++) {
       limit.tryAcquire();
       limit.onError();

@@ -68,7 +68,7 @@ final class DriverErrorsTest {
   }
 
   @Test
-  void writeThatNobodyTook_changedNothing() {
+  void writeThatNoNodeAccepted_changedNothing() {
     for (Throwable error :
         List.of(
             new UnavailableException(NODE, LEVEL, 2, 1),
@@ -81,7 +81,7 @@ final class DriverErrorsTest {
   }
 
   @Test
-  void tableThatSomebodyDropped_isNoDefectOfTheNode() {
+  void droppedTable_isNoInternalError() {
     for (String text :
         List.of(
             "table messages does not exist",

@@ -113,21 +113,21 @@ class EncryptedDatabaseIT {
   }
 
   @Test
-  void strangeDatabase_isRefused_andTheSettingNamed() {
+  void untrustedDatabase_isRefused_andTheSettingNamed() {
     assertThatThrownBy(() -> open(encrypted("safe", trusting(stranger))))
         .satisfies(is(ErrorCode.CONFIG_INVALID))
         .hasMessageContaining("none of database.tls.authorities signed");
   }
 
   @Test
-  void nodeWithoutTls_isToldToTurnItOn() {
+  void nodeWithoutTls_isAdvisedToEnableIt() {
     assertThatThrownBy(() -> open(settings("safe")))
         .satisfies(is(ErrorCode.DATABASE_UNREACHABLE))
         .hasMessageContaining("set database.tls.authorities");
   }
 
   @Test
-  void nodeWithoutCertificate_isToldToShowOne() {
+  void nodeWithoutCertificate_isAdvisedToSetOne() {
     assertThatThrownBy(() -> open(encrypted("safe", trusting(authority))))
         .hasMessageContaining("database.tls.certificate");
   }
@@ -146,7 +146,7 @@ class EncryptedDatabaseIT {
 
   /** The port accepts connections but does not respond yet. */
   @Test
-  void databaseThatSaysNothingYet_isNoMistakeOfTheSettings() throws Exception {
+  void databaseThatSaysNothingYet_isNoErrorOfTheSettings() throws Exception {
     Tls tls = trusting(authority);
     tls.refresh();
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

@@ -68,7 +68,7 @@ public interface ImportContract {
   }
 
   @Test
-  default void channelInWhichEverythingBeforeWasDeleted_isToldToImports() {
+  default void channelInWhichEverythingBeforeWasDeleted_isReportedToImports() {
     subject().deleteBelow(imported(Duration.ofDays(3)), subject().wall().micros());
 
     assertThat(subject().execute(new ImportChannels(running(), List.of(channel()))).channels())
@@ -97,7 +97,7 @@ public interface ImportContract {
   }
 
   @Test
-  default void deletions_areListed_whateverNamedTheMessage() {
+  default void deletions_areListed_forAnyKindOfId() {
     List<MessageId> ids = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       ids.add(imported(Duration.ofDays(300 - i)));

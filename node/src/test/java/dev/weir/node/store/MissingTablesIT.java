@@ -55,7 +55,7 @@ class MissingTablesIT {
   }
 
   @Test
-  void droppedTable_isNamed_withTheWayBack() {
+  void droppedTable_isNamed_withRecoveryAdvice() {
     StoreSettings settings = settings("dropped");
     try (CqlStore store = open(settings);
         CqlSessions sessions = CqlStores.sessions(settings)) {

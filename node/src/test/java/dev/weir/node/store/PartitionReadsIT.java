@@ -102,7 +102,7 @@ final class PartitionReadsIT {
   }
 
   @Test
-  void whatIsNewSinceAnId_costsTwoPartitionReadsAndThenOne() {
+  void pageSinceAnId_costsTwoPartitionReadsAndThenOne() {
     subject.appendSome(3, Duration.ofDays(300));
     List<MessageId> ids = subject.appendSome(5, Duration.ofMinutes(5));
     EVENTS.forget();

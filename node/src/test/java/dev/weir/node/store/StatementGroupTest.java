@@ -53,7 +53,7 @@ final class StatementGroupTest {
   }
 
   @Test
-  void failureBesideAWriteThatMayHaveBeenKept_isUnknown() {
+  void failureBesideAWriteThatMayHaveBeenStored_isUnknown() {
     var done = StatementGroup.all(statements(2), 2).toCompletableFuture();
     sent.get(0).completeExceptionally(unavailable());
     sent.get(1).completeExceptionally(new WeirException(ErrorCode.OUTCOME_UNKNOWN, "who knows"));

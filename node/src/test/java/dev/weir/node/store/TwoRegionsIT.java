@@ -154,7 +154,7 @@ final class TwoRegionsIT {
 
   @Test
   @Order(4)
-  void whileARegionIsAway_strongReadsFailAndOthersGoOn() {
+  void whileARegionIsAway_strongReadsFailAndOthersContinue() {
     StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId id = here.append(here.idAgo(Duration.ofMinutes(5), 0));
     assertThat(eu.spansRegions()).isTrue();
@@ -175,7 +175,7 @@ final class TwoRegionsIT {
 
   @Test
   @Order(4)
-  void whileARegionIsAway_whatEveryRegionMustKeep_isRefused() {
+  void whileARegionIsDown_everyRegionWritesAreRefused() {
     awaitKnownToBeAway();
     StoreFixture here = new StoreFixture(eu, WALL, System::nanoTime);
     Append append = here.appendOf(here.idAgo(Duration.ofMinutes(5), 0));
@@ -186,7 +186,7 @@ final class TwoRegionsIT {
 
   @Test
   @Order(5)
-  void whatOnlyAnotherRegionAcknowledged_isSeenByStrongReadsAlone() {
+  void writeAcknowledgedOnlyRemotely_isSeenOnlyByStrongReads() {
     awaitKnownToBeAway();
     StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId id = there.append(there.idAgo(Duration.ofMinutes(5), 0));

@@ -118,7 +118,7 @@ public interface UpsertContract {
   }
 
   @Test
-  default void oldHalfRow_readAgainAndAgain_staysInvisible() {
+  default void oldHalfRow_readRepeatedly_staysInvisible() {
     MessageId id = subject().append(subject().idAgo(Duration.ofMinutes(5), 1));
     MessageId other = subject().append(subject().idAgo(Duration.ofMinutes(4), 1));
     subject().delete(id);

@@ -224,7 +224,7 @@ final class WorkerLeasesIT {
   }
 
   @Test
-  void oneNumberThatAllWant_isHadByOne() {
+  void contendedWorkerNumber_getsOneHolder() {
     LeaseTable table = new CqlLeases(database, region);
     long now = wall.micros();
     LeaseRow last = new LeaseRow(holder(0), now - 2, now);

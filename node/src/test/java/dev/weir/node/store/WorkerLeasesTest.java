@@ -248,7 +248,7 @@ final class WorkerLeasesTest {
   }
 
   @Test
-  void life_leavesRoomForClocksThatDiffer() {
+  void leaseDuration_allowsForClockSkew() {
     assertThat(WorkerLeases.life(Duration.ofSeconds(1))).isEqualTo(Duration.ofMinutes(5));
     assertThat(WorkerLeases.life(Duration.ofMinutes(10))).isEqualTo(Duration.ofMinutes(40));
   }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class WeirProtocolTest {
 
   @Test
-  void greeting_namesDitto() {
+  void hello_offersRepeatedAnswers() {
     ByteBuffer hello = new WeirProtocol(1).greeting().nioBuffer();
     assertThat(Handshake.featuresOf(hello.position(Codec.LENGTH_BYTES)))
         .containsExactly(Feature.DITTO);

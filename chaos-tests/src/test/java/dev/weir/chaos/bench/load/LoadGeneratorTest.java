@@ -34,7 +34,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void openLoad_chargesAStallWithAllThatItHeldUp() {
+  void openLoad_countsAStallForEveryDelayedRequest() {
     RoundResult result =
         new OpenLoopLoad(1_000)
             .run(number -> takes(number == 0 ? 100 : 0), Duration.ofMillis(100), now::get);
@@ -52,7 +52,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void openLoad_thatIsNotCarried_isNotReached() {
+  void openLoad_aboveCapacity_isNotReached() {
     RoundResult carried =
         new OpenLoopLoad(10).run(_ -> takes(100), Duration.ofSeconds(1), now::get);
     RoundResult tooMuch =
@@ -83,7 +83,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void warmUp_mayMeetAServerThatIsCold_andTellsSo() {
+  void warmUp_toleratesAndReportsAColdServer() {
     AlternatingRounds rounds =
         new AlternatingRounds(
             new RoundPlan(1, Duration.ofMillis(10), 4), NOBODY, now::get, _ -> {});
@@ -107,7 +107,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void rounds_goInTurns() {
+  void rounds_alternate() {
     StringBuilder order = new StringBuilder();
     AlternatingRounds rounds =
         new AlternatingRounds(new RoundPlan(2, Duration.ofMillis(1), 0), NOBODY, now::get, _ -> {});
@@ -146,7 +146,7 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void compilers_areCountedWhereTheSystemTells() {
+  void jitTime_isCountedWhereAvailable() {
     assertThat(JitActivity.nanos(Long.MAX_VALUE)).isZero();
     if (Files.exists(Path.of("/proc/self/task"))) {
       assertThat(JitActivity.nanos(ProcessHandle.current().pid())).isPositive();

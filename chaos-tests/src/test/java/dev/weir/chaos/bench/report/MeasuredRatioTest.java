@@ -27,7 +27,7 @@ class MeasuredRatioTest {
   }
 
   @Test
-  void target_isNotMetByWhatIsNoNumber() {
+  void target_isNotMetByNaN() {
     assertThat(ratio(Threshold.atLeast(0), 0.0 / 0).isMet()).isFalse();
     assertThat(ratio(Threshold.atMost(1), 0.0 / 0).isMet()).isFalse();
   }

@@ -23,7 +23,7 @@ class SingleFlightTest {
   }
 
   @Test
-  void whoAsksMeanwhile_shares() {
+  void concurrentReads_shareAQuery() {
     List<CompletableFuture<String>> answers = List.of(ask(1), ask(1), ask(2));
     assertThat(reads).hasSize(2);
     reads.getFirst().complete("one");
@@ -34,7 +34,7 @@ class SingleFlightTest {
 
   /** Like a closed-loop load, callers read again from within the completion callback. */
   @Test
-  void whoIsAnsweredAndAsksAgain_readsAnew() {
+  void readAfterAnAnswer_startsANewQuery() {
     List<CompletableFuture<String>> again = new ArrayList<>();
     for (int caller = 0; caller < 3; caller++) {
       var _ = ask(1).thenAccept(_ -> again.add(ask(1)));
@@ -47,7 +47,7 @@ class SingleFlightTest {
   }
 
   @Test
-  void failure_isEverybodysAndEndsTheFlight() {
+  void failure_reachesAllWaiters_andEndsTheFlight() {
     CompletableFuture<String> leader = ask(1);
     CompletableFuture<String> follower = ask(1);
     reads.getFirst().completeExceptionally(new IllegalStateException("broken"));

@@ -23,7 +23,7 @@ class CommandFaultInjectorTest {
   @TempDir private Path directory;
 
   @Test
-  void commands_harm_areSeen_andHeal() {
+  void commands_injectVerifyAndHeal() {
     try (FaultInjector injector = hands("touch", "rm -f", "60s")) {
       assertThat(injector.check().seen()).isFalse();
       assertThat(injector.inject()).isEqualTo(new FaultEvidence("kill", true, "status 0"));
@@ -51,7 +51,7 @@ class CommandFaultInjectorTest {
   }
 
   @Test
-  void closing_healsWhatIsNotHealed() {
+  void closing_healsActiveFaults() {
     try (FaultInjector injector = hands("touch", "rm -f", "60s")) {
       injector.inject();
     }
@@ -59,7 +59,7 @@ class CommandFaultInjectorTest {
   }
 
   @Test
-  void whatIsNotHealedInTime_healsByItself() {
+  void expiredFault_healsAutomatically() {
     CommandFaultInjector hands = hands("touch", "rm -f", "2s");
     hands.inject();
     assertThat(harm()).exists();
@@ -68,7 +68,7 @@ class CommandFaultInjectorTest {
   }
 
   @Test
-  void aCommandThatFails_isToldWithWhatItSaid() {
+  void failingCommand_isReportedWithItsOutput() {
     try (FaultInjector injector = hands("echo no such host; false", "true", "60s")) {
       FaultEvidence evidence = injector.inject();
       assertThat(evidence.seen()).isFalse();

@@ -27,17 +27,17 @@ class DemoCommandsTest {
     "link-cut, cut eu us",
     "rolling-restart, restart eu-1;restart eu-2",
   })
-  void everyDrill_isSaidAtThePrompt(String drill, String orders) {
+  void everyDrill_mapsToAPromptCommand(String drill, String orders) {
     assertThat(orders(drill, Map.of())).containsExactly(orders.split(";"));
   }
 
   @Test
-  void oneWay_isSaidSo() {
+  void oneWayCut_mapsToItsCommand() {
     assertThat(orders("link-cut", Map.of("mode", "one-way"))).containsExactly("cut eu to us");
   }
 
   @Test
-  void whatHarmsNothing_saysNothing() {
+  void drillWithoutAFault_hasNoCommand() {
     assertThat(orders("region-evacuation", Map.of())).isEmpty();
     assertThat(orders("overload", Map.of())).isEmpty();
   }

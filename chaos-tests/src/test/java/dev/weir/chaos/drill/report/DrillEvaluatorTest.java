@@ -70,7 +70,7 @@ class DrillEvaluatorTest {
   }
 
   @Test
-  void whatIsMissing_deviates() {
+  void missingWrites_deviate() {
     assertThat(missed(SampleRecordings.recoveringAfter(0).lacking("us", 2)))
         .containsExactly("acknowledged writes missing in the end");
   }
@@ -86,7 +86,7 @@ class DrillEvaluatorTest {
   }
 
   @Test
-  void whereNothingWasHarmed_nothingIsAsked() {
+  void withoutAFault_noObjectiveIsChecked() {
     DrillReport report =
         SampleRecordings.recoveringAfter(0).unharmed().provingNothing("no calm").report();
     assertThat(report.bars()).isEmpty();
@@ -94,7 +94,7 @@ class DrillEvaluatorTest {
   }
 
   @Test
-  void whatIsMissing_deviates_whereNothingWasHarmed() {
+  void missingWrites_deviate_evenWithoutAFault() {
     DrillReport report =
         SampleRecordings.recoveringAfter(0)
             .unharmed()
@@ -105,13 +105,13 @@ class DrillEvaluatorTest {
   }
 
   @Test
-  void whatWasNotHarmed_doesNotPass() {
+  void drillWithoutAFault_doesNotPass() {
     assertThat(SampleRecordings.recoveringAfter(0).unharmed().report().outcome())
         .isEqualTo(DrillOutcome.INCONCLUSIVE);
   }
 
   @Test
-  void aDrillThatWasBrokenOff_saysWhy() {
+  void abortedDrill_reportsTheReason() {
     DrillReport report = SampleRecordings.recoveringAfter(0).brokenOff("weir drill stop").report();
     assertThat(report.outcome()).isEqualTo(DrillOutcome.ABORTED);
     assertThat(report.outcome().status()).isEqualTo(3);

@@ -13,7 +13,7 @@ class NodeRequestCountsTest {
   }
 
   @Test
-  void whatOneNodeSaves_anotherMayNotSpend() {
+  void retryBudget_isPerNode() {
     NodeRequestCounts idle = NodeRequestCounts.ofNode(0, 5_000, 0, 0, 0, 1_000);
     NodeRequestCounts wasteful = NodeRequestCounts.ofNode(0, 1_000, 400, 0, 0, 100);
     assertThat(idle.and(wasteful).beyond()).isEqualTo(200);

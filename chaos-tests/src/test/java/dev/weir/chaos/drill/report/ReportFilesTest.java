@@ -22,7 +22,7 @@ class ReportFilesTest {
   @TempDir private Path directory;
 
   @Test
-  void whatIsWritten_isReadAgain() {
+  void report_roundTrips() {
     DrillReport report = SampleRecordings.recoveringAfter(1_000).report();
     ReportFiles.write(directory, report);
     assertThat(ReportFiles.read(directory)).isEqualTo(report);
@@ -45,7 +45,7 @@ class ReportFilesTest {
   }
 
   @Test
-  void junit_hasACaseForEachBar_andAnErrorForWhatProvesNothing() throws Exception {
+  void junit_hasACasePerObjective_andAnErrorForAnInvalidDrill() throws Exception {
     Element good = junit(SampleRecordings.recoveringAfter(0).report());
     assertThat(good.getAttribute("failures")).isEqualTo("0");
     assertThat(good.getElementsByTagName("testcase").getLength()).isGreaterThan(10);
@@ -70,7 +70,7 @@ class ReportFilesTest {
   }
 
   @Test
-  void page_needsNothingElse_andNothingEndsItsScripts() throws Exception {
+  void page_isSelfContained_andEscapesItsScripts() throws Exception {
     ReportFiles.write(
         directory,
         SampleRecordings.recoveringAfter(0).provingNothing("</script><b>hook</b>").report());
@@ -82,7 +82,7 @@ class ReportFilesTest {
   }
 
   @Test
-  void whatIsNoReport_isSaidSo() throws Exception {
+  void invalidReportFile_isRejected() throws Exception {
     Files.writeString(directory.resolve(ReportFiles.JSON), "{]");
     assertThatThrownBy(() -> ReportFiles.read(directory))
         .isInstanceOf(WeirException.class)
@@ -96,7 +96,7 @@ class ReportFilesTest {
   }
 
   @Test
-  void outputOfHooks_startsNoLine_andCommandsNoTerminal(@TempDir Path reports) throws Exception {
+  void hookOutput_hasControlCharactersEscaped(@TempDir Path reports) throws Exception {
     ReportFiles.write(
         reports,
         SampleRecordings.recoveringAfter(0).provingNothing("a\nFORGED\u001b\u009b\u202e").report());

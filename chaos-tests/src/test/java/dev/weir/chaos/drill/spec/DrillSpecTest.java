@@ -36,7 +36,7 @@ class DrillSpecTest {
 
   @ParameterizedTest
   @FieldSource("SHIPPED")
-  void shipped_areRight_andSayWhatTheyAreAbout(String name) {
+  void bundledSpecs_areValidAndDescribed(String name) {
     DrillSpec spec = DrillSpec.read(ShippedDrills.file(name), Map.of());
     assertThat(spec.name()).isEqualTo(name);
     assertThat(spec.about()).isNotEmpty();
@@ -61,7 +61,7 @@ class DrillSpecTest {
   }
 
   @Test
-  void allMistakes_areToldAtOnce() {
+  void allErrors_areReportedAtOnce() {
     assertThatThrownBy(() ->
             read(
                 """
@@ -85,14 +85,14 @@ class DrillSpecTest {
   }
 
   @Test
-  void whatDoesNotFitTogether_isAMistake() {
+  void inconsistentSettings_areAnError() {
     assertThat(mistakes("mode: practice\nscope:\n  part: link")).contains("scope.part");
     assertThat(mistakes("mode: kill\nhold: 30s\nexpiry: 30s")).contains("expiry");
     assertThat(mistakes("mode: surge")).contains("load.surge");
   }
 
   @Test
-  void aRegion_isNeverKeptAwayForAsLongAsDeletionsAreRemembered() {
+  void regionOutage_mustBeShorterThanTombstoneGrace() {
     assertThat(mistakes("mode: kill\nhold: 9d\nexpiry: 10d")).containsExactly("expiry");
     assertThat(mistakes("mode: kill\nhold: 9d\nexpiry: 9d\ngc-grace: 8d")).contains("expiry");
     assertThat(read("mode: kill\nhold: 8d\nexpiry: 9d").timing().gcGrace())
@@ -115,7 +115,7 @@ class DrillSpecTest {
   }
 
   @Test
-  void whatIsSetBesides_winsAndChangesTheHash() {
+  void overriddenValue_winsAndChangesTheHash() {
     ConfigFile file = ShippedDrills.file("region-loss");
     DrillSpec plain = DrillSpec.read(file, Map.of());
     DrillSpec set = DrillSpec.read(file, Map.of("hold", "4s"));
@@ -132,7 +132,7 @@ class DrillSpecTest {
   }
 
   @Test
-  void whatIsNeitherADrillNorAFile_isSaidSo() {
+  void unknownDrillOrFile_isReported() {
     assertThatThrownBy(() -> ShippedDrills.file("region-los"))
         .isInstanceOf(WeirException.class)
         .hasMessageContaining("weir drill ls");

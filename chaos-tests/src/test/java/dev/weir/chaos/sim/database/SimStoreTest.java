@@ -171,7 +171,7 @@ class SimStoreTest {
   }
 
   @Test
-  void replicaThatWasDown_isToldByHints() {
+  void replicaThatWasDown_receivesHints() {
     Replica down = database.replicas(0).getFirst();
     database.kill(down);
     append();
@@ -184,7 +184,7 @@ class SimStoreTest {
   }
 
   @Test
-  void quorumRead_tellsThoseWhoLackSomething_beforeItAnswers() {
+  void quorumRead_repairsStaleReplicas_beforeItAnswers() {
     Replica only = database.replicas(0).get(1);
     only.applyWrite(
         new Mutation.Row(CHANNEL.value(), id.value(), RowCells.appended(id, 7, Body.of("hello"))),
@@ -223,7 +223,7 @@ class SimStoreTest {
   }
 
   @Test
-  void answerThatIsLost_leavesItOpen() {
+  void lostAnswer_leavesTheOutcomeUnknown() {
     database.coordinatorFaults(0).answerLost.set(1);
     assertThat(failure(eu.append(new Append(CHANNEL, id, 7, Body.of("hello")), call())))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);

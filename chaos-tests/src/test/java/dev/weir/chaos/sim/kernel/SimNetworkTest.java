@@ -100,7 +100,7 @@ class SimNetworkTest {
   }
 
   @Test
-  void nobodyThere_isRefused_andNowhereIsSilent() {
+  void closedPort_refuses_andUnknownAddressIsSilent() {
     network.place(ADDRESS, other);
     SimTcpEndpoint refused = network.unconnected(one);
     network.connect(refused, ADDRESS);
@@ -113,7 +113,7 @@ class SimNetworkTest {
   }
 
   @Test
-  void frozenHost_doesItLater_killedOneNever() {
+  void frozenHost_defersTasks_killedHostDropsThem() {
     List<String> done = new ArrayList<>();
     one.after(1_000, () -> done.add("frozen"));
     other.after(1_000, () -> done.add("killed"));
@@ -129,7 +129,7 @@ class SimNetworkTest {
   }
 
   @Test
-  void timersStall_whileTheRestGoesOn() {
+  void timersStall_whileTheRestContinues() {
     List<String> done = new ArrayList<>();
     one.stallTimers();
     one.timer(1_000, () -> done.add("timer"));

@@ -96,7 +96,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void thoseWhoJoin_seeEachOther_eldestFirst() {
+  void members_seeEachOther_oldestFirst() {
     join(3);
     assertThat(sizes()).containsExactly(3, 3, 3);
     assertThat(seen.get(2).getLast().members().getFirst()).isEqualTo(maps.getFirst().incarnation());
@@ -104,7 +104,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void killedOne_isMissed() {
+  void killedMember_leavesTheView() {
     join(3);
     hosts.getFirst().kill(false);
     pass(Duration.ofSeconds(2));
@@ -113,7 +113,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void halves_areTwo_andMerge() {
+  void partition_givesTwoViews_thatMerge() {
     join(2);
     cut(0, 1, true);
     cut(1, 0, true);
@@ -128,7 +128,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void misledOne_comesBackToTheOthers() {
+  void memberWithAFalseView_rejoins() {
     join(3);
     group.mislead(hosts.get(2), List.of(), false);
     pass(Duration.ofMillis(50));
@@ -138,7 +138,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void partsOfASplitRegion_areSound_onceTheyKnowOfIt() {
+  void sidesOfAPartition_areStable_onceViewsAreInstalled() {
     join(3);
     assertThat(group.parts())
         .singleElement()
@@ -154,7 +154,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void minorityThatPlans_isTold_andTheMajorityIsNot() {
+  void minorityThatPlans_isReported_andTheMajorityIsNot() {
     join(3);
     maps.getFirst().put(table(1, 0, 0, 1, 2), 0);
     pass(Duration.ofSeconds(1));
@@ -168,7 +168,7 @@ class SimMembershipTest {
   }
 
   @Test
-  void minorityThatPutsAgainWhatItHadPlannedBefore_isNotTold() {
+  void minorityThatRepeatsAnOldPut_isNotReported() {
     join(3);
     maps.getLast().put(table(1, 2, 0, 1, 2), 0);
     maps.getLast().put(table(3, 2, 2), 0);

@@ -25,12 +25,7 @@ final class ClientBugs {
   private static List<PlantedBug> sessions() {
     return List.of(
         PlantedBug.of(
-                "token-not-sent",
-                "A session does not say what it has seen.",
-                "I4",
-                "I5",
-                "I9",
-                "I20")
+                "token-not-sent", "A session does not send its tokens.", "I4", "I5", "I9", "I20")
             .in(
                 CLIENT + "Session",
                 "attachTokens",
@@ -45,8 +40,7 @@ final class ClientBugs {
             .in(CLIENT + "SessionTokenStore", "update", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "overtaken-answer-forgets",
-                "An answer's token takes the place of all others, also of those that its request"
-                    + " did not know.",
+                "An answer's token also replaces tokens that its request did not carry.",
                 "I4",
                 "I5",
                 "I9")
@@ -60,7 +54,7 @@ final class ClientBugs {
     return List.of(
         PlantedBug.of(
                 "answers-mixed-up",
-                "A client takes each answer for that of the oldest request.",
+                "A client matches each answer to its oldest request.",
                 "I6",
                 "I7")
             .in(
@@ -69,10 +63,7 @@ final class ClientBugs {
                 callGoesTo("RequestWindow.sent", BuggyMethods.class, "oldest")),
         PlantedBug.of("deadline-ignored", "A client goes on waiting after the deadline.", "I13")
             .in(CLIENT + "RequestDispatcher", "onDeadline", returns(ReplacementValue.none())),
-        PlantedBug.of(
-                "failure-never-told",
-                "A request that failed is dropped, and nobody hears of it.",
-                "I13")
+        PlantedBug.of("failure-never-told", "A failed request is never completed.", "I13")
             .in(CLIENT + "PendingRequest", "fail", returns(ReplacementValue.none())),
         PlantedBug.of("answered-twice", "A request is answered twice.", "I13")
             .in(
@@ -85,8 +76,7 @@ final class ClientBugs {
     return List.of(
         PlantedBug.of(
                 "clock-runs-behind",
-                "The hybrid clock runs behind what it has seen: what is written after something was"
-                    + " read is dated before it.",
+                "The hybrid clock ignores observed timestamps.",
                 "I1",
                 "I3",
                 "I4",
@@ -102,8 +92,7 @@ final class ClientBugs {
             .in(MESSAGES + "HybridClock", "nextMicros", bodyIs(BuggyMethods.class, "wallMicros")),
         PlantedBug.of(
                 "clock-left-behind",
-                "A session that goes on in another process does not take its clock along: what it"
-                    + " writes there may be dated before what it wrote here, and is lost.",
+                "A restored session loses its clock, so new writes lose to older ones.",
                 "I4")
             .in(
                 CLIENT + "WeirClient",
@@ -111,8 +100,7 @@ final class ClientBugs {
                 callGives("ObservedClock.resumeFrom", ReplacementValue.none())),
         PlantedBug.of(
                 "number-shared",
-                "A worker's number is taken though its lease is not over: two processes name"
-                    + " alike.",
+                "A worker number is leased again before its lease ends.",
                 "I1",
                 "I7",
                 "I8")

@@ -38,17 +38,14 @@ final class DatabaseBugs {
                 "I20")
             .in(DATABASE + "CoordinatedWrite", "isKept", returns(ReplacementValue.of(true))),
         PlantedBug.of(
-                "strong-asks-one-region",
-                "A STRONG read asks a quorum of its own region alone.",
-                "I3",
-                "I20")
+                "strong-asks-one-region", "A STRONG read uses only a local quorum.", "I3", "I20")
             .in(
                 DATABASE + "SimStore",
                 "level",
                 callGives("SimStore.spansRegions", ReplacementValue.of(false))),
         PlantedBug.of(
                 "every-region-is-one",
-                "A write that a quorum of each region must keep is acknowledged by one region's.",
+                "The database acknowledges an EVERY_REGION write after one region.",
                 "I1",
                 "I3",
                 "I20")
@@ -57,14 +54,11 @@ final class DatabaseBugs {
                 "isAsked",
                 fieldGives("CoordinatedWrite.everyRegion", ReplacementValue.of(false))),
         PlantedBug.of(
-                "hints-lost",
-                "A replica is never told of the writes that it missed while it was away.",
-                "I1",
-                "I2")
+                "hints-lost", "A replica never receives the writes that it missed.", "I1", "I2")
             .in(DATABASE + "Replica", "hint", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "answer-before-repair",
-                "A read answers before those that lacked something were told.",
+                "A read answers without repairing stale replicas.",
                 "I3",
                 "I5")
             .in(
@@ -81,21 +75,19 @@ final class DatabaseBugs {
             .in(STORE + "RowCells", "message", callGives("Optional.map", ReplacementValue.empty())),
         PlantedBug.of(
                 "early-deletion-forgotten",
-                "A deletion that comes before what it deletes has no effect (trap 11).",
+                "A deletion that arrives before its message has no effect.",
                 "I2",
                 "I5")
             .in(STORE + "RowCells", "merge", callGoesTo("Math.max", BuggyMethods.class, "second")),
         PlantedBug.of(
                 "edit-writes-author",
-                "An edit writes the author as well, and so brings back what was deleted (trap 11).",
+                "An edit also writes the author, which resurrects a deleted message.",
                 "I2",
                 "I5",
                 "I7")
             .in(STORE + "RowCells", "edited", bodyIs(BuggyMethods.class, "editedWithAuthor")),
         PlantedBug.of(
-                "timeout-told-as-failed",
-                "A write that timed out is told to have failed, though it may be kept (trap 15).",
-                "I14")
+                "timeout-told-as-failed", "A write that timed out is reported as failed.", "I14")
             .in(
                 DATABASE + "StatementExecutor",
                 "ofWrite",
@@ -104,8 +96,7 @@ final class DatabaseBugs {
                     ReplacementValue.constant(ErrorCode.class, "UNAVAILABLE"))),
         PlantedBug.of(
                 "future-accepted",
-                "A write dated far in the future is taken: it hides those that come after (trap"
-                    + " 13), and takes along the clocks of all who hear of it.",
+                "A write dated far in the future is accepted and hides later writes.",
                 "I1",
                 "I3",
                 "I4",

@@ -23,19 +23,14 @@ final class FailoverBugs {
   private static List<PlantedBug> ways() {
     return List.of(
         PlantedBug.of(
-                "forwarded-again",
-                "A request that was sent on is sent on again, between nodes whose tables differ"
-                    + " (trap 10).",
-                "I12",
-                "I13",
-                "I17")
+                "forwarded-again", "A forwarded request is forwarded again.", "I12", "I13", "I17")
             .in(
                 NODE + "route.OwnerRouting",
                 "route",
                 callGives("Call.forwarded", ReplacementValue.of(false))),
         PlantedBug.of(
                 "region-asks-back",
-                "A request that one region sent another is sent back.",
+                "A request from a remote region is sent back to it.",
                 "I12",
                 "I13",
                 "I17")
@@ -59,7 +54,7 @@ final class FailoverBugs {
                 callGoesTo("RequestHandler.handle", BuggyMethods.class, "renamed")),
         PlantedBug.of(
                 "unknown-told-as-failed",
-                "A write that may have been kept is told to have failed (trap 15).",
+                "A write with unknown outcome is reported as failed.",
                 "I14")
             .in(
                 FAILOVER + "FailoverErrors",
@@ -71,20 +66,16 @@ final class FailoverBugs {
     return List.of(
         PlantedBug.of(
                 "breaker-never-opens",
-                "A region whose database is dead is never left (trap 23).",
+                "The circuit breaker of a dead database never opens.",
                 "I12",
                 "I19")
             .in(FAILOVER + "RegionBreaker", "open", returns(ReplacementValue.none())),
-        PlantedBug.of(
-                "breaker-never-closes", "A region that was left once is never taken back.", "I12")
+        PlantedBug.of("breaker-never-closes", "An open circuit breaker never closes.", "I12")
             .in(
                 "dev.weir.topology.GradualReturn",
                 "mayReturn",
                 returns(ReplacementValue.of(false))),
-        PlantedBug.of(
-                "all-home-at-once",
-                "A region that is back gets everything at once (trap 24).",
-                "I12")
+        PlantedBug.of("all-home-at-once", "A recovered region gets all its traffic at once.", "I12")
             .in("dev.weir.topology.GradualReturn", "share", returns(ReplacementValue.of(100))));
   }
 }

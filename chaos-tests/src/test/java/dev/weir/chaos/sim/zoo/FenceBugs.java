@@ -29,8 +29,7 @@ final class FenceBugs {
     return List.of(
         PlantedBug.of(
                 "fence-off",
-                "A read joins a flight that began before the write that its reader was told of"
-                    + " (trap 1).",
+                "A read joins a flight that started before its session's write.",
                 "I4",
                 "I5",
                 "I9")
@@ -44,8 +43,7 @@ final class FenceBugs {
                 callGives("Tokens.covers", ReplacementValue.of(true))),
         PlantedBug.of(
                 "claims-ignored",
-                "A flight takes readers who have seen more than it claims: what another node wrote"
-                    + " is missing.",
+                "A read joins a flight that does not cover its session tokens.",
                 "I4",
                 "I5",
                 "I9")
@@ -55,8 +53,7 @@ final class FenceBugs {
                 callGives("Tokens.covers", ReplacementValue.of(true))),
         PlantedBug.of(
                 "flight-sent-without-claims",
-                "A flight that is sent on does not say what it claims, so the owner lets it join"
-                    + " what is older.",
+                "A forwarded flight omits its tokens and joins an older flight.",
                 "I4",
                 "I5",
                 "I9")
@@ -66,7 +63,7 @@ final class FenceBugs {
                 fieldGives("Flight.claims", ReplacementValue.constant(Tokens.class, "NONE"))),
         PlantedBug.of(
                 "elder-answers-younger",
-                "An older flight's answer is given to those who wait for a younger one.",
+                "An older flight answers the waiters of a younger one.",
                 "I4",
                 "I5",
                 "I9")
@@ -74,15 +71,10 @@ final class FenceBugs {
             .in(CHANNEL, "succeed", callGives("Flight.replaces", ReplacementValue.of(true))),
         PlantedBug.of(
                 "token-drawn-at-start",
-                "A read's token is drawn when it begins, though what it sees may be newer.",
+                "A read's token dates from its start, but its answer may be newer.",
                 "I5")
             .in(COALESCE + "TokenStamping", "handle", bodyIs(BuggyMethods.class, "tokenAtStart")),
-        PlantedBug.of(
-                "strong-joins",
-                "A STRONG read joins a flight that is under way, of SESSION reads as well.",
-                "I3",
-                "I4",
-                "I20")
+        PlantedBug.of("strong-joins", "A STRONG read joins a running flight.", "I3", "I4", "I20")
             .in(COALESCER, "handle", callGives("Call.level", ReplacementValue.none()))
             .in(
                 COALESCE + "Flight",
@@ -94,7 +86,7 @@ final class FenceBugs {
     return List.of(
         PlantedBug.of(
                 "other-region-ignored",
-                "Whoever has seen another region is read here alone, and not told (trap 20).",
+                "Session tokens of remote regions are ignored.",
                 "I4",
                 "I5",
                 "I20")
@@ -104,14 +96,14 @@ final class FenceBugs {
                 callGives("Tokens.outside", ReplacementValue.noneOfMany())),
         PlantedBug.of(
                 "degraded-not-said",
-                "Whoever has seen a region that is away gets what is here, and is not told.",
+                "A read that falls back to the local region is not marked degraded.",
                 "I4",
                 "I5",
                 "I20")
             .in(OTHER_REGIONS, "degraded", callGives("Optional.of", ReplacementValue.empty())),
         PlantedBug.of(
                 "degraded-lost-on-landing",
-                "A flight's answer forgets that it may lack something.",
+                "A flight's answer loses its degraded mark.",
                 "I4",
                 "I5",
                 "I20")
@@ -119,18 +111,14 @@ final class FenceBugs {
                 COALESCE + "FlightCompletion",
                 "<init>",
                 callGives("Receipt.degraded", ReplacementValue.empty())),
-        PlantedBug.of(
-                "degraded-always-said",
-                "Each answer claims that it may lack something, also one that lacks nothing.",
-                "I20")
+        PlantedBug.of("degraded-always-said", "Complete answers are marked degraded.", "I20")
             .in(
                 OTHER_REGIONS,
                 "handle",
                 callGoesTo("RequestHandler.handle", BuggyMethods.class, "saidToBeDegraded")),
         PlantedBug.of(
                 "every-region-never-asked",
-                "A session that has seen another region gets a degraded answer at once: the"
-                    + " replicas of the other regions are not asked.",
+                "A read with remote tokens is degraded without trying remote replicas.",
                 "I20")
             .in(
                 OTHER_REGIONS,
@@ -138,7 +126,7 @@ final class FenceBugs {
                 callGives("AllRegionsGate.tryAcquire", ReplacementValue.of(false))),
         PlantedBug.of(
                 "one-region-is-enough",
-                "A write that every region must keep is acknowledged by one.",
+                "The node lowers an EVERY_REGION write to one region.",
                 "I1",
                 "I3",
                 "I20")

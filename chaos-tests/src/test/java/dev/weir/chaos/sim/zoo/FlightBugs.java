@@ -24,12 +24,12 @@ final class FlightBugs {
 
   private static List<PlantedBug> ends() {
     return List.of(
-        PlantedBug.of("never-shares", "No read joins another one's query.", "I17")
+        PlantedBug.of("never-shares", "No read joins a flight.", "I17")
             .in(CHANNEL, "join", returns(ReplacementValue.of(false)))
             .in(CHANNEL, "batchBehindTailReads", returns(ReplacementValue.of(false))),
         PlantedBug.of(
                 "leader-takes-all-along",
-                "When one waiter leaves a flight, all others are forgotten with it (trap 2).",
+                "When one waiter expires, the flight drops all others.",
                 "I11",
                 "I12",
                 "I13")
@@ -43,7 +43,7 @@ final class FlightBugs {
                 callGoesTo("Flight.isUnwanted", BuggyMethods.class, "hasLost")),
         PlantedBug.of(
                 "removed-by-key-alone",
-                "An ended flight takes its successor out of the map (trap 3).",
+                "A completed flight removes its successor from the map.",
                 "I11",
                 "I12",
                 "I13",
@@ -51,7 +51,7 @@ final class FlightBugs {
             .in(CHANNEL, "end", neverJumps(1)),
         PlantedBug.of(
                 "error-as-empty-page",
-                "Followers of a flight that failed get an empty answer (trap 4).",
+                "Waiters of a failed flight get an empty answer.",
                 "I1",
                 "I4",
                 "I5",
@@ -63,8 +63,7 @@ final class FlightBugs {
                 callGoesTo("Waiter.completeExceptionally", BuggyMethods.class, "foundNothing")),
         PlantedBug.of(
                 "forwarded-waits-elsewhere",
-                "A read that was sent on joins a flight that was sent on: two nodes wait for each"
-                    + " other (trap 10).",
+                "A forwarded read joins a forwarded flight, so two nodes deadlock.",
                 "I12",
                 "I13")
             .in(
@@ -73,7 +72,7 @@ final class FlightBugs {
                 callGives("JoinContext.here", ReplacementValue.of(false))),
         PlantedBug.of(
                 "waiter-outlives-deadline",
-                "A node does not look at the deadlines of those who wait.",
+                "A node ignores the deadlines of waiters.",
                 "I12",
                 "I13")
             .in(COALESCE + "Waiter", "isExpired", neverJumps(1))
@@ -85,15 +84,11 @@ final class FlightBugs {
 
   private static List<PlantedBug> pages() {
     return List.of(
-        PlantedBug.of(
-                "smaller-page-joined",
-                "The latest 50 ride on the latest 25, and get 25 (trap 8).",
-                "I6")
+        PlantedBug.of("smaller-page-joined", "A read of 50 messages joins a flight for 25.", "I6")
             .in(COALESCE + "PageOverlap", "mayHold", neverJumps(6)),
         PlantedBug.of(
                 "later-follower-joined",
-                "Whoever follows a channel from far back rides with one who begins later, and"
-                    + " misses what lies between.",
+                "A tail read joins a flight with a later cursor and misses messages.",
                 "I4",
                 "I5",
                 "I6")
@@ -103,7 +98,7 @@ final class FlightBugs {
                 callGives("PageOverlap.isBelow", ReplacementValue.of(false))),
         PlantedBug.of(
                 "part-that-is-not-there",
-                "A follower takes his part of a page that ended before it came to him.",
+                "A tail read is answered from a page that ends before its cursor.",
                 "I4",
                 "I5",
                 "I6")
@@ -117,7 +112,7 @@ final class FlightBugs {
                 callGives("PageOverlap.isWhole", ReplacementValue.of(true))),
         PlantedBug.of(
                 "followers-forgotten",
-                "Followers who did not find their part on a page are never told anything.",
+                "Tail reads that a page does not cover are never answered.",
                 "I12",
                 "I13")
             .in(COALESCER, "succeeded", callGives("Coalescer.rejoin", ReplacementValue.none())));

@@ -20,32 +20,30 @@ final class LimitBugs {
   static List<PlantedBug> all() {
     return List.of(
         PlantedBug.of(
-                "waiters-leak",
-                "Whoever was told still counts as waiting, until nobody may wait any more.",
-                "I11",
-                "I12")
+                "waiters-leak", "Answered waiters still count against the limit.", "I11", "I12")
             .in(AIRSPACE, "counted", callGives("AtomicInteger.addAndGet", ReplacementValue.of(0))),
-        PlantedBug.of("flight-without-limit", "A flight takes as many waiters as come.", "I11")
+        PlantedBug.of("flight-without-limit", "The limit on a flight's waiters is ignored.", "I11")
             .in(COALESCE + "Flight", "refusal", callGives("Flight.joined", ReplacementValue.of(0))),
-        PlantedBug.of("node-waits-without-limit", "A node lets as many wait as come.", "I11")
+        PlantedBug.of(
+                "node-waits-without-limit", "The limit on a node's waiters is ignored.", "I11")
             .in(
                 AIRSPACE,
                 "joinOrLead",
                 callGives("FlightSettings.waiters", ReplacementValue.of(Integer.MAX_VALUE)),
                 2),
-        PlantedBug.of("work-without-limit", "The database is given as much as comes.", "I11", "I12")
+        PlantedBug.of(
+                "work-without-limit", "The limit on database queries is ignored.", "I11", "I12")
             .in(
                 NODE + "admission.AdmissionControl",
                 "hasFreeSlot",
                 returns(ReplacementValue.of(true))),
-        PlantedBug.of("in-flight-without-limit", "A node begins as much work as comes.", "I11")
+        PlantedBug.of("in-flight-without-limit", "The node's in-flight limit is ignored.", "I11")
             .in(
                 NODE + "admission.InFlightLimitHandler",
                 "handle",
                 fieldGives("InFlightLimitHandler.max", ReplacementValue.of(Integer.MAX_VALUE)),
                 1),
-        PlantedBug.of(
-                "budget-ignored", "Everything is tried again, however much fails (trap 21).", "I17")
+        PlantedBug.of("budget-ignored", "The retry budget is ignored.", "I17")
             .in(NODE + "budget.RetryBudget", "tryWithdraw", returns(ReplacementValue.of(true))));
   }
 }

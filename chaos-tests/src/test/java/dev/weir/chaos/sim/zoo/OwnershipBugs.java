@@ -20,16 +20,11 @@ final class OwnershipBugs {
         PlantedBug.of(
                 "stale-table-kept", "A node keeps its first range table for ever.", "I10", "I18")
             .in(MACHINE, "isNewer", callGives("Epoch.isNewerThan", ReplacementValue.of(false))),
-        PlantedBug.of(
-                "epoch-goes-back",
-                "A node takes up whatever table it is shown, also an older one.",
-                "I10",
-                "I18")
+        PlantedBug.of("epoch-goes-back", "A node adopts an older table.", "I10", "I18")
             .in(MACHINE, "isNewer", returns(ReplacementValue.of(true))),
         PlantedBug.of(
                 "epoch-not-beyond",
-                "A coordinator numbers its tables by its own time, not beyond all that it has"
-                    + " seen.",
+                "A coordinator's new epoch ignores the epochs that it has seen.",
                 "I10",
                 "I18")
             .in(MACHINE, "nextEpoch", callGoesTo("Math.max", BuggyMethods.class, "first")),
@@ -42,7 +37,7 @@ final class OwnershipBugs {
             .in(PACKAGE + "MemberRoster", "mayPlan", returns(ReplacementValue.of(true))),
         PlantedBug.of(
                 "merge-not-noticed",
-                "After a merge nobody makes one table of two, not even when told of the other one.",
+                "After a merge the two tables are never reconciled.",
                 "I10",
                 "I18")
             .in(MACHINE, "view", callGives("ViewSeen.merged", ReplacementValue.of(false)))

@@ -21,27 +21,23 @@ final class ReleasedBugs {
     return List.of(
         PlantedBug.of(
                 "clock-follows-writes",
-                "A node's clock follows each write to the end of its millisecond: where an append"
-                    + " takes less than that, all messages are dated ahead.",
+                "Each write advances the node's clock, so fast appends are dated ahead.",
                 "I21")
             .in(ADMISSION, "handle", bodyIs(ReleasedBugMethods.class, "passAndFollow")),
         PlantedBug.of(
                 "one-clock-dates-all",
-                "The same, and a client whose clock is ahead is not corrected: it dates"
-                    + " everybody's messages.",
+                "One client's fast clock advances the timestamps of all clients.",
                 "I21")
             .in(ADMISSION, "handle", bodyIs(ReleasedBugMethods.class, "passAndFollow"))
             .in(CLIENT + "CorrectedWallClock", "update", returns(ReplacementValue.none())),
         PlantedBug.of(
                 "carried-tokens-stay-young",
-                "A session that is carried in a cookie takes its tokens for new each time: after"
-                    + " many starts of nodes its reads share nothing.",
+                "Tokens of a restored session never age, so its reads stop coalescing.",
                 "I22")
             .in(CLIENT + "TimedTokens", "ageNanos", returns(ReplacementValue.of(0))),
         PlantedBug.of(
                 "pagers-starve-followers",
-                "Followers who gather wait for all flights of the channel, also for later ones:"
-                    + " while people page forward there always is one.",
+                "A batch of tail reads also waits for later flights, and starves.",
                 "I12",
                 "I23")
             .in(GATHERINGS, "mustWaitFor", fieldGives("Flight.sequence", ReplacementValue.of(0)))
@@ -54,8 +50,7 @@ final class ReleasedBugs {
                 "A follower never reads below its cursor, where slow appends arrive.",
                 "I1")
             .in(CLIENT + "Rescan", "isDue", returns(ReplacementValue.of(false))),
-        PlantedBug.of(
-                "imports-share-a-channel", "An import gets a channel that another one has.", "I11")
+        PlantedBug.of("imports-share-a-channel", "Two imports are granted the same channel.", "I11")
             .in(
                 "dev.weir.node.store.ImportClaimProtocol",
                 "requireNone",

@@ -69,7 +69,7 @@ class HttpListenerTest {
   }
 
   @Test
-  void silentConnections_makeRoomForTheNextCaller() throws Exception {
+  void idleConnections_areEvictedForANewCaller() throws Exception {
     try (HttpListener port = open(2, LONG);
         Socket first = connect(port, "GET /a");
         Socket second = connect(port, "GET /b");
@@ -144,7 +144,7 @@ class HttpListenerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"GET /%zz", "CONNECT localhost:443"})
-  void whatIsNoRequest_isAnsweredOnce_andClosed(String request) throws Exception {
+  void malformedRequest_isAnsweredOnce_andClosed(String request) throws Exception {
     try (HttpListener port = open(10, LONG);
         Socket socket = connect(port, request + " HTTP/1.1\r\nHost: x\r\n\r\n")) {
       String all = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
