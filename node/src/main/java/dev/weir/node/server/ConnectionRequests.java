@@ -81,7 +81,7 @@ final class ConnectionRequests implements Caller {
     submitting = true;
     try {
       if (frame.query() instanceof Query.Ask ask) {
-        ask(frame, ask);
+        submit(frame, ask);
       } else if (frame.query() instanceof Query.AboutWorker query) {
         submitLeaseQuery(frame, query);
       }
@@ -106,7 +106,7 @@ final class ConnectionRequests implements Caller {
                     failure)));
   }
 
-  private void ask(RequestFrame frame, Query.Ask ask) {
+  private void submit(RequestFrame frame, Query.Ask ask) {
     long nowNanos = serverContext.ticker().nanos();
     Call call =
         new Call(

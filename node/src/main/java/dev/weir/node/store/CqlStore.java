@@ -258,7 +258,7 @@ public final class CqlStore implements Store, AutoCloseable {
 
   /** Opens the table of region overrides. Blocks. */
   public OverrideStore regionOrders() {
-    return new CqlOverrides(database, ticker);
+    return new RegionOverrideTable(database, ticker);
   }
 
   /** Reads the clock of a database node; successive calls reach different nodes. */

@@ -30,7 +30,7 @@ final class HistoryReader {
   private final Duration clockDrift;
 
   /** A scan's result, and whether the index has any bucket in the scan's direction. */
-  private record Side(ScanResult result, boolean indexed) {}
+  private record IndexedScan(ScanResult result, boolean indexed) {}
 
   /**
    * The limits of one scan: messages, bytes, and {@code 1 / shares} of the request's read limits.
@@ -66,7 +66,7 @@ final class HistoryReader {
   }
 
   private CompletionStage<Page> before(ChannelId channel, MessageId id, Budget budget, Call call) {
-    CompletionStage<Side> side =
+    CompletionStage<IndexedScan> side =
         id.value() == Long.MIN_VALUE
             ? nothing(id)
             : side(
@@ -116,35 +116,36 @@ final class HistoryReader {
     int atOrBelow = (request.limit() + 1) / 2;
     int above = request.limit() - atOrBelow;
     int shares = above == 0 ? 1 : 2;
-    CompletionStage<Side> down =
+    CompletionStage<IndexedScan> down =
         side(
             new BucketScan.Bounds(request.channel(), ScanDirection.DOWN, id.value(), call),
             new Budget(atOrBelow, Page.MAX_BYTES / 2, shares));
-    CompletionStage<Side> up =
+    CompletionStage<IndexedScan> up =
         above == 0
             ? CompletableFuture.completedStage(
-                new Side(new ScanResult(List.of(), ScanResult.End.FULL, id.value()), false))
+                new IndexedScan(new ScanResult(List.of(), ScanResult.End.FULL, id.value()), false))
             : above(request.channel(), id, new Budget(above, Page.MAX_BYTES / 2, shares), call);
     return down.thenCombine(
             up,
             (lower, upper) ->
                 unlessEmpty(
                     request.channel(),
-                    new Side(lower.result, lower.indexed || upper.indexed),
+                    new IndexedScan(lower.result, lower.indexed || upper.indexed),
                     ScanResult.pageAround(id, lower.result, upper.result),
                     call))
         .thenCompose(page -> page);
   }
 
-  private CompletionStage<Side> above(ChannelId channel, MessageId id, Budget budget, Call call) {
+  private CompletionStage<IndexedScan> above(
+      ChannelId channel, MessageId id, Budget budget, Call call) {
     return id.value() == Long.MAX_VALUE
         ? nothing(id)
         : side(new BucketScan.Bounds(channel, ScanDirection.UP, id.value() + 1, call), budget)
-            .thenApply(side -> new Side(inThePast(side.result, id), side.indexed));
+            .thenApply(side -> new IndexedScan(inThePast(side.result, id), side.indexed));
   }
 
   /** STRONG reads always read the index, because that read also repairs it. */
-  private CompletionStage<Side> side(BucketScan.Bounds bounds, Budget budget) {
+  private CompletionStage<IndexedScan> side(BucketScan.Bounds bounds, Budget budget) {
     Optional<Bucket> only =
         bounds.call().level() == ReadLevel.STRONG
             ? Optional.empty()
@@ -153,7 +154,8 @@ final class HistoryReader {
   }
 
   /** Scans only the newest bucket, and falls back to the index if that is not enough. */
-  private CompletionStage<Side> within(Bucket only, BucketScan.Bounds bounds, Budget budget) {
+  private CompletionStage<IndexedScan> within(
+      Bucket only, BucketScan.Bounds bounds, Budget budget) {
     BucketScan scan = newScan(bounds, budget);
     return scan.run(List.of(only), false)
         .thenCompose(result -> {
@@ -164,11 +166,11 @@ final class HistoryReader {
           if (bounds.isWhole() && result.end() == ScanResult.End.FULL) {
             newest.recordScan(bounds.channel(), only, scan.seenInFirstBucket(), budget.limit);
           }
-          return CompletableFuture.completedStage(new Side(result, true));
+          return CompletableFuture.completedStage(new IndexedScan(result, true));
         });
   }
 
-  private CompletionStage<Side> byIndex(BucketScan.Bounds bounds, Budget budget) {
+  private CompletionStage<IndexedScan> byIndex(BucketScan.Bounds bounds, Budget budget) {
     int buckets = context.limits().maxBucketReads() / budget.shares;
     CompletionStage<List<Bucket>> indexed =
         index.buckets(
@@ -190,7 +192,7 @@ final class HistoryReader {
             if (!found.isEmpty()) {
               updateHints(bounds, found, scan, budget.limit, found.size() > buckets);
             }
-            return new Side(result, !found.isEmpty());
+            return new IndexedScan(result, !found.isEmpty());
           });
     });
   }
@@ -230,7 +232,8 @@ final class HistoryReader {
   }
 
   /** The page, or the empty one if the channel has never held a message. */
-  private CompletionStage<Page> unlessEmpty(ChannelId channel, Side side, Page page, Call call) {
+  private CompletionStage<Page> unlessEmpty(
+      ChannelId channel, IndexedScan side, Page page, Call call) {
     if (side.indexed || !page.messages().isEmpty()) {
       return CompletableFuture.completedStage(page);
     }
@@ -246,8 +249,9 @@ final class HistoryReader {
     return page;
   }
 
-  private static CompletionStage<Side> nothing(MessageId id) {
+  private static CompletionStage<IndexedScan> nothing(MessageId id) {
     return CompletableFuture.completedStage(
-        new Side(new ScanResult(List.of(), ScanResult.End.NOTHING_FURTHER, id.value()), false));
+        new IndexedScan(
+            new ScanResult(List.of(), ScanResult.End.NOTHING_FURTHER, id.value()), false));
   }
 }

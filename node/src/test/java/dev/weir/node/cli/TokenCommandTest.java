@@ -97,7 +97,7 @@ class TokenCommandTest {
     assertThat(weir.run(and(good, "--role", "king"))).isEqualTo(2);
     assertThat(weir.err()).contains("unknown role 'king': use read, write, observe, admin");
     assertThat(weir.run(and(good, "--channels", "#ubuntu"))).isEqualTo(2);
-    assertThat(weir.err()).contains("'#ubuntu' is not channels");
+    assertThat(weir.err()).contains("'#ubuntu' is not a channel or an interval");
     assertThat(weir.run("token", "issue", "--key", "/nowhere", "--subject", "x")).isEqualTo(1);
     assertThat(weir.err()).contains("FILE_UNREADABLE");
   }

@@ -6,6 +6,7 @@ import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Degraded;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
@@ -14,6 +15,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.node.coalesce.CrossRegionReads.AllRegionsGate;
+import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +67,15 @@ class CrossRegionReadsTest {
   @Test
   void readerOfThisRegion_isReadLocally() {
     read(Tokens.of(new Token(CoalescerFixture.REGION, 1, 1)), ReadLevel.SESSION);
+    assertThat(level(0)).isEqualTo(ReadLevel.SESSION);
+  }
+
+  @Test
+  void requestWithoutAChannel_ignoresRemoteTokens() {
+    var request = new FindUsedChannels(List.of(new ChannelId(1)));
+    var _ =
+        handler.handle(
+            request, Call.by(new Deadline(database.nowNanos + 1_000)).after(Tokens.of(SEEN)));
     assertThat(level(0)).isEqualTo(ReadLevel.SESSION);
   }
 

@@ -10,6 +10,7 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,22 @@ class FailoverTest {
     assertThat(failureOf(fixture.write())).isEqualTo(code);
     assertThat(fixture.us().asked).isEmpty();
     assertThat(fixture.eu.asked).hasSize(2);
+  }
+
+  @Test
+  void writeThatWasPartlyShed_neitherFailsOver_norOpensTheBreaker() {
+    var overload = new WeirException(ErrorCode.OVERLOADED, "rate limit");
+    for (int i = 0; i < 50; i++) {
+      var write = fixture.write();
+      fixture
+          .eu
+          .last()
+          .outcome()
+          .completeExceptionally(
+              new WeirException(ErrorCode.OUTCOME_UNKNOWN, "partly stored", overload));
+      assertThat(failureOf(write)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
+    assertThat(fixture.us().asked).isEmpty();
   }
 
   @Test

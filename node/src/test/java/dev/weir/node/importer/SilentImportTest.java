@@ -88,7 +88,7 @@ class SilentImportTest {
         .isInstanceOfSatisfying(
             WeirException.class,
             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.IMPORT_UNDER_WAY))
-        .hasMessageContaining("another one may write into its channels");
+        .hasMessageContaining("another import may hold its channels");
   }
 
   private static String[] lines() {

@@ -38,7 +38,7 @@ public class FlightBenchmark {
   @Param({"1", "100", "10000"})
   public int readers;
 
-  private final Database database = new Database();
+  private final FakeStore database = new FakeStore();
   private final Coalescer coalescer =
       new Coalescer(
           database,
@@ -51,7 +51,7 @@ public class FlightBenchmark {
   private final Call call = Call.by(Deadline.in(Duration.ofSeconds(10), () -> 0));
 
   /** Holds each request until {@code answer} is called. */
-  private static final class Database implements RequestHandler {
+  private static final class FakeStore implements RequestHandler {
 
     private final Queue<CompletableFuture<Served<Answer>>> asked = new ArrayDeque<>();
 

@@ -167,7 +167,7 @@ public final class SimNode {
     compareClocks(started);
   }
 
-  /** Once a second, as {@code ClockRounds} does. */
+  /** Once a second, as {@code ClockComparisonTask} does. */
   private void compareClocks(NodeCore running) {
     Optional<Duration> database =
         cluster.database().replicas(region).stream()

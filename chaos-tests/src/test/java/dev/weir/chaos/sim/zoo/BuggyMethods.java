@@ -164,7 +164,7 @@ public final class BuggyMethods {
     return other;
   }
 
-  /** {@code Cells.edited}: with an author. */
+  /** {@code RowCells.edited}: with an author. */
   public static RowCells editedWithAuthor(Body body, long atMicros) {
     return new RowCells(
         Optional.of(new RowCells.Author(0, atMicros)),

@@ -30,7 +30,7 @@ final class ChatJsonReader {
     Optional<MessageDraft> draft(JsonNode chat, ObjectNode message, ImportWarnings warnings);
   }
 
-  private record Waiting(SourceLocation location, JsonNode message) {}
+  private record BufferedMessage(SourceLocation location, JsonNode message) {}
 
   private final DraftConverter converter;
   private final Dialect dialect;
@@ -64,7 +64,7 @@ final class ChatJsonReader {
 
   private void chat(JsonParser parser, TextFile file) throws IOException {
     ObjectNode chat = Json.object();
-    Deque<Waiting> waiting = new ArrayDeque<>();
+    Deque<BufferedMessage> waiting = new ArrayDeque<>();
     try {
       for (String key = parser.nextName(); key != null; key = parser.nextName()) {
         if (parser.nextToken() == JsonToken.START_ARRAY
@@ -74,7 +74,7 @@ final class ChatJsonReader {
               parser,
               file,
               (location, message) -> {
-                waiting.add(new Waiting(location, message));
+                waiting.add(new BufferedMessage(location, message));
                 if (waiting.size() > MAX_WAITING) {
                   add(chat, waiting.remove());
                 }
@@ -92,7 +92,7 @@ final class ChatJsonReader {
     }
   }
 
-  private void add(JsonNode chat, Waiting next) {
+  private void add(JsonNode chat, BufferedMessage next) {
     converter.read(
         next.location,
         next.message,

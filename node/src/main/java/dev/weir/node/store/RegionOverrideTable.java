@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The {@code region_orders} table, which holds the latest override of each region. */
-final class CqlOverrides implements OverrideStore {
+final class RegionOverrideTable implements OverrideStore {
 
-  private static final Logger log = LoggerFactory.getLogger(CqlOverrides.class);
+  private static final Logger log = LoggerFactory.getLogger(RegionOverrideTable.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /** The key of the table's only partition. */
@@ -39,7 +39,7 @@ final class CqlOverrides implements OverrideStore {
   private final PreparedStatement insert;
 
   /** Blocks: prepares statements. */
-  CqlOverrides(CqlExecutor database, Ticker ticker) {
+  RegionOverrideTable(CqlExecutor database, Ticker ticker) {
     this.database = database;
     this.ticker = ticker;
     select =

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class CqlOverridesIT {
+class RegionOverrideTableIT {
 
   private static final Instant NOON = Instant.parse("2026-06-01T12:00:00Z");
 
