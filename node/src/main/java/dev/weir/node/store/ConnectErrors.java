@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -65,7 +66,12 @@ final class ConnectErrors {
             first(causes, AuthenticationException.class::isInstance)
                 .map(cause ->
                     unreachable("it refuses " + user() + ": " + cause.getMessage(), error)))
-        .orElseGet(() -> unreachable(error.getMessage() + hint(causes), error));
+        .orElseGet(() -> unreachable(describe(error) + hint(causes), error));
+  }
+
+  /** A failed heartbeat has no message of its own. */
+  private static String describe(DriverException error) {
+    return Objects.requireNonNullElse(error.getMessage(), String.valueOf(error.getCause()));
   }
 
   /** A database that requires TLS or a client certificate just closes the connection. */
