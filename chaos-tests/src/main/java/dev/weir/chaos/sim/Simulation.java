@@ -215,21 +215,7 @@ public final class Simulation {
     }
     flightStarts.all().forEach(observations::add);
     breaches.addAll(logged);
-    crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
-    for (int region = 0; region < plan.cluster().regions(); region++) {
-      cluster
-          .group(region)
-          .minorityPlans()
-          .forEach(each -> breaches.add(new InvariantBreach("I10", each)));
-    }
-    cluster.database().sharedNumbers().stream()
-        .limit(MAX_REPORTED)
-        .forEach(each -> breaches.add(new InvariantBreach("I8", each)));
-    if (isWithinPromise()) {
-      load.orderingDefects().stream()
-          .limit(MAX_REPORTED)
-          .forEach(each -> breaches.add(new InvariantBreach("I4", each)));
-    }
+    collectBreaches();
     RecordedHistory history = load.closeHistory();
     if (isWithinPromise() && config().store().durability() == Durability.REGION) {
       new SlowRegionsObserver(faultPeriods, history, config().failover().slowCall())
@@ -247,6 +233,25 @@ public final class Simulation {
         verdict.failureRates(),
         verdict.judged(),
         breaches);
+  }
+
+  /** Adds the breaches that load, membership and database have recorded themselves. */
+  private void collectBreaches() {
+    crowd.defects().forEach(each -> breaches.add(new InvariantBreach("I13", each)));
+    for (int region = 0; region < plan.cluster().regions(); region++) {
+      cluster
+          .group(region)
+          .minorityPlans()
+          .forEach(each -> breaches.add(new InvariantBreach("I10", each)));
+    }
+    cluster.database().sharedNumbers().stream()
+        .limit(MAX_REPORTED)
+        .forEach(each -> breaches.add(new InvariantBreach("I8", each)));
+    if (isWithinPromise()) {
+      load.orderingDefects().stream()
+          .limit(MAX_REPORTED)
+          .forEach(each -> breaches.add(new InvariantBreach("I4", each)));
+    }
   }
 
   private void reportStorms(FaultPeriods faultPeriods) {
