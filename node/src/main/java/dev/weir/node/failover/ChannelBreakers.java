@@ -29,7 +29,10 @@ final class ChannelBreakers {
   /** An open breaker allows one trial request per interval. */
   static final Duration RETRY = Duration.ofSeconds(1);
 
-  /** A breaker unused for this long is dropped, because the channel may have recovered. */
+  /**
+   * A breaker is dropped this long after its last failure. Refused requests do not keep it alive,
+   * because a trial may end without a verdict.
+   */
   private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final int WINDOW = 10;
@@ -38,7 +41,7 @@ final class ChannelBreakers {
   private final int max;
   private final Ticker ticker;
   private final CircuitBreakerConfig config;
-  private final Map<ChannelId, ChannelBreaker> channelBreaker = new ConcurrentHashMap<>();
+  private final Map<ChannelId, ChannelBreaker> breakers = new ConcurrentHashMap<>();
   private final LongAdder notWatched = new LongAdder();
 
   ChannelBreakers(int max, Ticker ticker) {
@@ -52,15 +55,17 @@ final class ChannelBreakers {
             .build();
   }
 
-  /** A channel's breaker and its last use. */
+  /** A channel's breaker with the times of its last use and last failure. */
   private static final class ChannelBreaker {
 
     final CircuitBreaker breaker;
     volatile long usedNanos;
+    volatile long failedNanos;
 
-    ChannelBreaker(CircuitBreaker breaker, long usedNanos) {
+    ChannelBreaker(CircuitBreaker breaker, long nowNanos) {
       this.breaker = breaker;
-      this.usedNanos = usedNanos;
+      this.usedNanos = nowNanos;
+      this.failedNanos = nowNanos;
     }
 
     boolean isOpen() {
@@ -75,8 +80,8 @@ final class ChannelBreakers {
       return true;
     }
     long now = ticker.nanos();
-    if (now - found.usedNanos >= STALE_NANOS) {
-      channelBreaker.remove(channel.orElseThrow(), found);
+    if (now - found.failedNanos >= STALE_NANOS) {
+      breakers.remove(channel.orElseThrow(), found);
       return true;
     }
     found.usedNanos = now;
@@ -100,6 +105,7 @@ final class ChannelBreakers {
         ChannelBreaker failing =
             found == null && channel.isPresent() ? watch(channel.get()) : found;
         if (failing != null) {
+          failing.failedNanos = ticker.nanos();
           failing.breaker.onError(
               tookNanos, TimeUnit.NANOSECONDS, new BreakerSignal("the channel failed"));
         }
@@ -116,51 +122,51 @@ final class ChannelBreakers {
     boolean wasOpen = found.isOpen();
     found.breaker.onSuccess(tookNanos, TimeUnit.NANOSECONDS);
     if (wasOpen && !found.isOpen()) {
-      channelBreaker.remove(channel, found);
+      breakers.remove(channel, found);
     }
   }
 
   private @Nullable ChannelBreaker find(Optional<ChannelId> channel) {
-    return channelBreaker.isEmpty() || channel.isEmpty() ? null : channelBreaker.get(channel.get());
+    return breakers.isEmpty() || channel.isEmpty() ? null : breakers.get(channel.get());
   }
 
   private synchronized @Nullable ChannelBreaker watch(ChannelId channel) {
-    ChannelBreaker other = channelBreaker.get(channel);
+    ChannelBreaker other = breakers.get(channel);
     if (other != null) {
       return other;
     }
-    if (channelBreaker.size() >= max && !forgetOldest()) {
+    if (breakers.size() >= max && !forgetOldest()) {
       notWatched.increment();
       return null;
     }
     ChannelBreaker made =
         new ChannelBreaker(CircuitBreaker.of(channel.toString(), config), ticker.nanos());
-    channelBreaker.put(channel, made);
+    breakers.put(channel, made);
     return made;
   }
 
   private boolean forgetOldest() {
     long now = ticker.nanos();
     Optional<ChannelId> oldest =
-        channelBreaker.entrySet().stream()
+        breakers.entrySet().stream()
             .filter(entry -> !entry.getValue().isOpen())
             .max(Comparator.comparingLong(entry -> now - entry.getValue().usedNanos))
             .map(Map.Entry::getKey);
-    oldest.ifPresent(channelBreaker::remove);
+    oldest.ifPresent(breakers::remove);
     return oldest.isPresent();
   }
 
   /** Called when the whole region fails, since those failures say nothing about single channels. */
   void forgetAll() {
-    channelBreaker.clear();
+    breakers.clear();
   }
 
   int open() {
-    return (int) channelBreaker.values().stream().filter(ChannelBreaker::isOpen).count();
+    return (int) breakers.values().stream().filter(ChannelBreaker::isOpen).count();
   }
 
   int size() {
-    return channelBreaker.size();
+    return breakers.size();
   }
 
   /** Channel failures that got no breaker, because the limit was reached and all were open. */

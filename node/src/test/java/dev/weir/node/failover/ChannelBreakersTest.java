@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.messages.ErrorCode;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
 import dev.weir.topology.ChannelId;
+import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +25,17 @@ class ChannelBreakersTest {
         breakers.recordOutcome(channel(number), AttemptOutcome.FAILED, 1);
       }
     }
+  }
+
+  @Test
+  void trialWithoutAVerdict_doesNotKeepTheBreakerOpen() {
+    fail(1, 5);
+    nowNanos += Duration.ofSeconds(8).toNanos();
+    assertThat(breakers.admits(channel(1))).as("the trial").isTrue();
+    assertThat(breakers.admits(channel(1))).isFalse();
+    nowNanos += Duration.ofSeconds(2).toNanos();
+    assertThat(breakers.admits(channel(1))).isTrue();
+    assertThat(breakers.open()).isZero();
   }
 
   @Test
