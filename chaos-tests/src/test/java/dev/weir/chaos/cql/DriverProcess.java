@@ -1,0 +1,112 @@
+package dev.weir.chaos.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A program that uses a CQL driver in a process of its own. Closing kills the process. */
+final class DriverProcess implements AutoCloseable {
+
+  static final Path HOME = Path.of(System.getProperty("weir.home")).toAbsolutePath().normalize();
+
+  /** The example's lock file pins the Node.js driver for all tests. */
+  static final Path CHAT_EXAMPLE = HOME.resolve("docs/examples/chat");
+
+  /** Debian's python3-cassandra is visible only to the system's interpreter. */
+  private static final String PYTHON = "/usr/bin/python3";
+
+  private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
+
+  private static boolean nodeDriverInstalled;
+
+  private final Path output = Files.createTempFile("weir-driver", ".out");
+  private final Path errors = Files.createTempFile("weir-driver", ".err");
+  private final Process process;
+
+  DriverProcess(ProcessBuilder command) throws IOException {
+    process = command.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
+  }
+
+  /** Returns a test resource of this package. */
+  static Path resource(String name) {
+    return HOME.resolve("chaos-tests/src/test/resources/dev/weir/chaos/cql", name);
+  }
+
+  /** Starts a Node.js script that can require {@code cassandra-driver}. */
+  static DriverProcess node(Path script, String... arguments)
+      throws IOException, InterruptedException {
+    ProcessBuilder command = command("node", script, arguments);
+    command.environment().put("NODE_PATH", installNodeDriver().toString());
+    return new DriverProcess(command);
+  }
+
+  /** Starts a Python script that can import {@code cassandra}. */
+  static DriverProcess python(Path script, String... arguments) throws IOException {
+    ProcessBuilder command = command(PYTHON, script, arguments);
+    command.environment().put("PYTHONUNBUFFERED", "1");
+    command.environment().put("PYTHONUTF8", "1");
+    return new DriverProcess(command);
+  }
+
+  private static ProcessBuilder command(String interpreter, Path script, String... arguments) {
+    ProcessBuilder command = new ProcessBuilder(interpreter, script.toString());
+    command.command().addAll(List.of(arguments));
+    return command;
+  }
+
+  private static synchronized Path installNodeDriver() throws IOException, InterruptedException {
+    Path directory = Files.createDirectories(HOME.resolve("chaos-tests/target/nodejs-driver"));
+    if (!nodeDriverInstalled) {
+      for (String file : List.of("package.json", "package-lock.json")) {
+        Files.copy(
+            CHAT_EXAMPLE.resolve(file),
+            directory.resolve(file),
+            StandardCopyOption.REPLACE_EXISTING);
+      }
+      ProcessBuilder command =
+          new ProcessBuilder("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit");
+      try (DriverProcess npm = new DriverProcess(command.directory(directory.toFile()))) {
+        npm.finish();
+      }
+      nodeDriverInstalled = true;
+    }
+    return directory.resolve("node_modules");
+  }
+
+  /** Waits for the first line of output with this prefix, and returns the rest of the line. */
+  String awaitLine(String prefix) throws IOException {
+    await().atMost(WAIT_LIMIT).until(() -> !process.isAlive() || line(prefix).isPresent());
+    Optional<String> line = line(prefix);
+    assertThat(line).as("a line '%s'; errors:%n%s", prefix, Files.readString(errors)).isPresent();
+    return line.orElseThrow().substring(prefix.length());
+  }
+
+  private Optional<String> line(String prefix) throws IOException {
+    String text = Files.readString(output);
+    String completeLines = text.substring(0, text.lastIndexOf('\n') + 1);
+    return completeLines.lines().filter(line -> line.startsWith(prefix)).findFirst();
+  }
+
+  /** Closes the program's standard input, waits for exit status 0, and returns its output. */
+  List<String> finish() throws IOException, InterruptedException {
+    process.getOutputStream().close();
+    String outcome =
+        process.waitFor(WAIT_LIMIT) ? "status " + process.exitValue() : "still running";
+    assertThat(outcome).as("errors:%n%s", Files.readString(errors)).isEqualTo("status 0");
+    return Files.readAllLines(output);
+  }
+
+  @Override
+  public void close() throws IOException {
+    process.destroyForcibly().onExit().join();
+    Files.delete(output);
+    Files.delete(errors);
+  }
+}
