@@ -7,41 +7,47 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * A session in portable form. The string is unpadded base64url of: version u8, {@code more} flag
  * u8, clock i64, then region u8, incarnation i64 and sequence i64 per token.
  *
- * <p>The last token may be a pseudo token whose sequence is {@code moreMicros}. Its incarnation is
- * the masked clock, so it is valid only in the string that it was written for. Older clients read
- * it as the token of an unknown node, which has the same effect as the {@code more} flag.
+ * <p>Two optional pseudo tokens end the list, with {@code replacedMicros} and {@code moreMicros} as
+ * their sequences. Their incarnation is the masked clock, so they are valid only in the string that
+ * they were written for. Older clients read them as tokens of unknown nodes, which is safe.
  *
  * @param clockMicros the client's hybrid clock, 0 or more
  * @param moreMicros when a token was last dropped for lack of space; {@code clockMicros} if unknown
+ * @param replacedMicros see {@link SessionTokenStore#widen}; 0 if none. Takes one token's space
  */
-record SerializedSession(Tokens tokens, long clockMicros, long moreMicros) {
+record SerializedSession(Tokens tokens, long clockMicros, long moreMicros, long replacedMicros) {
 
   private static final byte VERSION = 2;
   private static final int HEADER = 2 + Long.BYTES;
   private static final int TOKEN = 1 + 2 * Long.BYTES;
   private static final int MAX_SHOWN = 40;
 
-  /** Marks the pseudo token's incarnation. Part of the format. */
-  private static final long DATE_MASK = 0x7765_6972_6d6f_7265L;
+  // The masks mark the pseudo tokens' incarnations. They are part of the format.
+  private static final long MORE_MASK = 0x7765_6972_6d6f_7265L;
+  private static final long REPLACED_MASK = 0x7765_6972_7265_706cL;
 
   SerializedSession(Tokens tokens, long clockMicros) {
-    this(tokens, clockMicros, clockMicros);
+    this(tokens, clockMicros, clockMicros, 0);
   }
 
   @Override
   public String toString() {
     List<Token> written = new ArrayList<>(tokens.listed());
+    if (replacedMicros > 0) {
+      written.add(new Token(written.get(0).region(), clockMicros ^ REPLACED_MASK, replacedMicros));
+    }
     // A full list has no space for the pseudo token. Its tokens are recent, so the flag is too.
     if (tokens.more()
         && moreMicros < clockMicros
         && !written.isEmpty()
         && written.size() < Tokens.MAX) {
-      written.add(new Token(written.get(0).region(), clockMicros ^ DATE_MASK, moreMicros));
+      written.add(new Token(written.get(0).region(), clockMicros ^ MORE_MASK, moreMicros));
     }
     ByteBuffer bytes = ByteBuffer.allocate(HEADER + written.size() * TOKEN);
     bytes.put(VERSION).put((byte) (tokens.more() ? 1 : 0)).putLong(clockMicros);
@@ -76,13 +82,26 @@ record SerializedSession(Tokens tokens, long clockMicros, long moreMicros) {
     while (bytes.hasRemaining()) {
       listed.add(new Token(bytes.get(), bytes.getLong(), bytes.getLong()));
     }
-    long moreMicros = clockMicros;
-    if (more == 1
-        && !listed.isEmpty()
-        && listed.get(count - 1).incarnation() == (clockMicros ^ DATE_MASK)) {
-      moreMicros = listed.remove(count - 1).sequence();
-    }
-    return new SerializedSession(new Tokens(listed, more == 1), clockMicros, moreMicros);
+    long moreMicros =
+        more == 1
+            ? removePseudoToken(listed, clockMicros ^ MORE_MASK).orElse(clockMicros)
+            : clockMicros;
+    long replacedMicros = removePseudoToken(listed, clockMicros ^ REPLACED_MASK).orElse(0);
+    return new SerializedSession(
+        new Tokens(listed, more == 1), clockMicros, moreMicros, replacedMicros);
+  }
+
+  /**
+   * Removes the last token if it has this incarnation, and returns its sequence. A region's only
+   * token stays, because an older client may have dropped the real ones in its favour.
+   */
+  private static OptionalLong removePseudoToken(List<Token> listed, long incarnation) {
+    int last = listed.size() - 1;
+    return last > 0
+            && listed.get(last).incarnation() == incarnation
+            && listed.get(last).region() == listed.get(0).region()
+        ? OptionalLong.of(listed.remove(last).sequence())
+        : OptionalLong.empty();
   }
 
   private static ByteBuffer bytesOf(String text) {

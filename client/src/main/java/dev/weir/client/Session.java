@@ -138,7 +138,8 @@ public final class Session implements Room {
     return new SentRequest(channel, known, isRead ? call.after(known.and(call.tokens())) : call);
   }
 
-  private void received(Request<?> request, SentRequest sent, Receipt receipt) {
+  /** Records a response, and returns the receipt for the caller. */
+  private Receipt received(Request<?> request, SentRequest sent, Receipt receipt) {
     if (sent.channel().isPresent() && receipt.token().isPresent()) {
       seen.update(sent.channel().get(), receipt.token().get(), sent.known());
     } else if (request instanceof AppendBatches all && receipt.token().isPresent()) {
@@ -146,9 +147,12 @@ public final class Session implements Room {
         seen.update(batch.channel(), receipt.token().get(), Tokens.NONE);
       }
     }
-    if (receipt.degraded().isPresent()) {
-      notifyDegraded(receipt.degraded().get());
+    if (receipt.degraded().isEmpty()) {
+      return receipt;
     }
+    Degraded mark = seen.widen(receipt.degraded().get());
+    notifyDegraded(mark);
+    return new Receipt(receipt.token(), Optional.of(mark), receipt.explanation());
   }
 
   /** A failing listener must not fail the request. */

@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.messages.Degraded;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.Token;
@@ -50,13 +51,16 @@ final class SessionTokenStore {
 
   private TimedTokens resumed;
 
+  /** The highest sequence that a lower one has replaced, or 0. Written under {@code lock}. */
+  private volatile long replacedMicros;
+
   /** Starts with tokens that count as just received. */
   SessionTokenStore(Ticker ticker, Tokens seen) {
     this(ticker, seen, MAX_CHANNELS);
   }
 
   SessionTokenStore(Ticker ticker, Tokens seen, int maxChannels) {
-    this(ticker, TimedTokens.of(seen, ticker.nanos()), maxChannels);
+    this(ticker, TimedTokens.of(seen, ticker.nanos()), 0, maxChannels);
   }
 
   /**
@@ -64,10 +68,11 @@ final class SessionTokenStore {
    *
    * @param resumed applies to all channels
    */
-  SessionTokenStore(Ticker ticker, TimedTokens resumed, int maxChannels) {
+  SessionTokenStore(Ticker ticker, TimedTokens resumed, long replacedMicros, int maxChannels) {
     this.ticker = ticker;
     this.maxChannels = maxChannels;
     this.resumed = resumed;
+    this.replacedMicros = replacedMicros;
   }
 
   /** The tokens to send with a read of the channel. */
@@ -95,6 +100,11 @@ final class SessionTokenStore {
   void update(ChannelId channel, Token token, Tokens known) {
     long nowNanos = ticker.nanos();
     synchronized (lock) {
+      for (Token replaced : known.listed()) {
+        if (replaced.region() == token.region() && replaced.sequence() > token.sequence()) {
+          replacedMicros = Math.max(replacedMicros, replaced.sequence());
+        }
+      }
       TimedTokens seen =
           channels
               .getOrDefault(channel, TimedTokens.NONE)
@@ -114,6 +124,24 @@ final class SessionTokenStore {
     }
   }
 
+  /**
+   * Extends a degraded mark to writes whose tokens were replaced. A node dates the mark by the
+   * request's tokens, which can be too early:
+   *
+   * <ol>
+   *   <li>Node A acknowledges a write with a token dated 18 s.
+   *   <li>Node B, whose clock is behind, answers a read. Its token, dated 9 s, replaces A's.
+   *   <li>Another region lacks the write, but declares only writes before 9 s missing.
+   * </ol>
+   *
+   * <p>Keeping A's token is unsafe: as the region's highest it would outlive those of later writes.
+   */
+  Degraded widen(Degraded mark) {
+    return mark.reason() == Degraded.Reason.OTHER_REGION && mark.beforeMicros() <= replacedMicros
+        ? new Degraded(mark.reason(), mark.region(), replacedMicros + 1)
+        : mark;
+  }
+
   private static int rangeOf(ChannelId channel) {
     return ChannelRange.indexOf(channel, ChannelRange.DEFAULT_COUNT);
   }
@@ -127,6 +155,11 @@ final class SessionTokenStore {
   SerializedSession serialize(HybridClock clock) {
     long nowNanos = ticker.nanos();
     TimedTokens all = all(nowNanos);
+    long replaced = replacedMicros;
+    boolean widens = all.listed().stream().anyMatch(each -> each.token().sequence() < replaced);
+    if (widens) {
+      all = all.withSpaceForOne();
+    }
     // Round up, so that ids generated there sort after the messages read here.
     long last = clock.lastMicros();
     long clockMicros = last == 0 ? 0 : ObservedClock.endOfMilli(last);
@@ -134,7 +167,8 @@ final class SessionTokenStore {
         all.more()
             ? clock.latestMicros() - TimeUnit.NANOSECONDS.toMicros(nowNanos - all.moreNanos())
             : clockMicros;
-    return new SerializedSession(all.tokens(), clockMicros, Math.min(moreMicros, clockMicros));
+    return new SerializedSession(
+        all.tokens(), clockMicros, Math.min(moreMicros, clockMicros), widens ? replaced : 0);
   }
 
   private TimedTokens all(long nowNanos) {

@@ -96,11 +96,7 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
       }
     }
     next.add(timed);
-    if (next.size() <= Tokens.MAX) {
-      return new TimedTokens(next, more, moreNanos);
-    }
-    TimedToken forgotten = next.remove(leastNeeded(next));
-    return new TimedTokens(next, true, latestMore(true, forgotten.atNanos()));
+    return next.size() <= Tokens.MAX ? new TimedTokens(next, more, moreNanos) : dropOne(next);
   }
 
   TimedTokens and(TimedTokens others) {
@@ -116,6 +112,16 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
     }
     return new TimedTokens(
         all.listed, all.more || others.more, all.latestMore(others.more, others.moreNanos));
+  }
+
+  /** Drops a token if the list is full. */
+  TimedTokens withSpaceForOne() {
+    return listed.size() < Tokens.MAX ? this : dropOne(new ArrayList<>(listed));
+  }
+
+  private TimedTokens dropOne(List<TimedToken> next) {
+    TimedToken forgotten = next.remove(leastNeeded(next));
+    return new TimedTokens(next, true, latestMore(true, forgotten.atNanos()));
   }
 
   /** Removes a region's tokens that a request knew, because its response supersedes them. */

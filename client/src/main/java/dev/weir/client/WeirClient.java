@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -113,7 +114,7 @@ public final class WeirClient implements Room, AutoCloseable {
     this.ids =
         new MessageIdSource(
             idGenerator, seen, dispatcher::submit, () -> loop.execute(() -> startLeasing(keeper)));
-    this.defaultSession = session(TimedTokens.NONE);
+    this.defaultSession = session(TimedTokens.NONE, 0);
   }
 
   /**
@@ -147,7 +148,7 @@ public final class WeirClient implements Room, AutoCloseable {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    return send(request, call, receipt -> {});
+    return send(request, call, UnaryOperator.identity());
   }
 
   /**
@@ -169,7 +170,7 @@ public final class WeirClient implements Room, AutoCloseable {
 
   /** Creates an empty session. */
   public Session session() {
-    return session(TimedTokens.NONE);
+    return session(TimedTokens.NONE, 0);
   }
 
   /**
@@ -183,7 +184,7 @@ public final class WeirClient implements Room, AutoCloseable {
     seen.resumeFrom(carried.clockMicros());
     // Use the earlier clock, because a fast one would expire tokens too early.
     long nowMicros = Math.min(clock.wallMicros(), seen.seenMicros());
-    return session(TimedTokens.of(carried, nowMicros, ticker.nanos()));
+    return session(TimedTokens.of(carried, nowMicros, ticker.nanos()), carried.replacedMicros());
   }
 
   /** Returns a handle for one channel in the client's default session. */
@@ -240,15 +241,23 @@ public final class WeirClient implements Room, AutoCloseable {
     dispatcher.close();
   }
 
-  /** As {@link #handle(Request, Call)}; {@code receipts} runs before the stage completes. */
+  /**
+   * As {@link #handle(Request, Call)}; {@code receipts} maps the receipt before the stage
+   * completes.
+   */
   <A extends Answer> CompletionStage<Served<A>> send(
-      Request<A> request, Call call, Consumer<Receipt> receipts) {
+      Request<A> request, Call call, UnaryOperator<Receipt> receipts) {
     return mapped(
-        submit(request, call, config.callbacks(), receipts),
+        submit(
+            request,
+            call,
+            config.callbacks(),
+            receipt -> {
+              Receipt unused = receipts.apply(receipt);
+            }),
         reply -> {
           Served<A> served = servedOf(request, reply);
-          receipts.accept(served.receipt());
-          return served;
+          return Served.of(served.answer(), receipts.apply(served.receipt()));
         });
   }
 
@@ -318,8 +327,9 @@ public final class WeirClient implements Room, AutoCloseable {
         dispatcher.submitInternal(new Query.ReturnWorker(holder, rest), deadline, Runnable::run);
   }
 
-  private Session session(TimedTokens seen) {
-    return new Session(this, new SessionTokenStore(ticker, seen, SessionTokenStore.MAX_CHANNELS));
+  private Session session(TimedTokens seen, long replacedMicros) {
+    return new Session(
+        this, new SessionTokenStore(ticker, seen, replacedMicros, SessionTokenStore.MAX_CHANNELS));
   }
 
   private static void startLeasing(LeaseKeeper keeper) {

@@ -89,7 +89,7 @@ class CarriedSessionTest {
 
   private SessionTokenStore session() {
     TimedTokens seen = TimedTokens.of(SerializedSession.parse(cookie), nowMicros(), passedNanos);
-    return new SessionTokenStore(() -> passedNanos, seen, SessionTokenStore.MAX_CHANNELS);
+    return new SessionTokenStore(() -> passedNanos, seen, 0, SessionTokenStore.MAX_CHANNELS);
   }
 
   /** The tokens of the next request. */

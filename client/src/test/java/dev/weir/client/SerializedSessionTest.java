@@ -29,15 +29,16 @@ class SerializedSessionTest {
   @Test
   void dateOfDroppedTokens_isAnExtraToken_thatOlderClientsRead() {
     Tokens some = new Tokens(Tokens.of(new Token(7, -1, 258)).listed(), true);
-    String dated = new SerializedSession(some, 258, 257).toString();
+    String dated = new SerializedSession(some, 258, 257, 0).toString();
     assertThat(dated).isEqualTo("AgEAAAAAAAABAgf__________wAAAAAAAAECB3dlaXJtb3NnAAAAAAAAAQE");
-    assertThat(SerializedSession.parse(dated)).isEqualTo(new SerializedSession(some, 258, 257));
+    assertThat(SerializedSession.parse(dated)).isEqualTo(new SerializedSession(some, 258, 257, 0));
   }
 
   @Test
   void dateOfAnotherString_countsForNothing() {
     Tokens some = new Tokens(Tokens.of(new Token(7, -1, 258)).listed(), true);
-    byte[] dated = Base64.getUrlDecoder().decode(new SerializedSession(some, 258, 257).toString());
+    byte[] dated =
+        Base64.getUrlDecoder().decode(new SerializedSession(some, 258, 257, 0).toString());
     dated[
         9]++; // An older client treated the pseudo token as real, and wrote it with another clock.
     String copied = Base64.getUrlEncoder().withoutPadding().encodeToString(dated);
@@ -46,6 +47,16 @@ class SerializedSessionTest {
 
     assertThat(read.moreMicros()).isEqualTo(259);
     assertThat(read.tokens().listed()).hasSize(2);
+  }
+
+  @Test
+  void dateOfReplacedTokens_isAnExtraTokenToo() {
+    Tokens some = new Tokens(Tokens.of(new Token(7, -1, 258)).listed(), true);
+    SerializedSession both = new SerializedSession(some, 258, 257, 300);
+    assertThat(both)
+        .hasToString(
+            "AgEAAAAAAAABAgf__________wAAAAAAAAECB3dlaXJyZXFuAAAAAAAAASwHd2Vpcm1vc2cAAAAAAAABAQ");
+    assertThat(SerializedSession.parse(both.toString())).isEqualTo(both);
   }
 
   @Test

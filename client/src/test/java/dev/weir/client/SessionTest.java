@@ -239,6 +239,29 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
+  void degradedMark_coversAWrite_whoseTokenASlowClockReplaced() throws Exception {
+    Token written = new Token(DEGRADED.region(), 1, DEGRADED.beforeMicros() + 9_000_000);
+    Token slow = new Token(DEGRADED.region(), 2, DEGRADED.beforeMicros() - 1);
+    Reply acknowledged = new Reply.Answered(new Acknowledged(), Receipt.of(written));
+    node.script((peer, frame) -> peer.reply(frame.id(), acknowledged));
+    channel.delete(ID);
+    node.script((peer, frame) -> peer.reply(frame.id(), page(slow)));
+    channel.latest(1);
+    node.script(SessionTest::answerDegraded);
+    Degraded widened = new Degraded(DEGRADED.reason(), DEGRADED.region(), written.sequence() + 1);
+
+    for (Session each : List.of(session, connect(node).session(session.token()))) {
+      List<Degraded> notices = new CopyOnWriteArrayList<>();
+      each.whenDegraded(notices::add);
+      var read = each.handle(new History(CHANNEL, Slice.newest(), 1), client.call());
+
+      assertThat(answer(read.toCompletableFuture()).receipt().degraded()).contains(widened);
+      assertThat(notices).containsExactly(widened);
+      assertThat(lastAsked().tokens()).isEqualTo(Tokens.of(slow));
+    }
+  }
+
+  @Test
   void listenerThatFails_keepsNoAnswerBack() throws Exception {
     Thread thread = Thread.currentThread();
     List<Throwable> uncaught = new ArrayList<>();

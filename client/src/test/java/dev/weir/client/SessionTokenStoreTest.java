@@ -2,11 +2,14 @@ package dev.weir.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.messages.HybridClock;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.ChannelRange;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -195,6 +198,21 @@ class SessionTokenStoreTest {
     assertThat(heir.ofAll().listed()).containsExactly(home(1, 10), home(2, 20));
     pass(TimedTokens.MEMORY.plus(SECOND));
     assertThat(heir.ofAll()).isEqualTo(Tokens.of(home(2, 20)));
+  }
+
+  @Test
+  void fullSession_dropsAToken_toCarryTheReplacedDate() {
+    answered(home(100, 90));
+    for (int i = 0; i < Tokens.MAX; i++) {
+      answered(new ChannelId(CHANNEL.value() + i), home(i, 10 + i));
+    }
+
+    String text = seen.serialize(new HybridClock(InstantSource.fixed(Instant.EPOCH))).toString();
+
+    SerializedSession carried = SerializedSession.parse(text);
+    assertThat(carried.replacedMicros()).isEqualTo(90);
+    assertThat(carried.tokens().listed()).hasSize(Tokens.MAX - 1).doesNotContain(home(0, 10));
+    assertThat(carried.tokens().more()).isTrue();
   }
 
   private void answered(Token token) {
