@@ -108,7 +108,7 @@ final class PlanShrinker {
       return false;
     }
     runs++;
-    SimResult run = SimResult.of(smaller, simulation);
+    SimResult run = SeedWatchdog.run(smaller, simulation);
     if (!run.broken().contains(invariant)) {
       return false;
     }

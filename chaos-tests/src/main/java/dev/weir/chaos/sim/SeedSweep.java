@@ -80,7 +80,7 @@ final class SeedSweep {
 
   private SimResult run(Scope scope, Function<SimPlan, SimPlan> cut, long seed) {
     SimPlan plan = cut.apply(scope.plan(seed));
-    SimResult once = SimResult.of(plan, simulation);
-    return scope.twice() ? once.comparedWith(SimResult.of(plan, simulation)) : once;
+    SimResult once = SeedWatchdog.run(plan, simulation);
+    return scope.twice() ? once.comparedWith(SeedWatchdog.run(plan, simulation)) : once;
   }
 }

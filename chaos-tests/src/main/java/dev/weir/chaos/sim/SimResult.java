@@ -38,7 +38,7 @@ public record SimResult(
     Map<Invariant, Long> judged,
     List<InvariantBreach> breaches) {
 
-  /** Reported in place of an invariant if the simulation throws. */
+  /** Reported in place of an invariant if the simulation throws or does not end. */
   static final String CRASH = "crash";
 
   /** Reported in place of an invariant if two runs of a plan differ. */
@@ -63,17 +63,22 @@ public record SimResult(
       return simulation.apply(plan);
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
 
-      return new SimResult(
-          plan.seed(),
-          0,
-          0,
-          Duration.ZERO,
-          Map.of(),
-          Optional.empty(),
-          Map.of(),
-          Map.of(),
-          List.of(crash(e)));
+      return crashed(plan, e);
     }
+  }
+
+  /** The result of a run that reached no verdict. */
+  static SimResult crashed(SimPlan plan, Throwable cause) {
+    return new SimResult(
+        plan.seed(),
+        0,
+        0,
+        Duration.ZERO,
+        Map.of(),
+        Optional.empty(),
+        Map.of(),
+        Map.of(),
+        List.of(crash(cause)));
   }
 
   /** Adds a breach if the second run of the plan has a different trace. */

@@ -46,7 +46,7 @@ class CorpusTest {
 
   private static void assertSound(Entry entry) {
     SimPlan plan = SimPlan.draw(entry.seed(), entry.length(), Fault.simulated());
-    SimResult run = SimResult.of(plan, Simulation::run);
+    SimResult run = SeedWatchdog.run(plan, Simulation::run);
     assertThat(run.breaches()).as(entry.story()).isEmpty();
   }
 

@@ -3,6 +3,7 @@ package dev.weir.chaos.sim.kernel;
 import dev.weir.messages.Ticker;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +11,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The virtual clock and event queue of a run. Events run in time order, and ties in scheduling
  * order. Running an event takes no virtual time.
+ *
+ * <p>A livelock makes {@code runUntil} throw, with the stack that scheduled the excess event.
  */
 public final class EventQueue {
+
+  /** Scheduling more events within one virtual second counts as a livelock. */
+  private static final int MAX_EVENTS_PER_SECOND = 5_000_000;
 
   private final Consumer<Throwable> failures;
   private final Queue<ScheduledEvent> queue = new PriorityQueue<>(ScheduledEvent::compare);
   private long now;
   private long count;
+  private long second;
+  private long eventsInSecond;
+  private @Nullable IllegalStateException livelock;
 
   /**
    * Creates an empty queue at time zero.
@@ -46,7 +55,21 @@ public final class EventQueue {
     ScheduledEvent event =
         new ScheduledEvent(now + Math.max(0, delayNanos), count++, host, timer, task);
     queue.add(event);
+    detectLivelock();
     return event;
+  }
+
+  /** Leaves the throwing to {@link #step}, because the running task may catch exceptions. */
+  private void detectLivelock() {
+    long current = TimeUnit.NANOSECONDS.toSeconds(now);
+    eventsInSecond = current == second ? eventsInSecond + 1 : 1;
+    second = current;
+    if (eventsInSecond > MAX_EVENTS_PER_SECOND && livelock == null) {
+      livelock =
+          new IllegalStateException(
+              "livelock: more than %d events in virtual second %d"
+                  .formatted(MAX_EVENTS_PER_SECOND, second));
+    }
   }
 
   /** Runs all events up to {@code nanos} and advances the clock to it. */
@@ -78,6 +101,9 @@ public final class EventQueue {
   }
 
   private void step() {
+    if (livelock != null) {
+      throw livelock;
+    }
     ScheduledEvent next = queue.remove();
     if (!next.isPending()) {
       return;
