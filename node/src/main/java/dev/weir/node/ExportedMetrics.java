@@ -5,6 +5,7 @@ import dev.weir.node.admission.AdmissionMetrics;
 import dev.weir.node.auth.TlsMetrics;
 import dev.weir.node.bridge.BridgeMetrics;
 import dev.weir.node.coalesce.FlightMetrics;
+import dev.weir.node.cql.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.ids.LeaseMetrics;
 import dev.weir.node.metrics.MetricGroup;
@@ -32,6 +33,7 @@ final class ExportedMetrics {
           RequestMetrics.METRICS,
           ServerMetrics.METRICS,
           FlightMetrics.METRICS,
+          CqlMetrics.METRICS,
           RoutingMetrics.METRICS,
           FailoverMetrics.METRICS,
           AdmissionMetrics.METRICS,

@@ -84,6 +84,11 @@ final class Membership implements AutoCloseable {
         });
   }
 
+  /** Sets the address of this node's CQL endpoint. Call it before {@link #announce}. */
+  void setCqlAddress(NodeAddress address) {
+    ownership.setCqlAddress(address);
+  }
+
   /** Starts or undoes a drain that an operator requested. */
   synchronized void drain(boolean away) {
     drainRequested = away;

@@ -5,6 +5,7 @@ import dev.weir.node.bridge.BridgeConfig;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.Settings;
+import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.server.ServerConfig;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
@@ -62,6 +63,7 @@ final class NetworkConfigCheck {
       String needed = "server.tls, and auth.keys or server.tls.authorities";
       requireLoopback(ServerConfig.LISTEN, listen, needed);
       requireLoopback(NodeConfig.ADMIN_LISTEN, config.adminListen(), needed);
+      config.cql().ifPresent(cql -> requireLoopback(CqlConfig.LISTEN, cql.listen(), needed));
     }
     if (cluster.tls().isEmpty()) {
       requireLoopback(ClusterConfig.LISTEN, cluster.listen(), "cluster.tls");
@@ -92,6 +94,15 @@ final class NetworkConfigCheck {
     if (config.advertise().isEmpty() && (callsOtherNodes() || config.bridge().isPresent())) {
       rejectWildcard(ServerConfig.LISTEN, listen, "set advertise");
     }
+    config
+        .cql()
+        .ifPresent(cql -> {
+          cql.advertise()
+              .ifPresent(address -> rejectWildcard(CqlConfig.ADVERTISE, address, advice));
+          if (cql.advertise().isEmpty() && config.advertise().isEmpty()) {
+            rejectWildcard(CqlConfig.LISTEN, cql.listen(), "set cql.advertise");
+          }
+        });
   }
 
   private void rejectWildcard(ConfigKey<?> key, NodeAddress address, String advice) {
@@ -107,6 +118,9 @@ final class NetworkConfigCheck {
       bind(ClusterConfig.LISTEN, cluster.listen(), cluster.ports());
     }
     config.bridge().ifPresent(bridge -> bind(BridgeConfig.LISTEN, bridge.listen(), bridge.ports()));
+    config
+        .cql()
+        .ifPresent(cql -> bind(CqlConfig.LISTEN, cql.listen(), List.of(cql.listen().port())));
   }
 
   private void bind(ConfigKey<?> key, NodeAddress address, List<Integer> ports) {

@@ -8,12 +8,11 @@ import dev.weir.node.admin.AdminServer;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.bridge.RegionBridge;
+import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.eventloops.EventLoops;
-import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
-import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.server.WeirServer;
@@ -42,9 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   start:  admin port ─► embedded database, if any ─► event loops ─► store ─► join region
- *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► announce
- *   stop:   announce restart ─► refuse new requests ─► finish requests ─► worker lease
- *           ─► leave region ─► store ─► event loops ─► database ─► admin port
+ *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► CQL endpoint ─► announce
+ *   stop:   announce restart ─► move CQL drivers ─► refuse new requests ─► finish requests
+ *           ─► worker lease ─► leave region ─► store ─► event loops ─► database ─► admin port
  * </pre>
  *
  * <p>{@link NodeCore} holds the logic. This class gives it real threads, sockets, a database and a
@@ -63,9 +62,6 @@ public final class Node implements AutoCloseable {
   private static final Set<ErrorCode> TRANSIENT_ERRORS =
       Set.of(ErrorCode.DATABASE_UNREACHABLE, ErrorCode.UNAVAILABLE);
 
-  /** An event loop that is unresponsive for this long makes the node not ready. */
-  private static final Duration BLOCKED = Duration.ofMillis(800);
-
   private final NodeConfig config;
   private final Ground ground;
   private final PrometheusMeterRegistry registry =
@@ -76,6 +72,7 @@ public final class Node implements AutoCloseable {
 
   private NodeAddress address;
   private NodeAddress adminAddress;
+  private Optional<NodeAddress> cqlAddress = Optional.empty();
 
   private Node(NodeConfig config) {
     this.config = config;
@@ -131,8 +128,10 @@ public final class Node implements AutoCloseable {
     awaitLease(core);
     address = server.start();
     closeOnStop(() -> server.drain(config.drainTimeout()));
-    Supplier<List<ReadinessCheck>> checks = () -> checks(core, store, server);
+    Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, checks);
+    Optional<CqlEndpoint> cql =
+        CqlEndpointFactory.create(config, core, store, loops, registry, ground.ticker());
     RegionOperations regions =
         new RegionOperations(
             config.identity(),
@@ -152,9 +151,22 @@ public final class Node implements AutoCloseable {
             ground.ticker()),
         core.security().authenticator());
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
+    cql.ifPresent(endpoint -> startCql(endpoint, core));
     core.announce(config.advertise().orElse(address), adminAddress);
     closeOnStop(ClockComparisonTask.start(core, store, ground));
     closeOnStop(() -> announceRestart(core));
+    logStart();
+  }
+
+  private void startCql(CqlEndpoint endpoint, NodeCore core) {
+    NodeAddress advertised = closeOnStop(endpoint).start();
+    closeOnStop(() -> endpoint.drain(config.drainTimeout()));
+    core.membership().setCqlAddress(advertised);
+    cqlAddress = Optional.of(advertised);
+  }
+
+  private void logStart() {
+    cqlAddress.ifPresent(cql -> log.info("the CQL endpoint serves drivers at {}", cql));
     log.info(
         "node {} of region {} serves clients at {}, operators at {}",
         config.identity().node(),
@@ -278,61 +290,6 @@ public final class Node implements AutoCloseable {
     }
   }
 
-  private static List<ReadinessCheck> checks(NodeCore core, CqlStore store, WeirServer server) {
-    return List.of(
-        databaseCheck(store, core.failover()),
-        serverCheck(core, server.longestStall()),
-        core.clock(),
-        new ReadinessCheck("ranges", core.table().isPresent(), ranges(core.ownership())));
-  }
-
-  private static ReadinessCheck serverCheck(NodeCore core, Duration silence) {
-    if (core.acceptor().isDraining() || core.membership().isDraining()) {
-      return new ReadinessCheck("server", false, "draining");
-    }
-    if (silence.compareTo(BLOCKED) > 0) {
-      return new ReadinessCheck(
-          "server", false, "an event loop is blocked for %d ms".formatted(silence.toMillis()));
-    }
-    return new ReadinessCheck("server", true, core.acceptor().connections() + " connections");
-  }
-
-  /** The node stays ready while a remote region can serve its requests. */
-  private static ReadinessCheck databaseCheck(CqlStore store, FailoverStatus failover) {
-    Optional<String> missing = store.missing();
-    if (missing.isPresent()) {
-      // Failover cannot help, because all regions share the keyspace.
-      return new ReadinessCheck("database", false, missing.get());
-    }
-    long nodes = store.connectedNodes();
-    Optional<String> shortage = store.shortage();
-    String connected =
-        nodes
-            + " nodes of the data centre connected"
-            + shortage.map(what -> "; " + what).orElse("");
-    if (nodes > 0 && shortage.isEmpty()) {
-      return new ReadinessCheck("database", true, connected);
-    }
-    return failover.regions().stream()
-        .filter(region -> !region.local() && region.reachable())
-        .findFirst()
-        .map(region ->
-            new ReadinessCheck("database", true, connected + ", " + region.region() + " stands in"))
-        .orElseGet(() -> new ReadinessCheck("database", false, connected));
-  }
-
-  private static String ranges(OwnershipStatus status) {
-    return status
-        .table()
-        .map(table ->
-            "epoch %s of %d members%s"
-                .formatted(
-                    table.epoch(),
-                    table.members().size(),
-                    status.degraded() ? ", DEGRADED: most of the region is out of reach" : ""))
-        .orElse("no range table yet");
-  }
-
   private <T extends AutoCloseable> T closeOnStop(T part) {
     started.addFirst(part);
     return part;
@@ -346,6 +303,11 @@ public final class Node implements AutoCloseable {
   /** Returns the admin address, with the port actually bound. */
   public NodeAddress adminAddress() {
     return adminAddress;
+  }
+
+  /** Returns the address that CQL drivers connect to; empty without {@code cql.listen}. */
+  public Optional<NodeAddress> cqlAddress() {
+    return cqlAddress;
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.weir.node.config.ConfigFile;
 import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.ConfigSection;
 import dev.weir.node.config.Settings;
+import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RemoteRegionConfig;
 import dev.weir.node.logging.LogFormat;
@@ -46,6 +47,7 @@ public record NodeConfig(
     ServerConfig server,
     Optional<NodeAddress> advertise,
     NodeAddress adminListen,
+    Optional<CqlConfig> cql,
     AdmissionLimits limits,
     StoreSettings store,
     ClusterConfig cluster,
@@ -79,11 +81,7 @@ public record NodeConfig(
       KEYS.number("ids.region", 0, 0, MessageId.MAX_REGION, "")
           .help("The region's number in message ids. Each region needs a different one.");
   static final ConfigKey<Optional<NodeAddress>> ADVERTISE =
-      KEYS.parsed(
-              "advertise",
-              "",
-              "HOST:PORT, or nothing",
-              text -> Optional.of(text).filter(set -> !set.isEmpty()).map(NodeAddress::parse))
+      KEYS.optionalAddress("advertise")
           .help("The address that clients and other nodes connect to, if it differs from listen.");
   static final ConfigKey<NodeAddress> ADMIN_LISTEN =
       KEYS.parsed("admin.listen", "127.0.0.1:7480", "HOST:PORT", NodeAddress::parse)
@@ -110,6 +108,7 @@ public record NodeConfig(
           KEYS,
           ServerConfig.KEYS,
           AdmissionLimits.KEYS,
+          CqlConfig.KEYS,
           LogSetup.KEYS,
           SecurityConfig.KEYS,
           AccessConfig.KEYS,
@@ -152,6 +151,7 @@ public record NodeConfig(
             server,
             settings.get(ADVERTISE),
             settings.get(ADMIN_LISTEN),
+            CqlConfig.read(settings),
             AdmissionLimits.read(settings),
             store,
             cluster,

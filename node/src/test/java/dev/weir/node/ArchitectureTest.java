@@ -60,8 +60,8 @@ class ArchitectureTest {
   @ParameterizedTest
   @CsvSource({
     "io.netty..,"
-        + " 'dev.weir.node.eventloops,dev.weir.node.server,dev.weir.node.store.netty,dev.weir.node.admin.http'",
-    "com.datastax.oss.driver.., dev.weir.node.store",
+        + " 'dev.weir.node.eventloops,dev.weir.node.server,dev.weir.node.store.netty,dev.weir.node.admin.http,dev.weir.node.cql'",
+    "com.datastax.oss.driver.., 'dev.weir.node.store,dev.weir.node.cql.protocol'",
     "com.netflix.concurrency.., dev.weir.node.admission",
     "io.smallrye.., dev.weir.node.config",
     "ch.qos.logback.., dev.weir.node.logging",
@@ -93,7 +93,7 @@ class ArchitectureTest {
     "sharedanswers",
     "budget",
     "failover",
-    "failover",
+    "cql",
     "route",
     "ownership",
     "bridge",

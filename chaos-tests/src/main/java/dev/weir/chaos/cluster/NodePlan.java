@@ -8,6 +8,7 @@ import java.util.Optional;
  * A node's id and its addresses for clients, operators, peers and remote regions.
  *
  * @param namespace the node's network namespace; empty for this process's
+ * @param cql the address of the node's CQL endpoint, if it has one
  */
 public record NodePlan(
     NodeId id,
@@ -15,11 +16,28 @@ public record NodePlan(
     NodeAddress admin,
     NodeAddress cluster,
     NodeAddress bridge,
-    Optional<String> namespace) {
+    Optional<String> namespace,
+    Optional<NodeAddress> cql) {
 
   private static final int ADMIN_OFFSET = 80;
   private static final int CLUSTER_OFFSET = 100;
   private static final int BRIDGE_OFFSET = 500;
+
+  /** Plans a node without a CQL endpoint. */
+  public NodePlan(
+      NodeId id,
+      NodeAddress listen,
+      NodeAddress admin,
+      NodeAddress cluster,
+      NodeAddress bridge,
+      Optional<String> namespace) {
+    this(id, listen, admin, cluster, bridge, namespace, Optional.empty());
+  }
+
+  /** Returns a copy with a CQL endpoint. */
+  public NodePlan withCql(NodeAddress address) {
+    return new NodePlan(id, listen, admin, cluster, bridge, namespace, Optional.of(address));
+  }
 
   /** Plans a node on loopback. Its other ports are 80, 100 and 500 above the client port. */
   public static NodePlan local(String id, int port) {

@@ -29,7 +29,9 @@ final class NodeYaml {
    * @param node need not be in the region's plan
    */
   static String of(List<RegionPlan> regions, RegionPlan region, NodePlan node) {
-    return new NodeYaml(regions, region, node).own() + ofOthers(regions, region, node);
+    return new NodeYaml(regions, region, node).own()
+        + node.cql().map("cql:\n  listen: %s\n"::formatted).orElse("")
+        + ofOthers(regions, region, node);
   }
 
   /** Returns the settings for remote regions; empty if there are none. */

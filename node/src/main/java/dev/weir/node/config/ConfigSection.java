@@ -114,6 +114,15 @@ public final class ConfigSection {
         text -> constants[within(words.indexOf(text), 0, constants.length - 1)]);
   }
 
+  /** An address that is absent by default. */
+  public Draft<Optional<NodeAddress>> optionalAddress(String name) {
+    return parsed(
+        name,
+        "",
+        "HOST:PORT, or nothing",
+        text -> Optional.of(text).filter(set -> !set.isEmpty()).map(NodeAddress::parse));
+  }
+
   /** An address with a fixed port of at most {@code maxPort}. */
   public Draft<NodeAddress> address(String name, String defaultText, int maxPort) {
     return parsed(

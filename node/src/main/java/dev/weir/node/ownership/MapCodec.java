@@ -64,6 +64,10 @@ final class MapCodec {
         out.writeUTF(record.seen().get().coordinator().name());
       }
       out.writeBoolean(record.cutOff());
+      out.writeBoolean(record.cql().isPresent());
+      if (record.cql().isPresent()) {
+        write(out, record.cql().get());
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("writing to memory failed", e);
     }
@@ -81,9 +85,11 @@ final class MapCodec {
           in.readBoolean()
               ? Optional.of(new Epoch(in.readLong(), new NodeId(in.readUTF())))
               : Optional.empty();
-      // An older node's record ends here.
+      // An older node's record ends before one of these fields.
       boolean cutOff = in.available() > 0 && in.readBoolean();
-      return new MemberRecord(incarnation, member, admin, weight, phase, seen, cutOff);
+      Optional<NodeAddress> cql =
+          in.available() > 0 && in.readBoolean() ? Optional.of(address(in)) : Optional.empty();
+      return new MemberRecord(incarnation, member, admin, weight, phase, seen, cutOff, cql);
     } catch (IOException e) {
       throw new UncheckedIOException("a member record in the map is truncated", e);
     }

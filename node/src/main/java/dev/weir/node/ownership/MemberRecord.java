@@ -14,6 +14,7 @@ import java.util.UUID;
  * @param weight its share of the ranges, relative to other members
  * @param seen the newest epoch that it has seen; set when the map may have lost that table
  * @param cutOff whether it is isolated from the database and therefore gives its ranges away
+ * @param cql the IP address and port of its CQL endpoint, if it has one
  */
 public record MemberRecord(
     UUID incarnation,
@@ -22,9 +23,10 @@ public record MemberRecord(
     int weight,
     MemberPhase phase,
     Optional<Epoch> seen,
-    boolean cutOff) {
+    boolean cutOff,
+    Optional<NodeAddress> cql) {
 
-  /** Creates the record of a node that reaches the database. */
+  /** Creates the record of a node that reaches the database and has no CQL endpoint. */
   public MemberRecord(
       UUID incarnation,
       Member member,
@@ -32,18 +34,24 @@ public record MemberRecord(
       int weight,
       MemberPhase phase,
       Optional<Epoch> seen) {
-    this(incarnation, member, admin, weight, phase, seen, false);
+    this(incarnation, member, admin, weight, phase, seen, false, Optional.empty());
   }
 
   MemberRecord withPhase(MemberPhase next) {
-    return new MemberRecord(incarnation, member, admin, weight, next, seen, cutOff);
+    return new MemberRecord(incarnation, member, admin, weight, next, seen, cutOff, cql);
   }
 
   MemberRecord withSeenEpoch(Epoch epoch) {
-    return new MemberRecord(incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff);
+    return new MemberRecord(
+        incarnation, member, admin, weight, phase, Optional.of(epoch), cutOff, cql);
   }
 
   MemberRecord cutOff(boolean now) {
-    return new MemberRecord(incarnation, member, admin, weight, phase, seen, now);
+    return new MemberRecord(incarnation, member, admin, weight, phase, seen, now, cql);
+  }
+
+  MemberRecord withCql(NodeAddress address) {
+    return new MemberRecord(
+        incarnation, member, admin, weight, phase, seen, cutOff, Optional.of(address));
   }
 }

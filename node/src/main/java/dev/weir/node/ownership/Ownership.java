@@ -49,6 +49,7 @@ public final class Ownership implements AutoCloseable {
   private volatile Optional<RangeTable> table = Optional.empty();
   private volatile OwnershipStatus status =
       new OwnershipStatus(Optional.empty(), List.of(), false, false);
+  private volatile Optional<NodeAddress> cql = Optional.empty();
   private volatile Consumer<RangeTable> listener = adopted -> {};
 
   private Ownership(OwnershipMachine machine, int weight, Dependencies dependencies) {
@@ -125,7 +126,12 @@ public final class Ownership implements AutoCloseable {
     MemberRecord record =
         new MemberRecord(
             map.incarnation(), member, admin, weight, MemberPhase.SERVING, Optional.empty());
-    submit(new OwnershipEvent.RecordChanged(record));
+    submit(new OwnershipEvent.RecordChanged(cql.map(record::withCql).orElse(record)));
+  }
+
+  /** Sets the address of this node's CQL endpoint. Call it before {@link #announce}. */
+  public void setCqlAddress(NodeAddress address) {
+    cql = Optional.of(address);
   }
 
   /** Starts or undoes a drain. */

@@ -21,6 +21,7 @@ public record OwnershipStatus(
   /**
    * One member of the region.
    *
+   * @param cql the address of its CQL endpoint, if it has one
    * @param present whether it is in the cluster view
    * @param owned the number of ranges that it owns
    * @param standby the number of ranges for which it is the standby
@@ -28,6 +29,7 @@ public record OwnershipStatus(
   public record MemberStatus(
       Member member,
       NodeAddress admin,
+      Optional<NodeAddress> cql,
       int weight,
       MemberPhase phase,
       boolean present,
@@ -43,6 +45,7 @@ public record OwnershipStatus(
               return new MemberStatus(
                   record.member(),
                   record.admin(),
+                  record.cql(),
                   record.weight(),
                   record.phase(),
                   machine.isPresent(record.member()),

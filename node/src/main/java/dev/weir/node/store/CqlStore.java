@@ -2,6 +2,7 @@ package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.metadata.NodeState;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
@@ -32,6 +33,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.overrides.OverrideStore;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -298,6 +300,18 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public long connectedNodes() {
     return database.connectedNodes();
+  }
+
+  /** Lists the database's nodes in all data centres. Does not block. */
+  public List<DatabaseNode> nodes() {
+    return database.metadata().getNodes().entrySet().stream()
+        .map(entry ->
+            new DatabaseNode(
+                entry.getKey(),
+                (InetSocketAddress) entry.getValue().getEndPoint().resolve(),
+                String.valueOf(entry.getValue().getDatacenter()),
+                entry.getValue().getState() == NodeState.UP))
+        .toList();
   }
 
   /** Closes the connections; statements in flight fail. Blocks. */

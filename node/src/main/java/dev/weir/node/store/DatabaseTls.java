@@ -81,7 +81,8 @@ public record DatabaseTls(Tls tls, boolean verifiesHosts) {
     };
   }
 
-  private SSLEngine engine(SocketAddress database) {
+  /** Creates the engine of one new connection. */
+  public SSLEngine engine(SocketAddress database) {
     // getHostString avoids a DNS lookup, which would block the event loop.
     SSLEngine engine =
         database instanceof InetSocketAddress address

@@ -1,4 +1,4 @@
-package dev.weir.node.server;
+package dev.weir.node.eventloops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

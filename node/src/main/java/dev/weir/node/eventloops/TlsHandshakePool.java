@@ -1,4 +1,4 @@
-package dev.weir.node.server;
+package dev.weir.node.eventloops;
 
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
  * time left. Tasks of closed connections are dropped. In a connection storm, the threads thus work
  * on handshakes that can still succeed.
  */
-final class TlsHandshakePool implements AutoCloseable {
+public final class TlsHandshakePool implements AutoCloseable {
 
   private final ExecutorService threads;
 
   /** At most one task per open connection, because TLS submits them one at a time. */
   private final SequencedMap<Channel, Runnable> waiting = new LinkedHashMap<>();
 
-  TlsHandshakePool(int threads) {
+  public TlsHandshakePool(int threads) {
     this.threads =
         Executors.newFixedThreadPool(threads, new DefaultThreadFactory("weir-handshakes", true));
   }
 
   /** The executor for one connection. */
-  Executor of(Channel channel) {
+  public Executor of(Channel channel) {
     channel.closeFuture().addListener(closed -> drop(channel));
     return task -> {
       add(channel, task);

@@ -1,0 +1,73 @@
+package dev.weir.node;
+
+import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.server.WeirServer;
+import dev.weir.node.store.CqlStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The checks behind {@code /readyz}. */
+final class NodeReadiness {
+  /** An event loop that is unresponsive for this long makes the node not ready. */
+  private static final Duration BLOCKED = Duration.ofMillis(800);
+
+  private NodeReadiness() {}
+
+  static List<ReadinessCheck> checks(NodeCore core, CqlStore store, WeirServer server) {
+    return List.of(
+        databaseCheck(store, core.failover()),
+        serverCheck(core, server.longestStall()),
+        core.clock(),
+        new ReadinessCheck("ranges", core.table().isPresent(), ranges(core.ownership())));
+  }
+
+  private static ReadinessCheck serverCheck(NodeCore core, Duration silence) {
+    if (core.acceptor().isDraining() || core.membership().isDraining()) {
+      return new ReadinessCheck("server", false, "draining");
+    }
+    if (silence.compareTo(BLOCKED) > 0) {
+      return new ReadinessCheck(
+          "server", false, "an event loop is blocked for %d ms".formatted(silence.toMillis()));
+    }
+    return new ReadinessCheck("server", true, core.acceptor().connections() + " connections");
+  }
+
+  /** The node stays ready while a remote region can serve its requests. */
+  private static ReadinessCheck databaseCheck(CqlStore store, FailoverStatus failover) {
+    Optional<String> missing = store.missing();
+    if (missing.isPresent()) {
+      // Failover cannot help, because all regions share the keyspace.
+      return new ReadinessCheck("database", false, missing.get());
+    }
+    long nodes = store.connectedNodes();
+    Optional<String> shortage = store.shortage();
+    String connected =
+        nodes
+            + " nodes of the data centre connected"
+            + shortage.map(what -> "; " + what).orElse("");
+    if (nodes > 0 && shortage.isEmpty()) {
+      return new ReadinessCheck("database", true, connected);
+    }
+    return failover.regions().stream()
+        .filter(region -> !region.local() && region.reachable())
+        .findFirst()
+        .map(region ->
+            new ReadinessCheck("database", true, connected + ", " + region.region() + " stands in"))
+        .orElseGet(() -> new ReadinessCheck("database", false, connected));
+  }
+
+  private static String ranges(OwnershipStatus status) {
+    return status
+        .table()
+        .map(table ->
+            "epoch %s of %d members%s"
+                .formatted(
+                    table.epoch(),
+                    table.members().size(),
+                    status.degraded() ? ", DEGRADED: most of the region is out of reach" : ""))
+        .orElse("no range table yet");
+  }
+}

@@ -1,0 +1,129 @@
+package dev.weir.node.cql;
+
+import dev.weir.node.config.ConfigKey;
+import dev.weir.node.config.ConfigSection;
+import dev.weir.node.config.Settings;
+import dev.weir.node.cql.statements.CqlTokenizer;
+import dev.weir.node.cql.statements.Statement;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The settings of the CQL endpoint.
+ *
+ * @param tables each as {@code keyspace.table}; empty for all
+ * @param bufferBytes applies to requests and to answers separately
+ */
+public record CqlConfig(
+    NodeAddress listen,
+    Optional<NodeAddress> advertise,
+    Share share,
+    Set<String> tables,
+    int connections,
+    int inFlight,
+    int requestBytes,
+    long bufferBytes,
+    Duration requestTimeout) {
+  private static final int MEBIBYTE = 1 << 20;
+  private static final int HEAP_PARTS = 8;
+  private static final Pattern TABLE = Pattern.compile("(\\w+|\"\\w+\")\\.(\\w+|\"\\w+\")");
+
+  /** What the endpoint does with identical reads. */
+  public enum Share {
+    OFF,
+    MEASURE,
+    ON
+  }
+
+  public static final ConfigSection KEYS = new ConfigSection("CQL endpoint");
+  public static final ConfigKey<Optional<NodeAddress>> LISTEN =
+      KEYS.optionalAddress("cql.listen")
+          .help(
+              "The address for CQL drivers, such as 127.0.0.1:9142. If empty, the node has no CQL"
+                  + " endpoint. Beyond loopback it needs the same protection as listen.");
+  public static final ConfigKey<Optional<NodeAddress>> ADVERTISE =
+      KEYS.optionalAddress("cql.advertise")
+          .help(
+              "The address that drivers connect to. If empty, cql.listen, with the host of"
+                  + " advertise in place of a wildcard.");
+  private static final ConfigKey<Share> SHARE =
+      KEYS.oneOf("cql.share", Share.ON)
+          .help(
+              "Whether identical reads share a query. With measure, every read goes to the"
+                  + " database, and the node counts those that would have shared.");
+  private static final ConfigKey<Set<String>> TABLES =
+      KEYS.parsed(
+              "cql.tables",
+              "",
+              "KEYSPACE.TABLE, KEYSPACE.TABLE, …, or nothing",
+              CqlConfig::parseTables)
+          .help(
+              "The tables whose reads may share. If empty, all tables. Other tables stay"
+                  + " accessible.");
+  private static final ConfigKey<Integer> CONNECTIONS =
+      KEYS.number("cql.connections", 4_096, 1, 100_000, "connections")
+          .help("The most driver connections. Each has its own database connection.");
+  private static final ConfigKey<Integer> IN_FLIGHT =
+      KEYS.number("cql.in-flight", 4_096, 1, 16_384, "requests")
+          .help(
+              "The most requests of one connection that run or wait for a shared query. At this"
+                  + " limit the node stops reading from the connection.");
+  private static final ConfigKey<Integer> REQUEST_SIZE =
+      KEYS.number("cql.request-size", 16, 1, 256, "MiB")
+          .help("The largest request. The limit of cql.buffer applies too.");
+  private static final ConfigKey<Integer> BUFFER =
+      KEYS.number("cql.buffer", 256, 1, 2_000, "MiB")
+          .help(
+              "The memory for unanswered requests, and as much again for unread answers; each at"
+                  + " most an eighth of the heap. Further requests go to another node. Further"
+                  + " answers close the connection with the most unread bytes.");
+  private static final ConfigKey<Duration> REQUEST_TIMEOUT =
+      KEYS.duration("cql.request-timeout", "10s", "1s", "1h")
+          .help(
+              "How long the node waits for the database's answer. Schema changes and TRUNCATE get"
+                  + " at least two minutes. A database node that ignores a heartbeat for half this"
+                  + " time is replaced.");
+
+  /** Reads the {@link #KEYS}; empty if the endpoint is off. */
+  public static Optional<CqlConfig> read(Settings settings) {
+    Optional<NodeAddress> listen = settings.get(LISTEN);
+    long buffer =
+        Math.min(
+            (long) settings.get(BUFFER) * MEBIBYTE, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
+    // Every key is read, so that a wrong value is reported even while the endpoint is off.
+    CqlConfig config =
+        new CqlConfig(
+            listen.orElse(new NodeAddress("localhost", 0)),
+            settings.get(ADVERTISE),
+            settings.get(SHARE),
+            settings.get(TABLES),
+            settings.get(CONNECTIONS),
+            settings.get(IN_FLIGHT),
+            (int)
+                Math.min(
+                    (long) settings.get(REQUEST_SIZE) * MEBIBYTE,
+                    buffer - BufferBudget.REQUEST_OVERHEAD),
+            buffer,
+            settings.get(REQUEST_TIMEOUT));
+    return listen.map(_ -> config);
+  }
+
+  boolean shares(String table) {
+    return share != Share.OFF && (tables.isEmpty() || tables.contains(table));
+  }
+
+  private static Set<String> parseTables(String text) {
+    Set<String> tables = new HashSet<>();
+    for (String table : ConfigSection.split(text, ",")) {
+      if (!TABLE.matcher(table).matches()) {
+        throw new IllegalArgumentException(table);
+      }
+      tables.add(Statement.tableOf(CqlTokenizer.tokens(table, table.length()), ""));
+    }
+    return Set.copyOf(tables);
+  }
+}

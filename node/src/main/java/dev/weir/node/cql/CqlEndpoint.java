@@ -1,0 +1,276 @@
+package dev.weir.node.cql;
+
+import com.datastax.oss.protocol.internal.Message;
+import dev.weir.client.tls.Tls;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.auth.ServerSecurity;
+import dev.weir.node.cql.discovery.CqlMember;
+import dev.weir.node.cql.discovery.CqlTopology;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.DatabaseConnector;
+import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.eventloops.TlsHandshakePool;
+import dev.weir.node.metrics.Metric;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Listens for CQL drivers, and tells them when Weir nodes come and go.
+ *
+ * <p>{@link #start}, {@link #drain} and {@link #close} block, and only one thread may call them.
+ */
+public final class CqlEndpoint implements AutoCloseable {
+  private static final int BACKLOG = 1_024;
+  private static final int REPORTED_PARTITIONS = 100;
+  private static final Duration REFRESH = Duration.ofMillis(100);
+  private static final WriteBufferWaterMark WATER_MARK =
+      new WriteBufferWaterMark(64 * 1024, 128 * 1024);
+
+  /**
+   * The endpoint's place in its region. The functions are thread-safe and do not block.
+   *
+   * @param host the host that drivers connect to, if the endpoint listens on a wildcard address
+   * @param others the other nodes that have an endpoint
+   */
+  public record RegionView(
+      NodeId self,
+      Optional<String> host,
+      BooleanSupplier draining,
+      Supplier<List<CqlMember>> others) {}
+
+  private final RegionView region;
+  private final Optional<Tls> tls;
+  private final EventLoops loops;
+  private final EndpointContext context;
+  private final long startedNanos;
+  private final Set<DriverConnection> connections = ConcurrentHashMap.newKeySet();
+  private final Semaphore connectionPermits;
+  private final TlsHandshakePool handshakes =
+      new TlsHandshakePool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+  private volatile Optional<CqlTopology> topology = Optional.empty();
+  private volatile boolean stopping;
+  private @Nullable Channel listener;
+  private @Nullable Future<?> refreshes;
+
+  /** Creates an endpoint that is not listening yet. The caller closes {@code loops}. */
+  public CqlEndpoint(
+      CqlConfig config,
+      RegionView region,
+      Database database,
+      ServerSecurity security,
+      EventLoops loops,
+      MeterRegistry registry,
+      Ticker ticker) {
+    this.region = region;
+    this.tls = security.tls();
+    this.loops = loops;
+    this.startedNanos = ticker.nanos();
+    this.connectionPermits = new Semaphore(config.connections());
+    BufferBudget buffers = new BufferBudget(config.bufferBytes());
+    CqlMetrics metrics = new CqlMetrics(registry, connections::size, buffers::usedBytes);
+    var limits =
+        new DatabaseConnector.Limits(
+            config.requestTimeout(), config.bufferBytes() - BufferBudget.REQUEST_OVERHEAD);
+    this.context =
+        new EndpointContext(
+            config,
+            security.authenticator(),
+            database,
+            new DatabaseConnector(database, limits, loops.transport(), ticker, region.self()),
+            () -> topology.orElseThrow(),
+            new PreparedStatements(),
+            new SharedReads(config.share(), metrics, ticker),
+            new HotPartitions(),
+            buffers,
+            metrics,
+            ticker);
+  }
+
+  /**
+   * Starts listening.
+   *
+   * @return the IP address and port that drivers connect to
+   * @throws WeirException {@code PORT_TAKEN}
+   */
+  public NodeAddress start() {
+    NodeAddress listen = context.config().listen();
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(loops.group())
+            .channel(loops.transport().listener())
+            .option(ChannelOption.SO_BACKLOG, BACKLOG)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            // Connections need the topology, which needs the bound port.
+            .option(ChannelOption.AUTO_READ, false)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
+            .childHandler(new Acceptor())
+            .bind(listen.host(), listen.port())
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new WeirException(
+          ErrorCode.PORT_TAKEN,
+          "cannot listen at %s for CQL: %s; find the process with: ss -ltnp 'sport = :%d'"
+              .formatted(listen, bound.cause().getMessage(), listen.port()),
+          bound.cause());
+    }
+    listener = bound.channel();
+    InetSocketAddress address = advertised((InetSocketAddress) listener.localAddress());
+    refresh(address);
+    refreshes =
+        listener
+            .eventLoop()
+            .scheduleWithFixedDelay(
+                () -> refresh(address), 0, REFRESH.toNanos(), TimeUnit.NANOSECONDS);
+    listener.config().setAutoRead(true);
+    return new NodeAddress(address.getAddress().getHostAddress(), address.getPort());
+  }
+
+  private InetSocketAddress advertised(InetSocketAddress bound) {
+    InetSocketAddress address =
+        context
+            .config()
+            .advertise()
+            .or(() ->
+                region
+                    .host()
+                    .filter(_ -> bound.getAddress().isAnyLocalAddress())
+                    .map(host -> new NodeAddress(host, 0)))
+            .map(named ->
+                new InetSocketAddress(
+                    named.host(), named.port() == 0 ? bound.getPort() : named.port()))
+            .orElse(bound);
+    if (address.isUnresolved()) {
+      throw WeirException.invalid(
+          "CQL drivers need an IP address, and %s has none: set cql.advertise"
+              .formatted(address.getHostString()));
+    }
+    return address;
+  }
+
+  private synchronized void refresh(InetSocketAddress address) {
+    CqlMember.State state =
+        stopping || region.draining().getAsBoolean()
+            ? CqlMember.State.LEAVING
+            : CqlMember.State.SERVING;
+    CqlTopology now =
+        CqlTopology.of(new CqlMember(region.self(), address, state), region.others().get());
+    CqlTopology before = topology.orElse(now);
+    topology = Optional.of(now);
+    if (!now.equals(before)) {
+      List<Message> events = now.eventsSince(before);
+      forEachConnection(connection -> events.forEach(connection::announce));
+    }
+  }
+
+  /** Returns this node's counts. Any thread may call. */
+  public CqlReport report() {
+    CqlMetrics metrics = context.metrics();
+    // Read in this order, no count exceeds the one that it is a part of.
+    long joined = (long) metrics.joined.count();
+    long shareable = (long) metrics.shareable.count();
+    return new CqlReport(
+        Metric.labelValue(context.config().share()),
+        TimeUnit.NANOSECONDS.toSeconds(context.ticker().nanos() - startedNanos),
+        (long) metrics.reads.count(),
+        shareable,
+        joined,
+        context.hotPartitions().top(REPORTED_PARTITIONS));
+  }
+
+  /**
+   * Sends the drivers to the other nodes, and serves them for up to half of {@code limit} while
+   * they move. Then refuses new requests, and waits as long again for the running ones.
+   */
+  public void drain(Duration limit) {
+    stopping = true;
+    topology.ifPresent(current -> refresh(current.self().address()));
+    if (listener != null) {
+      listener.close().awaitUninterruptibly();
+    }
+    if (topology.filter(CqlTopology::isLeaving).isPresent()) {
+      awaitNoConnections(limit.dividedBy(2));
+    }
+    forEachConnection(DriverConnection::closeWhenIdle);
+    awaitNoConnections(limit.dividedBy(2));
+  }
+
+  @Override
+  public void close() {
+    drain(Duration.ZERO);
+    if (refreshes != null) {
+      refreshes.cancel(false);
+    }
+    forEachConnection(connection -> DriverConnection.abort(connection.channel()));
+    handshakes.close();
+  }
+
+  private void awaitNoConnections(Duration limit) {
+    int all = context.config().connections();
+    try {
+      if (connectionPermits.tryAcquire(all, limit.toNanos(), TimeUnit.NANOSECONDS)) {
+        connectionPermits.release(all);
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void forEachConnection(Consumer<DriverConnection> action) {
+    connections.forEach(
+        connection -> connection.channel().eventLoop().execute(() -> action.accept(connection)));
+  }
+
+  private final class Acceptor extends ChannelInitializer<Channel> {
+    @Override
+    protected void initChannel(Channel channel) {
+      boolean leaving = stopping || context.topology().get().isLeaving();
+      if (leaving || !connectionPermits.tryAcquire()) {
+        context
+            .metrics()
+            .refused(leaving ? CqlMetrics.Refusal.DRAINING : CqlMetrics.Refusal.CONNECTIONS);
+        var _ = channel.close();
+        return;
+      }
+      DriverConnection connection =
+          new DriverConnection(
+              context,
+              channel,
+              ended -> {
+                connections.remove(ended);
+                connectionPermits.release();
+              });
+      connections.add(connection);
+      channel.pipeline().addLast(connection);
+      tls.ifPresent(some ->
+          channel
+              .pipeline()
+              .addFirst(new SslHandler(some.welcoming(), false, handshakes.of(channel))));
+    }
+  }
+}

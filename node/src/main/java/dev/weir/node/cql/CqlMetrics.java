@@ -1,0 +1,80 @@
+package dev.weir.node.cql;
+
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+
+/** The metrics of the CQL endpoint. */
+public final class CqlMetrics {
+  /** Why a request or a connection was refused. */
+  enum Refusal {
+    CONNECTIONS,
+    MEMORY,
+    TOO_LARGE,
+    SLOW_DRIVER,
+    DRAINING,
+    NO_DATABASE,
+    UNAUTHENTICATED,
+    MALFORMED
+  }
+
+  public static final MetricGroup METRICS = new MetricGroup("CQL endpoint");
+  private static final Metric REQUESTS =
+      METRICS
+          .counter("weir.cql.requests")
+          .help("Frames from drivers, including handshakes and heartbeats.");
+  private static final Metric READS =
+      METRICS.counter("weir.cql.reads").help("SELECT statements, except those on system tables.");
+  private static final Metric SHAREABLE =
+      METRICS.counter("weir.cql.reads.shareable").help("Reads that were allowed to share a query.");
+  private static final Metric JOINED =
+      METRICS
+          .counter("weir.cql.reads.joined")
+          .help(
+              "Reads answered by another read's query. With cql.share: measure, reads that would"
+                  + " have been.");
+  private static final Metric RETRIES =
+      METRICS
+          .counter("weir.cql.retries")
+          .help("Reads repeated after their database connection was lost.");
+  private static final Metric RECONNECTS =
+      METRICS.counter("weir.cql.reconnects").help("Database connections that were lost.");
+  private static final Metric REFUSED =
+      METRICS
+          .counter("weir.cql.refused")
+          .label("reason", Refusal.class)
+          .help("Requests and connections that the endpoint refused or closed.");
+  private static final Metric CONNECTIONS =
+      METRICS.gauge("weir.cql.connections").help("Driver connections.");
+  private static final Metric BUFFERED =
+      METRICS
+          .gauge("weir.cql.buffered.bytes")
+          .help("Memory held by unanswered requests and unread answers.");
+
+  final Counter requests;
+  final Counter reads;
+  final Counter shareable;
+  final Counter joined;
+  final Counter retries;
+  final Counter reconnects;
+  private final Function<Refusal, Counter> refused;
+
+  CqlMetrics(MeterRegistry registry, DoubleSupplier connections, DoubleSupplier bufferedBytes) {
+    requests = REQUESTS.counter(registry);
+    reads = READS.counter(registry);
+    shareable = SHAREABLE.counter(registry);
+    joined = JOINED.counter(registry);
+    retries = RETRIES.counter(registry);
+    reconnects = RECONNECTS.counter(registry);
+    refused = REFUSED.counters(registry, Refusal.class);
+    CONNECTIONS.observe(registry, connections);
+    BUFFERED.observe(registry, bufferedBytes);
+  }
+
+  void refused(Refusal reason) {
+    refused.apply(reason).increment();
+  }
+}

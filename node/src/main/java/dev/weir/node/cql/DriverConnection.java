@@ -1,0 +1,343 @@
+package dev.weir.node.cql;
+
+import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.CqlMetrics.Refusal;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.FrameDecoder;
+import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.upstream.Upstream;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.NotSslRecordException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One driver's connection: its limits, its events and its end. It outlives its socket until all its
+ * requests are answered, because one of them may lead a query for other drivers. Runs on its
+ * channel's event loop.
+ */
+final class DriverConnection extends ChannelInboundHandlerAdapter
+    implements FrameDecoder.Listener, Upstream.Owner {
+  private static final Logger log = LoggerFactory.getLogger(DriverConnection.class);
+  private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
+  private static final Duration TICK = Duration.ofMillis(500);
+  private static final int MAX_HANDSHAKE_BYTES = 64 * 1024;
+
+  /**
+   * A leaving node closes a connection that has been unused for this long. Drivers act on an event
+   * within 1 s.
+   */
+  private static final Duration UNUSED = Duration.ofSeconds(2);
+
+  /** One connection stops being read when its requests hold this part of the buffer. */
+  private static final int BUFFER_PARTS = 4;
+
+  private final EndpointContext context;
+  private final Channel channel;
+  private final Consumer<DriverConnection> ended;
+  private final FrameDecoder decoder = new FrameDecoder(this);
+  private final FrameWriter writer;
+  private final DriverSession session;
+  private final Upstream upstream;
+  private final StatementRouter router;
+  private final RequestQueue requests;
+  private final Future<?> timer;
+
+  /** Set by the first frame. */
+  private int version;
+
+  private boolean admitted;
+  private long requestBytes;
+  private long backlogBytes;
+
+  /** The length of the frame that is arriving; -1 between frames. */
+  private long arrivingBytes = -1;
+
+  /**
+   * Ticks that the driver has spent on the handshake, on the arriving frame, or on reading its last
+   * answers.
+   */
+  private int stalledTicks;
+
+  /** Ticks without a request since the node began to leave. */
+  private int unusedTicks;
+
+  /** New requests are refused, and the socket closes after the last answer. */
+  private boolean closing;
+
+  DriverConnection(EndpointContext context, Channel channel, Consumer<DriverConnection> ended) {
+    this.context = context;
+    this.channel = channel;
+    this.ended = ended;
+    writer = new FrameWriter(channel, this::onBacklog);
+    session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
+    upstream = new Upstream(context.connector(), channel.eventLoop(), this);
+    router = new StatementRouter(context, session, upstream, channel.eventLoop());
+    requests = new RequestQueue(context.config().inFlight(), this::route, this::respond);
+    timer =
+        channel
+            .eventLoop()
+            .scheduleWithFixedDelay(
+                this::tick, TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  Channel channel() {
+    return channel;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext handler, Object bytes) {
+    decoder.decode((ByteBuf) bytes);
+    updateReading();
+  }
+
+  @Override
+  public boolean onHeader(Frame header, long length) {
+    context.metrics().requests.increment();
+    int wanted = header.versionByte();
+    if (wanted < Frame.LOWEST_VERSION || wanted > Frame.GREATEST_VERSION) {
+      if (!closing) {
+        writer.write(header.stream(), ErrorFrames.unsupportedVersion(wanted));
+      }
+      closeWhenIdle();
+      return false;
+    }
+    version = version == 0 ? wanted : version;
+    int limit = admitted ? context.config().requestBytes() : MAX_HANDSHAKE_BYTES;
+    int knownFlags = Frame.TRACING | (version > Frame.LOWEST_VERSION ? Frame.CUSTOM_PAYLOAD : 0);
+    if (wanted != version || header.stream() < 0 || (header.flags() & ~knownFlags) != 0) {
+      return refuse(
+          header,
+          Refusal.MALFORMED,
+          ErrorFrames.malformed(
+              header,
+              "a frame has version %d, stream %d and flags 0x%02x: use one version, no negative stream, no compression and no beta flag"
+                  .formatted(wanted, header.stream(), header.flags())));
+    }
+    if (length > limit) {
+      return refuse(
+          header,
+          Refusal.TOO_LARGE,
+          ErrorFrames.invalid(
+              header,
+              "the request has %d bytes, the limit is %d %s"
+                  .formatted(
+                      length, limit, admitted ? "(cql.request-size)" : "during the handshake")));
+    }
+    if (!channel.isOpen() || !context.buffers().tryReserve(length)) {
+      return refuse(
+          header,
+          Refusal.MEMORY,
+          ErrorFrames.notRun(header, "too many requests are waiting on this node (cql.buffer)"));
+    }
+    arrivingBytes = length;
+    return true;
+  }
+
+  private boolean refuse(Frame header, Refusal reason, Frame error) {
+    context.metrics().refused(reason);
+    writer.write(header.stream(), error);
+    return false;
+  }
+
+  @Override
+  public void onFrame(Frame request) {
+    arrivingBytes = -1;
+    requestBytes += request.body().length;
+    if (admitted && !closing) {
+      stalledTicks = 0;
+    }
+    requests.add(request);
+  }
+
+  private StatementRouter.Route route(Frame request) {
+    if (closing) {
+      context.metrics().refused(Refusal.DRAINING);
+      return StatementRouter.Route.answering(
+          ErrorFrames.notRun(request, "this connection is closing: use another node"));
+    }
+    return router.route(request);
+  }
+
+  private void respond(Frame request, Frame answer) {
+    requestBytes -= request.body().length;
+    context.buffers().release(request.body().length);
+    if (request.opcode() != Opcode.OPTIONS) {
+      unusedTicks = 0;
+    }
+    Optional<String> denial = admitted ? Optional.empty() : checkAccess();
+    writer.write(
+        request.stream(),
+        denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer);
+    updateReading();
+    endIfIdle();
+  }
+
+  /** Runs after the handshake and at each tick, because a certificate can expire or be revoked. */
+  private Optional<String> checkAccess() {
+    if (closing || !session.isReady()) {
+      return Optional.empty();
+    }
+    Optional<String> denial = DriverAccess.refusal(context, channel, session);
+    admitted = denial.isEmpty();
+    denial.ifPresent(reason -> {
+      audit.info("CQL connection refused to {}: {}", channel.remoteAddress(), reason);
+      context.metrics().refused(Refusal.UNAUTHENTICATED);
+      closeWhenIdle();
+    });
+    return denial;
+  }
+
+  private boolean hasRoom() {
+    return requests.size() < context.config().inFlight()
+        && requestBytes < context.config().bufferBytes() / BUFFER_PARTS;
+  }
+
+  private void updateReading() {
+    boolean read = hasRoom() && backlogBytes == 0;
+    if (read != channel.config().isAutoRead()) {
+      channel.config().setAutoRead(read);
+    }
+  }
+
+  private void onBacklog(long bytes) {
+    if (bytes != backlogBytes) {
+      stalledTicks = admitted && bytes < backlogBytes ? 0 : stalledTicks;
+      backlogBytes = bytes;
+      updateReading();
+      context
+          .buffers()
+          .setBacklog(channel, bytes)
+          .ifPresent(slowest ->
+              closeSlow(slowest, "it has the most unread answers, and cql.buffer is full"));
+    }
+  }
+
+  private void closeSlow(Channel slow, String reason) {
+    log.info("closing the CQL connection of {}: {}", slow.remoteAddress(), reason);
+    context.metrics().refused(Refusal.SLOW_DRIVER);
+    abort(slow);
+  }
+
+  /** Closes below TLS, whose orderly close would wait for the driver. */
+  static void abort(Channel channel) {
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    var _ = first == null ? channel.close() : first.close();
+  }
+
+  private void tick() {
+    upstream.tick();
+    checkAccess();
+    boolean waitsForDriver =
+        closing ? requests.size() == 0 : !admitted || (arrivingBytes >= 0 && hasRoom());
+    if (waitsForDriver
+        && TICK.multipliedBy(stalledTicks++).compareTo(context.config().requestTimeout()) > 0) {
+      closeSlow(channel, "its handshake or a frame took longer than cql.request-timeout");
+    }
+    unusedTicks =
+        context.topology().get().isLeaving() && requests.size() == 0 ? unusedTicks + 1 : 0;
+    if (TICK.multipliedBy(unusedTicks).compareTo(UNUSED) > 0) {
+      closeWhenIdle();
+    }
+  }
+
+  /** Sends an event about a Weir node, if the driver has registered for its type. */
+  void announce(Message event) {
+    if (admitted) {
+      sendEvent(MessageCodec.encode(version, event));
+    }
+  }
+
+  @Override
+  public void onDatabaseEvent(Frame event) {
+    // Events about database nodes would lead the driver past Weir.
+    if (event.message().readString().equals(EventType.SCHEMA_CHANGE)) {
+      sendEvent(event);
+    }
+  }
+
+  private void sendEvent(Frame event) {
+    if (session.wants(event.message().readString())) {
+      writer.write(Frame.EVENT_STREAM, event);
+    }
+  }
+
+  @Override
+  public List<Upstream.HandshakeStep> handshake() {
+    return session.handshake(version);
+  }
+
+  @Override
+  public void onReconnect(int retries) {
+    context.metrics().reconnects.increment();
+    context.metrics().retries.increment(retries);
+  }
+
+  @Override
+  public void onDatabaseUnreachable() {
+    context.metrics().refused(Refusal.NO_DATABASE);
+    closeWhenIdle();
+  }
+
+  /** Refuses new requests, and closes the socket after the last answer. */
+  void closeWhenIdle() {
+    closing = true;
+    endIfIdle();
+  }
+
+  private void endIfIdle() {
+    if (!closing || requests.size() > 0) {
+      return;
+    }
+    if (channel.isOpen()) {
+      writer.closeWhenFlushed();
+    } else if (timer.cancel(false)) {
+      upstream.close("the driver has disconnected");
+      ended.accept(this);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext handler) {
+    writer.flushSoon();
+  }
+
+  @Override
+  public void channelUnregistered(ChannelHandlerContext handler) {
+    if (arrivingBytes >= 0) {
+      context.buffers().release(arrivingBytes);
+    }
+    writer.flushSoon();
+    closeWhenIdle();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext handler, Throwable cause) {
+    if (cause.getCause() instanceof NotSslRecordException) {
+      // The exception's message contains the received bytes, which may be credentials.
+      audit.info("{} connected to the CQL endpoint without TLS", channel.remoteAddress());
+    } else if (cause.getCause() instanceof SSLException failure) {
+      audit.info(
+          "{} failed TLS at the CQL endpoint: {}", channel.remoteAddress(), failure.getMessage());
+    } else if (!(cause instanceof IOException)) {
+      log.error("closing the CQL connection of {}", channel.remoteAddress(), cause);
+    }
+    abort(channel);
+  }
+}

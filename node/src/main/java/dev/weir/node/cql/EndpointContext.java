@@ -1,0 +1,23 @@
+package dev.weir.node.cql;
+
+import dev.weir.messages.Ticker;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.cql.discovery.CqlTopology;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.DatabaseConnector;
+import java.util.function.Supplier;
+
+/** What all connections of an endpoint share. Every part is thread-safe. */
+record EndpointContext(
+    CqlConfig config,
+    ClientAuthenticator authenticator,
+    Database database,
+    DatabaseConnector connector,
+    Supplier<CqlTopology> topology,
+    PreparedStatements prepared,
+    SharedReads sharedReads,
+    HotPartitions hotPartitions,
+    BufferBudget buffers,
+    CqlMetrics metrics,
+    Ticker ticker) {}

@@ -1,0 +1,100 @@
+package dev.weir.node.cql;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.DataType;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.Statement;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Names the partition of a read, for the report.
+ *
+ * @param statement the start of the text, if the partition key is not among the variables;
+ *     otherwise empty
+ */
+record PartitionKey(String table, String statement, List<Component> components) {
+  private static final int MAX_TEXT = 400;
+  private static final int MAX_VALUE_BYTES = 128;
+  private static final int MAX_VALUES = 8;
+
+  /**
+   * A bound value.
+   *
+   * @param type a {@link DataType}
+   * @param bytes the first {@value #MAX_VALUE_BYTES} bytes
+   */
+  record Component(int type, ByteBuffer bytes) {
+    /** Copies the value, so that the report keeps no request in memory. */
+    static Component of(int type, ByteBuffer value) {
+      byte[] bytes = new byte[Math.min(value.remaining(), MAX_VALUE_BYTES)];
+      value.get(value.position(), bytes);
+      return new Component(type, ByteBuffer.wrap(bytes));
+    }
+
+    /** Formats the value as a CQL literal, or in hexadecimal if its type is rare or unknown. */
+    String describe() {
+      byte[] array = bytes.array();
+      String hex = "0x" + HexFormat.of().formatHex(array);
+      return switch (type) {
+        case DataType.ASCII, DataType.VARCHAR ->
+            "'" + new String(array, StandardCharsets.UTF_8).replace("'", "''") + "'";
+        case DataType.TINYINT,
+            DataType.SMALLINT,
+            DataType.INT,
+            DataType.BIGINT,
+            DataType.VARINT,
+            DataType.TIMESTAMP ->
+            array.length == 0 ? hex : new BigInteger(array).toString();
+        case DataType.UUID, DataType.TIMEUUID ->
+            array.length == 2 * Long.BYTES
+                ? new UUID(bytes.getLong(0), bytes.getLong(Long.BYTES)).toString()
+                : hex;
+        case DataType.DATE ->
+            array.length == Integer.BYTES
+                ? "'" + LocalDate.ofEpochDay(bytes.getInt(0) ^ Integer.MIN_VALUE) + "'"
+                : hex;
+        default -> hex;
+      };
+    }
+  }
+
+  /**
+   * Finds the key of a read.
+   *
+   * @param variables the partition key's variables; empty if unknown
+   */
+  static PartitionKey of(
+      Statement statement, List<ColumnSpec> variables, List<StatementFrame.Value> values) {
+    List<Component> components = new ArrayList<>(variables.size());
+    for (ColumnSpec variable : variables) {
+      if (variable.index < values.size() && values.get(variable.index).name().isEmpty()) {
+        components.add(Component.of(variable.type.id, values.get(variable.index).bytes()));
+      }
+    }
+    if (!components.isEmpty()) {
+      return new PartitionKey(statement.table(), "", components);
+    }
+    String text = statement.text();
+    return new PartitionKey(
+        statement.table(),
+        text.substring(0, Math.min(text.length(), MAX_TEXT)),
+        values.stream()
+            .limit(MAX_VALUES)
+            .map(value -> Component.of(DataType.BLOB, value.bytes()))
+            .toList());
+  }
+
+  String describe() {
+    String values =
+        components.stream().map(Component::describe).collect(Collectors.joining(", ", "(", ")"));
+    return (statement.replaceAll("\\s+", " ") + (components.isEmpty() ? "" : " " + values)).strip();
+  }
+}

@@ -1,0 +1,194 @@
+package dev.weir.node.cql;
+
+import dev.weir.messages.Ticker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The rule of sharing: <b>a read never shares a query that started before the read arrived.</b>
+ *
+ * <p>Reads that arrive while a query runs wait. When it ends, one new query serves them all.
+ * Joining the running query would be wrong, because writers need not go through Weir:
+ *
+ * <ol>
+ *   <li>A query reads the replicas.
+ *   <li>The database acknowledges a write.
+ *   <li>The writer reads, joins the query, and misses its own write.
+ * </ol>
+ *
+ * <p>A query that takes more than twice the usual time gets a successor beside it. A successor's
+ * answer also serves the reads of the earlier queries, since they all arrived before it started.
+ *
+ * <p>Thread-safe. Each key has its own lock.
+ *
+ * @param <R> a read
+ */
+final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
+  static final int MAX_FLIGHTS = 4;
+  private static final long MIN_USUAL_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long FIRST_USUAL_NANOS = Duration.ofMillis(10).toNanos();
+
+  /** A new duration makes up an eighth of the moving average. */
+  private static final int SMOOTHING = 8;
+
+  /** What the coalescer needs from a read. Any thread may call. */
+  interface Read<R> {
+    /** The database node that would run this read; empty if its connection is not ready. */
+    Optional<?> coordinator();
+
+    /** Runs the query, then calls {@link ReadCoalescer#complete} exactly once. */
+    void lead(Flight<R> flight);
+
+    /** Runs a task later. Must not run it within this call. */
+    void schedule(Runnable task, long delayNanos);
+  }
+
+  /** A running query. No read is added after its start. */
+  static final class Flight<R> {
+    private final Group<R> group;
+    private final R leader;
+    private final long startedNanos;
+    private List<R> reads;
+
+    private Flight(Group<R> group, R leader, long startedNanos) {
+      this.group = group;
+      this.leader = leader;
+      this.startedNanos = startedNanos;
+      this.reads = group.waiting;
+    }
+  }
+
+  /** The queries and waiting reads of one key. Guarded by itself. */
+  private static final class Group<R> {
+    private final Object key;
+    private final List<Flight<R>> running = new ArrayList<>(1);
+    private List<R> waiting = new ArrayList<>(1);
+    private long usualNanos;
+    private boolean timerSet;
+    private boolean removed;
+
+    Group(Object key, long usualNanos) {
+      this.key = key;
+      this.usualNanos = usualNanos;
+    }
+  }
+
+  private final Ticker ticker;
+  private final Map<Object, Group<R>> groups = new ConcurrentHashMap<>();
+
+  /** The average over all keys, with which a new group starts. */
+  private final AtomicLong usualNanos = new AtomicLong(FIRST_USUAL_NANOS);
+
+  ReadCoalescer(Ticker ticker) {
+    this.ticker = ticker;
+  }
+
+  /** Starts a query for the read, or lets it wait for the next one. */
+  void submit(Object key, R read) {
+    Group<R> group;
+    do {
+      group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
+    } while (!enqueue(group, read));
+    startIfDue(group);
+  }
+
+  private boolean enqueue(Group<R> group, R read) {
+    synchronized (group) {
+      return !group.removed && group.waiting.add(read);
+    }
+  }
+
+  /** Ends a query and starts the next one. Returns the reads that the query's outcome is for. */
+  List<R> complete(Flight<R> flight, boolean succeeded) {
+    Group<R> group = flight.group;
+    List<R> served;
+    synchronized (group) {
+      served = flight.reads;
+      if (succeeded) {
+        for (Flight<R> earlier : group.running.subList(0, group.running.indexOf(flight))) {
+          served.addAll(earlier.reads);
+          earlier.reads = new ArrayList<>();
+        }
+        long took = ticker.nanos() - flight.startedNanos;
+        group.usualNanos = average(group.usualNanos, took);
+        usualNanos.accumulateAndGet(took, ReadCoalescer::average);
+      }
+      group.running.remove(flight);
+      if (group.running.isEmpty() && group.waiting.isEmpty()) {
+        group.removed = true;
+        groups.remove(group.key);
+        return served;
+      }
+    }
+    startIfDue(group);
+    return served;
+  }
+
+  /** The number of keys with a running query. */
+  int keys() {
+    return groups.size();
+  }
+
+  private void startIfDue(Group<R> group) {
+    Flight<R> flight;
+    synchronized (group) {
+      if (group.waiting.isEmpty() || group.running.size() == MAX_FLIGHTS) {
+        return;
+      }
+      long now = ticker.nanos();
+      boolean awaited = !group.running.isEmpty() && !group.running.getLast().reads.isEmpty();
+      long delay = awaited ? group.running.getLast().startedNanos + 2 * group.usualNanos - now : 0;
+      if (delay > 0) {
+        setTimer(group, delay);
+        return;
+      }
+      flight = new Flight<>(group, chooseLeader(group), now);
+      group.waiting = new ArrayList<>();
+      group.running.add(flight);
+    }
+    flight.leader.lead(flight);
+  }
+
+  private void setTimer(Group<R> group, long delayNanos) {
+    if (!group.timerSet) {
+      group.timerSet = true;
+      group
+          .waiting
+          .getFirst()
+          .schedule(
+              () -> {
+                synchronized (group) {
+                  group.timerSet = false;
+                }
+                startIfDue(group);
+              },
+              delayNanos);
+    }
+  }
+
+  /** Prefers a ready connection, to a database node on which no query of this key is overdue. */
+  private R chooseLeader(Group<R> group) {
+    R leader = group.waiting.getFirst();
+    for (R read : group.waiting) {
+      Optional<?> coordinator = read.coordinator();
+      if (coordinator.isPresent()) {
+        leader = read;
+        if (group.running.isEmpty()
+            || group.running.stream()
+                .noneMatch(slow -> coordinator.equals(slow.leader.coordinator()))) {
+          break;
+        }
+      }
+    }
+    return leader;
+  }
+
+  private static long average(long usual, long latest) {
+    return Math.max(MIN_USUAL_NANOS, usual + (latest - usual) / SMOOTHING);
+  }
+}

@@ -1,0 +1,48 @@
+package dev.weir.node.cql;
+
+import dev.weir.node.cql.protocol.StatementFrame;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** Equal for two reads exactly if one answer is right for both. */
+final class ReadKey {
+  /**
+   * The state of a connection that affects its answers.
+   *
+   * @param login a digest of the credentials and of the options that change results
+   * @param keyspace empty before the first USE
+   */
+  record Scope(String login, String keyspace) {}
+
+  private final Scope scope;
+  private final int version;
+  private final int opcode;
+  private final byte[] body;
+  private final int hash;
+
+  ReadKey(Scope scope, StatementFrame read) {
+    this.scope = scope;
+    this.version = read.frame().version();
+    this.opcode = read.frame().opcode();
+    this.body = read.withoutTimestamp();
+    // Arrays.hashCode collides on consecutive binary numbers, which most keys are.
+    CRC32C checksum = new CRC32C();
+    checksum.update(body);
+    this.hash = (int) checksum.getValue() ^ scope.hashCode();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ReadKey that
+        && version == that.version
+        && opcode == that.opcode
+        && Arrays.equals(body, that.body)
+        && scope.equals(that.scope);
+  }
+
+  @Override
+  public int hashCode() {
+    return hash;
+  }
+}

@@ -1,0 +1,156 @@
+package dev.weir.node.cql;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.upstream.Upstream;
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs shareable reads through the {@link ReadCoalescer}, hands out their answers, and counts them.
+ * Thread-safe.
+ */
+final class SharedReads {
+  /**
+   * These errors describe the data's replicas. All others may depend on the leader's connection.
+   */
+  private static final Set<Integer> SHARED_ERRORS =
+      Set.of(
+          ErrorCode.READ_TIMEOUT,
+          ErrorCode.READ_FAILURE,
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.OVERLOADED);
+
+  /**
+   * A shareable read. Its functions run on {@code loop}.
+   *
+   * @param query runs the read on its own connection, and passes the answer to its argument
+   * @param respond answers the driver
+   */
+  record Request(
+      ReadKey key,
+      HotPartitions.Counts counts,
+      EventLoop loop,
+      Upstream upstream,
+      Consumer<Consumer<Frame>> query,
+      Consumer<Frame> respond) {}
+
+  private final boolean measuring;
+  private final CqlMetrics metrics;
+  private final ReadCoalescer<Waiter> coalescer;
+  private final SharingEstimate estimate = new SharingEstimate();
+
+  SharedReads(CqlConfig.Share share, CqlMetrics metrics, Ticker ticker) {
+    this.measuring = share == CqlConfig.Share.MEASURE;
+    this.metrics = metrics;
+    this.coalescer = new ReadCoalescer<>(ticker);
+  }
+
+  /** Call this on the request's loop. */
+  void share(Request request) {
+    metrics.shareable.increment();
+    Waiter waiter = new Waiter(request);
+    if (measuring) {
+      waiter.measure();
+    } else {
+      coalescer.submit(request.key(), waiter);
+    }
+  }
+
+  private static void runOn(EventLoop loop, Runnable task) {
+    if (loop.inEventLoop()) {
+      task.run();
+    } else {
+      loop.execute(task);
+    }
+  }
+
+  /** The state of one read. Only its own event loop changes it. */
+  private final class Waiter implements ReadCoalescer.Read<Waiter> {
+    private final Request request;
+    private boolean led;
+    private boolean resubmitted;
+
+    Waiter(Request request) {
+      this.request = request;
+    }
+
+    void measure() {
+      if (estimate.start(request.key(), this)) {
+        countJoined();
+      }
+      request
+          .query()
+          .accept(answer -> {
+            estimate.end(request.key(), this);
+            request.respond().accept(answer);
+          });
+    }
+
+    @Override
+    public Optional<?> coordinator() {
+      return request.upstream().coordinator();
+    }
+
+    @Override
+    public void schedule(Runnable task, long delayNanos) {
+      var _ = request.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void lead(ReadCoalescer.Flight<Waiter> flight) {
+      runOn(
+          request.loop(),
+          () -> {
+            led = true;
+            request
+                .query()
+                .accept(answer ->
+                    fanOut(coalescer.complete(flight, answer.opcode() == Opcode.RESULT), answer));
+          });
+    }
+
+    /** Wakes each other event loop once. */
+    private void fanOut(List<Waiter> waiters, Frame answer) {
+      Map<EventLoop, List<Waiter>> elsewhere = new HashMap<>();
+      for (Waiter waiter : waiters) {
+        if (waiter.request.loop().inEventLoop()) {
+          waiter.deliver(answer);
+        } else {
+          elsewhere.computeIfAbsent(waiter.request.loop(), _ -> new ArrayList<>()).add(waiter);
+        }
+      }
+      elsewhere.forEach(
+          (loop, some) -> loop.execute(() -> some.forEach(waiter -> waiter.deliver(answer))));
+    }
+
+    private void deliver(Frame answer) {
+      if (led) {
+        request.respond().accept(answer);
+      } else if (answer.opcode() == Opcode.RESULT || SHARED_ERRORS.contains(answer.errorCode())) {
+        countJoined();
+        request.respond().accept(answer);
+      } else if (resubmitted) {
+        // If every leader fails, sharing again would answer only one read per query.
+        request.query().accept(request.respond());
+      } else {
+        resubmitted = true;
+        coalescer.submit(request.key(), this);
+      }
+    }
+
+    private void countJoined() {
+      metrics.joined.increment();
+      request.counts().countJoined();
+    }
+  }
+}

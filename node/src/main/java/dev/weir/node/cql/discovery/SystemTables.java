@@ -1,0 +1,228 @@
+package dev.weir.node.cql.discovery;
+
+import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.DefaultRows;
+import com.datastax.oss.protocol.internal.response.result.Rows;
+import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.Statement;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.cql.upstream.Upstream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rewrites one connection's answers from {@code system.local}, {@code system.peers} and {@code
+ * system.peers_v2}. The database runs each query first, so errors, permissions, columns and types
+ * are its own.
+ */
+public final class SystemTables {
+  private static final String LOCAL = "system.local";
+  private static final Set<String> TABLES = Set.of(LOCAL, "system.peers", "system.peers_v2");
+  private static final String SCHEMA_VERSION = "schema_version";
+  private static final String DATA_CENTER = "data_center";
+  private static final List<String> ADDRESSES =
+      List.of("peer", "rpc_address", "native_address", "broadcast_address", "listen_address");
+  private static final List<String> PORTS =
+      List.of("peer_port", "rpc_port", "native_port", "broadcast_port", "listen_port");
+
+  /** Together below the drivers' shortest timeout for these queries, 2 s. */
+  private static final int AGREEMENT_POLLS = 10;
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * The database's own view.
+   *
+   * @param local the row of the connection's database node
+   * @param otherSchema a different schema version on a live database node, if there is one
+   */
+  private record DatabaseView(Map<String, ByteBuffer> local, Optional<ByteBuffer> otherSchema) {}
+
+  private final Supplier<CqlTopology> topology;
+  private final Database database;
+  private final Upstream upstream;
+  private final Executor afterInterval;
+
+  public SystemTables(
+      Supplier<CqlTopology> topology,
+      Database database,
+      Upstream upstream,
+      ScheduledExecutorService loop) {
+    this.topology = topology;
+    this.database = database;
+    this.upstream = upstream;
+    this.afterInterval =
+        task -> {
+          var _ = loop.schedule(task, POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        };
+  }
+
+  public static boolean isReadBy(Statement statement) {
+    return TABLES.contains(statement.table());
+  }
+
+  /**
+   * Replaces the database's nodes in an answer with Weir's.
+   *
+   * @param answer rows with their column definitions
+   */
+  public CompletableFuture<Frame> rewrite(
+      Statement statement, StatementFrame request, Frame answer) {
+    SystemQuery query = new SystemQuery(statement.text(), request.values());
+    Rows rows = MessageCodec.decode(answer, Rows.class);
+    int version = answer.version();
+    if (!statement.table().equals(LOCAL)) {
+      return readView(version, 0).thenApply(view -> peers(query, rows, view, request.frame()));
+    }
+    if (!query.selects(SCHEMA_VERSION)) {
+      return CompletableFuture.completedFuture(local(query, rows, version));
+    }
+    // A driver is checking schema agreement. One row cannot show a disagreement, so its answer
+    // waits instead.
+    return readView(version, AGREEMENT_POLLS).thenApply(_ -> local(query, rows, version));
+  }
+
+  private Frame local(SystemQuery query, Rows rows, int version) {
+    CqlTopology current = topology.get();
+    Map<String, ByteBuffer> own = cellsOf(current.self(), current);
+    if (current.isLeaving()) {
+      // The Node.js driver never removes its control connection's node, but it ignores other data
+      // centres.
+      own.put(DATA_CENTER, Cells.of("weir-draining"));
+    }
+    return encode(
+        version,
+        rows,
+        rows.getData(),
+        (row, column) -> own.getOrDefault(query.sourceOf(column), row.get(column.index)));
+  }
+
+  private Frame peers(SystemQuery query, Rows shape, DatabaseView view, Frame request) {
+    CqlTopology current = topology.get();
+    List<Map<String, ByteBuffer>> rows = new ArrayList<>();
+    for (CqlMember peer : current.peers()) {
+      Map<String, ByteBuffer> row = new HashMap<>(view.local());
+      row.putAll(cellsOf(peer, current));
+      view.otherSchema().ifPresent(other -> row.put(SCHEMA_VERSION, other));
+      rows.add(row);
+    }
+    try {
+      rows = query.filter(rows);
+    } catch (SystemQuery.UnsupportedException _) {
+      return ErrorFrames.invalid(
+          request, "queries on the peers tables support columns, count(*), =, IN and LIMIT only");
+    }
+    if (query.selects(SystemQuery.COUNT)) {
+      Map<String, ByteBuffer> first = rows.isEmpty() ? new HashMap<>() : rows.getFirst();
+      first.put(SystemQuery.COUNT, Cells.ofCount(rows.size()));
+      rows = List.of(first);
+    }
+    return encode(request.version(), shape, rows, (row, column) -> row.get(query.sourceOf(column)));
+  }
+
+  private static Map<String, ByteBuffer> cellsOf(CqlMember member, CqlTopology topology) {
+    Map<String, ByteBuffer> cells = new HashMap<>();
+    ADDRESSES.forEach(column -> cells.put(column, Cells.of(member.address().getAddress())));
+    PORTS.forEach(column -> cells.put(column, Cells.of(member.address().getPort())));
+    cells.put("host_id", Cells.of(member.hostId()));
+    cells.put("tokens", Cells.ofTokens(topology.tokensOf(member)));
+    cells.put("rack", Cells.of("weir"));
+    cells.put("partitioner", Cells.of("org.apache.cassandra.dht.Murmur3Partitioner"));
+    cells.put("native_protocol_version", Cells.of(Integer.toString(Frame.GREATEST_VERSION)));
+    return cells;
+  }
+
+  /**
+   * Reads the database's view, and again up to {@code polls} times while its schema versions
+   * differ.
+   */
+  private CompletableFuture<DatabaseView> readView(int version, int polls) {
+    return select(version, "SELECT * FROM system.local WHERE key = 'local'")
+        .thenCombine(
+            select(version, "SELECT host_id, schema_version FROM system.peers"),
+            (local, peers) -> viewOf(local.getFirst(), peers))
+        .thenCompose(view ->
+            view.otherSchema().isEmpty() || polls == 0
+                ? CompletableFuture.completedFuture(view)
+                : CompletableFuture.completedFuture(view)
+                    .thenComposeAsync(_ -> readView(version, polls - 1), afterInterval));
+  }
+
+  private DatabaseView viewOf(Map<String, ByteBuffer> local, List<Map<String, ByteBuffer>> peers) {
+    Set<ByteBuffer> live =
+        database.nodes().get().stream()
+            .filter(Database.Node::up)
+            .map(node -> Cells.of(node.hostId()))
+            .collect(Collectors.toSet());
+    return new DatabaseView(
+        local,
+        peers.stream()
+            .filter(peer -> live.contains(peer.get("host_id")))
+            .flatMap(peer -> Stream.ofNullable(peer.get(SCHEMA_VERSION)))
+            .filter(schema -> !schema.equals(local.get(SCHEMA_VERSION)))
+            .findFirst());
+  }
+
+  private CompletableFuture<List<Map<String, ByteBuffer>>> select(int version, String cql) {
+    return upstream
+        .read(MessageCodec.encode(version, new Query(cql)))
+        .thenApply(answer -> {
+          if (answer.resultKind() != ResultKind.ROWS) {
+            throw new IllegalStateException(
+                "%s failed: %s".formatted(cql, MessageCodec.decode(answer, Message.class)));
+          }
+          Rows rows = MessageCodec.decode(answer, Rows.class);
+          return rows.getData().stream()
+              .map(cells -> {
+                Map<String, ByteBuffer> row = new HashMap<>();
+                rows.getMetadata()
+                    .columnSpecs
+                    .forEach(column -> row.put(column.name, cells.get(column.index)));
+                return row;
+              })
+              .toList();
+        });
+  }
+
+  /** Encodes all rows as one page, with the columns of {@code shape}. */
+  private static <R> Frame encode(
+      int version,
+      Rows shape,
+      Collection<R> rows,
+      BiFunction<R, ColumnSpec, @Nullable ByteBuffer> cell) {
+    List<ColumnSpec> columns = shape.getMetadata().columnSpecs;
+    Queue<List<ByteBuffer>> data = new ArrayDeque<>();
+    for (R row : rows) {
+      List<ByteBuffer> cells = new ArrayList<>();
+      columns.forEach(column -> cells.add(cell.apply(row, column)));
+      data.add(cells);
+    }
+    return MessageCodec.encode(
+        version, new DefaultRows(new RowsMetadata(columns, null, null, null), data));
+  }
+}

@@ -1,0 +1,86 @@
+package dev.weir.node.cql.protocol;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads the fields of a frame's body. It checks each declared length before it allocates, so it is
+ * safe for a driver's bytes. All methods throw {@link MalformedFrameException} at the end of the
+ * body.
+ */
+public final class BodyReader {
+  private final byte[] body;
+  private int position;
+
+  BodyReader(byte[] body) {
+    this.body = body;
+  }
+
+  int position() {
+    return position;
+  }
+
+  int readByte() {
+    return Byte.toUnsignedInt(body[advance(1)]);
+  }
+
+  int readShort() {
+    return (readByte() << Byte.SIZE) | readByte();
+  }
+
+  int readInt() {
+    return (readShort() << Short.SIZE) | readShort();
+  }
+
+  /** Returns a view of the next bytes. */
+  ByteBuffer read(int length) {
+    return ByteBuffer.wrap(body, advance(length), length);
+  }
+
+  /** Reads a bound value. A null or unset value has a negative length and reads as empty. */
+  ByteBuffer readValue() {
+    return read(Math.max(0, readInt()));
+  }
+
+  public String readString() {
+    return readText(readShort());
+  }
+
+  public String readLongString() {
+    return readText(readInt());
+  }
+
+  public List<String> readStrings() {
+    List<String> strings = new ArrayList<>();
+    for (int left = readShort(); left > 0; left--) {
+      strings.add(readString());
+    }
+    return strings;
+  }
+
+  public Map<String, String> readStringMap() {
+    Map<String, String> map = new LinkedHashMap<>();
+    for (int left = readShort(); left > 0; left--) {
+      map.put(readString(), readString());
+    }
+    return map;
+  }
+
+  private String readText(int length) {
+    return new String(body, advance(length), length, StandardCharsets.UTF_8);
+  }
+
+  private int advance(int length) {
+    if (length < 0 || length > body.length - position) {
+      throw new MalformedFrameException(
+          "a field of %d bytes at offset %d does not fit into a body of %d bytes"
+              .formatted(length, position, body.length));
+    }
+    position += length;
+    return position - length;
+  }
+}

@@ -1,0 +1,61 @@
+package dev.weir.node.cql.protocol;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+
+/**
+ * A decoded header and an undecoded body. Nothing changes a body, so one answer can go to many
+ * connections.
+ *
+ * @param versionByte the protocol version; the high bit marks a response
+ */
+@SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
+public record Frame(int versionByte, int flags, int stream, int opcode, byte[] body) {
+  public static final int HEADER_BYTES = 9;
+  public static final int LOWEST_VERSION = 3;
+  public static final int GREATEST_VERSION = 4;
+  public static final int EVENT_STREAM = -1;
+
+  /** The result kind of a frame that is no result, and the error code of one that is no error. */
+  public static final int NONE = -1;
+
+  public static final int TRACING = 0x02;
+  public static final int CUSTOM_PAYLOAD = 0x04;
+  private static final int WARNINGS = 0x08;
+  private static final int RESPONSE = 0x80;
+  private static final int TRACING_ID_BYTES = 16;
+
+  public int version() {
+    return versionByte & ~RESPONSE;
+  }
+
+  public int resultKind() {
+    return opcode == Opcode.RESULT ? message().readInt() : NONE;
+  }
+
+  public int errorCode() {
+    return opcode == Opcode.ERROR ? message().readInt() : NONE;
+  }
+
+  public Frame withBody(byte[] other) {
+    return new Frame(versionByte, flags, stream, opcode, other);
+  }
+
+  /** Returns a reader that stands after the tracing id, the warnings and the custom payload. */
+  public BodyReader message() {
+    BodyReader reader = new BodyReader(body);
+    boolean response = (versionByte & RESPONSE) != 0;
+    if (response && (flags & TRACING) != 0) {
+      reader.read(TRACING_ID_BYTES);
+    }
+    if (response && (flags & WARNINGS) != 0) {
+      reader.readStrings();
+    }
+    if ((flags & CUSTOM_PAYLOAD) != 0) {
+      for (int entries = reader.readShort(); entries > 0; entries--) {
+        reader.readString();
+        reader.readValue();
+      }
+    }
+    return reader;
+  }
+}

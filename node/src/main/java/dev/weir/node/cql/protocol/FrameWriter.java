@@ -1,0 +1,111 @@
+package dev.weir.node.cql.protocol;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a connection's frames, with one flush per turn of the event loop. Frames wait here while
+ * the socket is full, so an answer that goes to many waiters is in memory once.
+ */
+public final class FrameWriter {
+  private static final int CHUNK_BYTES = 64 * 1024;
+
+  /** The memory of one queue entry and its frame, without the body. */
+  private static final int ENTRY_BYTES = 64;
+
+  private record Entry(int stream, Frame frame) {}
+
+  private final Channel channel;
+  private final LongConsumer backlogListener;
+  private final Deque<Entry> queue = new ArrayDeque<>();
+
+  /** How much of the first entry's body has been sent; -1 before its header. */
+  private int offset = -1;
+
+  private long unsentBytes;
+  private long backlogBytes;
+  private boolean flushScheduled;
+  private boolean closing;
+
+  /**
+   * Creates a writer. Call {@link #flushSoon} when the channel becomes writable or closes.
+   *
+   * @param backlogListener gets the memory that the queue still holds after each flush
+   */
+  public FrameWriter(Channel channel, LongConsumer backlogListener) {
+    this.channel = channel;
+    this.backlogListener = backlogListener;
+  }
+
+  /** Sends a frame under the given stream id. */
+  public void write(int stream, Frame frame) {
+    backlogBytes += memoryOf(frame, queue.peekLast());
+    unsentBytes += Frame.HEADER_BYTES + frame.body().length;
+    queue.add(new Entry(stream, frame));
+    flushSoon();
+  }
+
+  /** Closes the channel after the queued frames. */
+  public void closeWhenFlushed() {
+    closing = true;
+    flushSoon();
+  }
+
+  public void flushSoon() {
+    if (!flushScheduled) {
+      flushScheduled = true;
+      channel.eventLoop().execute(this::flush);
+    }
+  }
+
+  private void flush() {
+    flushScheduled = false;
+    if (!channel.isOpen()) {
+      queue.clear();
+      backlogBytes = 0;
+    }
+    while (!queue.isEmpty() && channel.isWritable()) {
+      var _ = channel.writeAndFlush(nextChunk(), channel.voidPromise());
+    }
+    backlogListener.accept(backlogBytes);
+    if (closing && queue.isEmpty()) {
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  private ByteBuf nextChunk() {
+    ByteBuf chunk =
+        channel.alloc().ioBuffer((int) Math.min(unsentBytes + Frame.HEADER_BYTES, CHUNK_BYTES));
+    while (!queue.isEmpty() && chunk.isWritable(Frame.HEADER_BYTES)) {
+      Entry entry = queue.element();
+      Frame frame = entry.frame();
+      if (offset < 0) {
+        chunk.writeByte(frame.versionByte()).writeByte(frame.flags()).writeShort(entry.stream());
+        chunk.writeByte(frame.opcode()).writeInt(frame.body().length);
+        offset = 0;
+      }
+      int length = Math.min(frame.body().length - offset, chunk.writableBytes());
+      chunk.writeBytes(frame.body(), offset, length);
+      offset += length;
+      if (offset == frame.body().length) {
+        queue.remove();
+        backlogBytes -= memoryOf(frame, queue.peek());
+        offset = -1;
+      }
+    }
+    unsentBytes -= chunk.readableBytes();
+    return chunk;
+  }
+
+  /** Consecutive entries with the same body count it once. */
+  private static int memoryOf(Frame frame, @Nullable Entry neighbour) {
+    boolean shared = neighbour != null && neighbour.frame().body() == frame.body();
+    return ENTRY_BYTES + (shared ? 0 : frame.body().length);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.weir.node.cql.protocol;
+
+/**
+ * What a request can change. This decides its ordering, its timeout and whether it can be repeated.
+ */
+public enum RequestKind {
+  /** Changes nothing: SELECT, PREPARE, OPTIONS. */
+  READ,
+  /** Changes data. */
+  WRITE,
+  /** Works on schema, roles or whole tables, and may take minutes. */
+  ADMIN,
+  /** Changes the state of its connection: the handshake, REGISTER, USE. */
+  SESSION,
+  /** A statement with an unknown first word, which may do any of these. */
+  UNKNOWN;
+
+  public boolean isRepeatable() {
+    return this == READ || this == SESSION;
+  }
+
+  /** Whether no other request of the connection may run at the same time. */
+  public boolean isExclusive() {
+    return this == SESSION || this == UNKNOWN;
+  }
+}

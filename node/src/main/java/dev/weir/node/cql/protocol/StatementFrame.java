@@ -1,0 +1,120 @@
+package dev.weir.node.cql.protocol;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** A QUERY or EXECUTE frame, with the positions of its parameters. */
+public final class StatementFrame {
+  private static final int VALUES = 0x01;
+  private static final int SKIP_METADATA = 0x02;
+  private static final int PAGE_SIZE = 0x04;
+  private static final int PAGING_STATE = 0x08;
+  private static final int SERIAL_CONSISTENCY = 0x10;
+  private static final int TIMESTAMP = 0x20;
+  private static final int NAMED_VALUES = 0x40;
+  private static final int UNKNOWN_FLAGS = 0x80;
+
+  /**
+   * A bound value.
+   *
+   * @param name empty if the values are positional
+   */
+  public record Value(String name, ByteBuffer bytes) {}
+
+  private final Frame frame;
+  private final int consistency;
+  private final int flagsAt;
+  private final int flags;
+  private final int timestampAt;
+
+  /**
+   * Parses a frame.
+   *
+   * @throws MalformedFrameException if the body is truncated
+   */
+  public StatementFrame(Frame frame) {
+    this.frame = frame;
+    BodyReader reader = frame.message();
+    reader.read(frame.opcode() == Opcode.QUERY ? reader.readInt() : reader.readShort());
+    consistency = reader.readShort();
+    flagsAt = reader.position();
+    flags = reader.readByte();
+    readValues(reader, _ -> {});
+    reader.read(has(PAGE_SIZE) ? Integer.BYTES : 0);
+    if (has(PAGING_STATE)) {
+      reader.readValue();
+    }
+    reader.read(has(SERIAL_CONSISTENCY) ? Short.BYTES : 0);
+    timestampAt = reader.position();
+    reader.read(timestampBytes());
+  }
+
+  /** Returns the statement id of an EXECUTE frame. */
+  public static ByteBuffer preparedId(Frame execute) {
+    BodyReader reader = execute.message();
+    return reader.read(reader.readShort());
+  }
+
+  public Frame frame() {
+    return frame;
+  }
+
+  int consistency() {
+    return consistency;
+  }
+
+  public List<Value> values() {
+    BodyReader reader = new BodyReader(frame.body());
+    reader.read(flagsAt + 1);
+    List<Value> values = new ArrayList<>();
+    readValues(reader, values::add);
+    return values;
+  }
+
+  /**
+   * False for SERIAL reads, tracing, custom payloads and parameters that this class does not know.
+   */
+  public boolean allowsSharing() {
+    return frame.flags() == 0
+        && consistency != ConsistencyLevel.SERIAL
+        && consistency != ConsistencyLevel.LOCAL_SERIAL
+        && !has(UNKNOWN_FLAGS)
+        && timestampAt + timestampBytes() == frame.body().length;
+  }
+
+  /** Returns the body without the driver's default timestamp, which a read ignores. */
+  public byte[] withoutTimestamp() {
+    byte[] bytes = Arrays.copyOf(frame.body(), timestampAt);
+    bytes[flagsAt] = (byte) (flags & ~TIMESTAMP);
+    return bytes;
+  }
+
+  /** Returns the same request, asking for the column definitions in the answer. */
+  public StatementFrame withMetadata() {
+    if (!has(SKIP_METADATA)) {
+      return this;
+    }
+    byte[] bytes = frame.body().clone();
+    bytes[flagsAt] = (byte) (flags & ~SKIP_METADATA);
+    return new StatementFrame(frame.withBody(bytes));
+  }
+
+  private void readValues(BodyReader reader, Consumer<Value> consumer) {
+    for (int left = has(VALUES) ? reader.readShort() : 0; left > 0; left--) {
+      consumer.accept(new Value(has(NAMED_VALUES) ? reader.readString() : "", reader.readValue()));
+    }
+  }
+
+  private int timestampBytes() {
+    return has(TIMESTAMP) ? Long.BYTES : 0;
+  }
+
+  private boolean has(int flag) {
+    return (flags & flag) != 0;
+  }
+}

@@ -1,0 +1,10 @@
+/**
+ * Frames of the CQL native protocol, versions 3 and 4. Start at {@link
+ * dev.weir.node.cql.protocol.Frame}.
+ *
+ * <p>Frames are immutable. A decoder or writer belongs to its channel's event loop.
+ */
+@NullMarked
+package dev.weir.node.cql.protocol;
+
+import org.jspecify.annotations.NullMarked;

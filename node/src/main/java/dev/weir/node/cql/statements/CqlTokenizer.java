@@ -1,0 +1,94 @@
+package dev.weir.node.cql.statements;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntPredicate;
+
+/**
+ * Splits CQL text into tokens and drops comments. A word is in lower case. A quoted name or a
+ * string starts with its quote character, followed by the unescaped content. Any other character is
+ * a token of its own.
+ */
+public final class CqlTokenizer {
+  private final String text;
+  private int position;
+
+  private CqlTokenizer(String text) {
+    this.text = text;
+  }
+
+  /** Returns the first {@code limit} tokens. */
+  public static List<String> tokens(String text, int limit) {
+    CqlTokenizer tokenizer = new CqlTokenizer(text);
+    List<String> tokens = new ArrayList<>();
+    while (tokens.size() < limit && tokenizer.skipToToken()) {
+      tokens.add(tokenizer.next());
+    }
+    return tokens;
+  }
+
+  /** Returns the name that a word or a quoted name stands for. */
+  public static String name(String token) {
+    return token.startsWith("\"") ? token.substring(1) : token;
+  }
+
+  static boolean isName(String token) {
+    return token.startsWith("\"") || isWordPart(token.charAt(0));
+  }
+
+  private boolean skipToToken() {
+    while (position < text.length()) {
+      if (text.startsWith("--", position) || text.startsWith("//", position)) {
+        readWhile(each -> each != '\n' && each != '\r');
+      } else if (text.startsWith("/*", position)) {
+        readEnclosed("*/");
+      } else if (Character.isWhitespace(text.charAt(position))) {
+        position++;
+      } else {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private String next() {
+    if (isWordPart(text.charAt(position))) {
+      return readWhile(CqlTokenizer::isWordPart).toLowerCase(Locale.ROOT);
+    }
+    if (text.startsWith("$$", position)) {
+      return "'" + readEnclosed("$$");
+    }
+    String first = text.substring(position, position + 1);
+    if (!first.equals("'") && !first.equals("\"")) {
+      position++;
+      return first;
+    }
+    StringBuilder token = new StringBuilder();
+    // A doubled quote looks like the start of an adjacent string.
+    while (text.startsWith(first, position)) {
+      token.append(first).append(readEnclosed(first));
+    }
+    return token.toString();
+  }
+
+  private String readWhile(IntPredicate condition) {
+    int start = position;
+    while (position < text.length() && condition.test(text.charAt(position))) {
+      position++;
+    }
+    return text.substring(start, position);
+  }
+
+  /** Reads the content between an opening mark and {@code closing}, which have the same length. */
+  private String readEnclosed(String closing) {
+    int start = position + closing.length();
+    int end = text.indexOf(closing, start);
+    position = end < 0 ? text.length() : end + closing.length();
+    return text.substring(start, end < 0 ? text.length() : end);
+  }
+
+  private static boolean isWordPart(int character) {
+    return character == '_' || Character.isLetterOrDigit(character);
+  }
+}

@@ -1,0 +1,87 @@
+package dev.weir.node.cql.statements;
+
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
+import com.datastax.oss.protocol.internal.response.result.RawType;
+import com.datastax.oss.protocol.internal.response.result.RowsMetadata;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The statements that drivers have prepared through this node, by the id that the database gave
+ * them. A driver that executes an evicted statement gets UNPREPARED, as from a database node.
+ */
+public final class PreparedStatements {
+  private static final int MAX_BYTES = 16 << 20;
+  private static final int ENTRY_BYTES = 512;
+  private static final int COLUMN_BYTES = 128;
+
+  /**
+   * A prepared statement.
+   *
+   * @param keyspace the connection's keyspace at PREPARE, on which the id can depend
+   * @param partitionKey the variables that make up the partition key; empty if unknown
+   * @param alterable whether ALTER can change the result's columns or their types
+   * @param altered whether this node has seen different result columns under this id
+   */
+  public record Entry(
+      Statement statement,
+      String keyspace,
+      List<ColumnSpec> partitionKey,
+      List<ColumnSpec> columns,
+      boolean alterable,
+      boolean altered) {}
+
+  private final Cache<ByteBuffer, Entry> entries =
+      Caffeine.newBuilder()
+          .executor(Runnable::run)
+          .maximumWeight(MAX_BYTES)
+          .weigher((ByteBuffer _, Entry entry) -> weightOf(entry))
+          .build();
+
+  public Optional<Entry> find(ByteBuffer id) {
+    return Optional.ofNullable(entries.getIfPresent(id));
+  }
+
+  /** Records the database's answer to a PREPARE. */
+  public Entry add(Statement statement, String keyspace, Prepared answer) {
+    List<ColumnSpec> columns = answer.resultMetadata.columnSpecs;
+    RowsMetadata variables = answer.variablesMetadata;
+    List<ColumnSpec> partitionKey =
+        variables.pkIndices == null
+            ? List.of()
+            : Arrays.stream(variables.pkIndices).mapToObj(variables.columnSpecs::get).toList();
+    boolean alterable =
+        statement.wildcard() || columns.stream().anyMatch(column -> hasUserType(column.type));
+    return entries
+        .asMap()
+        .compute(
+            ByteBuffer.wrap(answer.preparedQueryId),
+            (_, before) -> {
+              boolean altered =
+                  before != null && (before.altered() || !before.columns().equals(columns));
+              return new Entry(
+                  statement, keyspace, partitionKey, columns, alterable || altered, altered);
+            });
+  }
+
+  private static boolean hasUserType(RawType type) {
+    return switch (type) {
+      case RawType.RawUdt _ -> true;
+      case RawType.RawList list -> hasUserType(list.elementType);
+      case RawType.RawSet set -> hasUserType(set.elementType);
+      case RawType.RawMap map -> hasUserType(map.keyType) || hasUserType(map.valueType);
+      case RawType.RawTuple tuple ->
+          tuple.fieldTypes.stream().anyMatch(PreparedStatements::hasUserType);
+      default -> false;
+    };
+  }
+
+  private static int weightOf(Entry entry) {
+    return ENTRY_BYTES + entry.statement().text().length() + COLUMN_BYTES * entry.columns().size();
+  }
+}

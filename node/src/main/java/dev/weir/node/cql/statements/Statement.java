@@ -1,0 +1,90 @@
+package dev.weir.node.cql.statements;
+
+import dev.weir.node.cql.protocol.RequestKind;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What the text of a statement tells about it. In doubt, a statement is not shareable.
+ *
+ * @param text empty if it is longer than {@value #MAX_TEXT} characters
+ * @param table {@code keyspace.table} of a SELECT; otherwise empty
+ * @param shareable whether it is a SELECT whose answer depends only on replicated data
+ * @param wildcard whether it is a {@code SELECT *}, whose columns change with the table's
+ */
+public record Statement(
+    String text, RequestKind kind, String table, boolean shareable, boolean wildcard) {
+  static final int MAX_TEXT = 65_536;
+
+  /** The keywords and pure functions that may precede a parenthesis in a shareable read. */
+  private static final Set<String> PURE =
+      Set.of(
+          "where and in token cast count min max sum avg ttl writetime maxwritetime tojson fromjson todate totimestamp tounixtimestamp to_json from_json to_date to_timestamp to_unix_timestamp"
+              .split(" "));
+
+  /**
+   * Classifies a statement.
+   *
+   * @param keyspace the connection's keyspace; may be empty
+   */
+  public static Statement of(String text, String keyspace) {
+    RequestKind kind = kindOf(String.join("", CqlTokenizer.tokens(text, 1)));
+    if (text.length() > MAX_TEXT) {
+      return new Statement("", kind, "", false, kind == RequestKind.READ);
+    }
+    if (kind != RequestKind.READ) {
+      return new Statement(text, kind, "", false, false);
+    }
+    List<String> tokens = CqlTokenizer.tokens(text, MAX_TEXT);
+    int from = tokens.indexOf("from");
+    String table = from < 0 ? "" : tableOf(tokens.subList(from + 1, tokens.size()), keyspace);
+
+    boolean replicated = !table.isEmpty() && !isSystemTable(table);
+    return new Statement(
+        text,
+        kind,
+        table,
+        replicated && isPure(tokens),
+        from > 0 && tokens.get(from - 1).equals("*"));
+  }
+
+  /** Whether a table is one of the database's own, which differ between its nodes. */
+  public static boolean isSystemTable(String table) {
+    return table.startsWith("system.") || table.startsWith("system_");
+  }
+
+  /** Returns {@code keyspace.table} for tokens that start with a table's name. */
+  public static String tableOf(List<String> tokens, String keyspace) {
+    if (tokens.size() > 2 && tokens.get(1).equals(".")) {
+      return CqlTokenizer.name(tokens.get(0)) + "." + CqlTokenizer.name(tokens.get(2));
+    }
+    return tokens.isEmpty() || keyspace.isEmpty()
+        ? ""
+        : keyspace + "." + CqlTokenizer.name(tokens.get(0));
+  }
+
+  private static RequestKind kindOf(String firstWord) {
+    return switch (firstWord) {
+      case "select" -> RequestKind.READ;
+      case "insert", "update", "delete", "begin" -> RequestKind.WRITE;
+      case "create", "alter", "drop", "truncate", "grant", "revoke", "list", "desc", "describe" ->
+          RequestKind.ADMIN;
+      case "use" -> RequestKind.SESSION;
+      default -> RequestKind.UNKNOWN;
+    };
+  }
+
+  /** Rules out {@code now()}, {@code uuid()}, {@code current…} and user functions. */
+  private static boolean isPure(List<String> tokens) {
+    for (int i = 1; i < tokens.size(); i++) {
+      String token = tokens.get(i);
+      boolean called =
+          CqlTokenizer.isName(token) && i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
+      if (token.startsWith("current")
+          || (called && (!PURE.contains(token) || tokens.get(i - 1).equals(".")))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,218 @@
+package dev.weir.node.cql.upstream;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Options;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.FrameDecoder;
+import dev.weir.node.cql.protocol.FrameWriter;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.RequestKind;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One socket to one database node. It has its own stream ids, because a driver may use all 32,768.
+ * It reads answers even while its driver does not, because other drivers may be waiting for them.
+ */
+final class DatabaseConnection extends ChannelInboundHandlerAdapter
+    implements FrameDecoder.Listener {
+  private static final int STREAMS = 32_768;
+
+  /** Above the database's own timeout for TRUNCATE. */
+  private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
+
+  /** Requests that see no byte from the database for this long trigger a heartbeat. */
+  private static final Duration SUSPICIOUS_SILENCE = Duration.ofMillis(500);
+
+  /** Receives what belongs to no single request. */
+  interface Listener {
+    void onEvent(Frame event);
+
+    /** Called once. The listener takes over the unanswered requests. */
+    void onClosed(DatabaseConnection connection, List<UpstreamRequest> unanswered, String reason);
+  }
+
+  private record Sent(UpstreamRequest request, long deadlineNanos) {}
+
+  private final InetSocketAddress address;
+  private final DatabaseConnector.Limits limits;
+  private final Ticker ticker;
+  private final Listener listener;
+  private final FrameDecoder decoder = new FrameDecoder(this);
+  private final Map<Integer, Sent> inFlight = new LinkedHashMap<>();
+
+  /** Includes the streams of timed-out requests, whose answers may still come. */
+  private final BitSet usedStreams = new BitSet();
+
+  private @Nullable Channel channel;
+  private @Nullable FrameWriter writer;
+  private long silentSinceNanos;
+  private boolean awaitsHeartbeat;
+  private boolean closed;
+
+  DatabaseConnection(
+      InetSocketAddress address,
+      DatabaseConnector.Limits limits,
+      Ticker ticker,
+      Listener listener) {
+    this.address = address;
+    this.limits = limits;
+    this.ticker = ticker;
+    this.listener = listener;
+  }
+
+  InetSocketAddress address() {
+    return address;
+  }
+
+  void send(UpstreamRequest request) {
+    int stream = usedStreams.nextClearBit(0);
+    if (closed || stream >= STREAMS) {
+      close("too many requests are unanswered");
+      request
+          .callback()
+          .accept(ErrorFrames.notRun(request.frame(), "the database connection is closed"));
+      return;
+    }
+    long now = ticker.nanos();
+    if (usedStreams.isEmpty()) {
+      silentSinceNanos = now;
+    }
+    usedStreams.set(stream);
+    long timeout =
+        Math.max(
+            limits.requestTimeout().toNanos(),
+            request.kind() == RequestKind.ADMIN ? ADMIN_TIMEOUT.toNanos() : 0);
+    inFlight.put(stream, new Sent(request, now + timeout));
+    if (writer != null) {
+      writer.write(stream, request.frame());
+    }
+  }
+
+  /** Sends OPTIONS, unless one is under way. */
+  void heartbeat(int version) {
+    if (!awaitsHeartbeat) {
+      awaitsHeartbeat = true;
+      silentSinceNanos = ticker.nanos();
+      send(
+          new UpstreamRequest(
+              MessageCodec.encode(version, Options.INSTANCE),
+              RequestKind.READ,
+              _ -> awaitsHeartbeat = false,
+              true));
+    }
+  }
+
+  /**
+   * Times requests out, and closes the connection if the node ignores a heartbeat for half the
+   * request timeout.
+   */
+  void tick(int version) {
+    long now = ticker.nanos();
+    if (awaitsHeartbeat && now - silentSinceNanos > limits.requestTimeout().toNanos() / 2) {
+      close("it does not answer a heartbeat");
+    } else if (!inFlight.isEmpty() && now - silentSinceNanos > SUSPICIOUS_SILENCE.toNanos()) {
+      heartbeat(version);
+    }
+    List<UpstreamRequest> expired = new ArrayList<>();
+    inFlight
+        .values()
+        .removeIf(sent -> now - sent.deadlineNanos() > 0 && expired.add(sent.request()));
+    if (expired.stream().anyMatch(request -> request.kind().isExclusive())) {
+      close("its keyspace or login is unknown after a timeout");
+    }
+    expired.forEach(
+        request -> request.callback().accept(ErrorFrames.timeout(request.frame(), request.kind())));
+  }
+
+  void close(String reason) {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    if (channel != null) {
+      var _ = channel.close();
+    }
+    List<UpstreamRequest> unanswered = inFlight.values().stream().map(Sent::request).toList();
+    inFlight.clear();
+    listener.onClosed(this, unanswered, reason);
+  }
+
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    channel = context.channel();
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext context) {
+    FrameWriter connected = new FrameWriter(context.channel(), _ -> {});
+    inFlight.forEach((stream, sent) -> connected.write(stream, sent.request().frame()));
+    writer = connected;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    silentSinceNanos = ticker.nanos();
+    decoder.decode((ByteBuf) bytes);
+  }
+
+  @Override
+  public boolean onHeader(Frame header, long length) {
+    if (length <= limits.answerBytes()) {
+      return true;
+    }
+    answer(
+        header.stream(),
+        ErrorFrames.invalid(
+            header,
+            "the answer has %d bytes, the limit is %d: use a smaller page size, or raise cql.buffer and the heap"
+                .formatted(length, limits.answerBytes())));
+    return false;
+  }
+
+  @Override
+  public void onFrame(Frame frame) {
+    if (frame.opcode() == Opcode.EVENT) {
+      listener.onEvent(frame);
+    } else {
+      answer(frame.stream(), frame);
+    }
+  }
+
+  private void answer(int stream, Frame answer) {
+    usedStreams.clear(stream);
+    Sent sent = inFlight.remove(stream);
+    if (sent != null) {
+      sent.request().callback().accept(answer);
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (writer != null) {
+      writer.flushSoon();
+    }
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    close("it closed the connection");
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    close(cause.toString());
+  }
+}

@@ -1,0 +1,259 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.RawDriver.text;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static dev.weir.node.cql.TestEndpoint.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.request.Options;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Startup;
+import dev.weir.node.cql.protocol.Frame;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Handshakes, limits, and faults on either side of a connection. */
+class CqlConnectionIT {
+  private static final Query READ = new Query("SELECT v FROM link.t WHERE k = 1");
+  private static final Query WRITE = new Query("INSERT INTO link.t (k, v) VALUES (9, 'x')");
+
+  @BeforeAll
+  static void createTable() throws IOException {
+    direct(TestEndpoint.schema("link"));
+    direct("INSERT INTO link.t (k, v) VALUES (2, '%s')".formatted("x".repeat(600_000)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"050000070500000000, 5", "421000070500000000, 66", "0200070500000000, 2"})
+  void otherVersion_isRefusedInTheWordsThatDriversParse(String options, int version)
+      throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.open();
+      driver.send(HexFormat.of().parseHex(options));
+      Frame answer = driver.receive();
+
+      assertThat(List.of(answer.versionByte(), answer.stream(), answer.errorCode()))
+          .containsExactly(0x84, 7, ErrorCode.PROTOCOL_ERROR);
+      assertThat(text(answer))
+          .endsWith(
+              "Invalid or unsupported protocol version ("
+                  + version
+                  + "); the lowest supported version is 3 and the greatest is 4");
+      driver.awaitClosed();
+      assertThat(weir.retries.firstTries()).isZero();
+    }
+  }
+
+  @Test
+  void badRequests_getClearErrors_andTheConnectionStaysUsable() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.request-size", "1"))) {
+      RawDriver driver = weir.open();
+      assertThat(text(driver.call(READ))).contains("handshake");
+      assertThat(text(driver.call(new Startup("lz4")))).contains("offers no compression");
+      driver.call(new Startup());
+      driver.send(-5, READ);
+      assertThat(text(driver.receive())).contains("stream -5");
+      driver.send(RawDriver.bytes(1, RawDriver.frame(READ).withBody(new byte[] {127, 0, 0, 0})));
+      assertThat(text(driver.receive())).contains("does not fit");
+      assertThat(text(driver.call(new Query(" ".repeat(2_000_000))))).contains("cql.request-size");
+
+      assertThat(cell(driver.call(READ))).isEqualTo("link");
+    }
+  }
+
+  @Test
+  void allStreamIdsAtOnce_areEachAnsweredOnce() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.in-flight", "500"))) {
+      RawDriver driver = weir.connect();
+      ByteArrayOutputStream burst = new ByteArrayOutputStream();
+      Frame read = RawDriver.frame(READ);
+      IntStream.range(0, 32_768).forEach(stream -> burst.writeBytes(RawDriver.bytes(stream, read)));
+      Thread.startVirtualThread(
+          new FutureTask<>(() -> {
+            driver.send(burst.toByteArray());
+            return true;
+          }));
+
+      assertThat(driver.receive(32_768).values())
+          .allMatch(answer -> answer.opcode() == Opcode.RESULT);
+    }
+  }
+
+  @Test
+  void driversThatVanishAtAnyByte_leaveNothingBehind() throws IOException {
+    ByteArrayOutputStream dialogue = new ByteArrayOutputStream();
+    Stream.of(new Startup(), READ, READ)
+        .forEach(message -> dialogue.writeBytes(RawDriver.bytes(1, RawDriver.frame(message))));
+    try (var weir = new TestEndpoint(Map.of())) {
+      for (int length = 0; length <= dialogue.size(); length++) {
+        try (RawDriver driver = weir.open()) {
+          driver.send(Arrays.copyOf(dialogue.toByteArray(), length));
+        }
+      }
+      assertThat(cell(weir.connect().call(READ))).isEqualTo("link");
+    }
+  }
+
+  @Test
+  void lostDatabaseNode_repeatsReadsInTheirKeyspace_butNoWrite() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      driver.query("USE link");
+      weir.relay.hold();
+      driver.send(1, new Query("SELECT v FROM t WHERE k = 1"));
+      driver.send(2, WRITE);
+      driver.sync();
+      weir.relay.close();
+
+      Map<Integer, Frame> answers = driver.receive(2);
+      assertThat(cell(answers.get(1))).isEqualTo("link");
+      assertThat(answers.get(2).errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
+      assertThat(weir.metric("retries")).isOne();
+    }
+  }
+
+  @Test
+  void readsBeyondTheRetryBudget_areSentToTheNextNode() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.share", "off"))) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      for (int stream = 1; stream <= 15; stream++) {
+        driver.send(stream, READ);
+      }
+      driver.sync();
+      weir.relay.cut();
+
+      assertThat(driver.receive(15).values())
+          .filteredOn(answer -> answer.opcode() == Opcode.ERROR)
+          .extracting(Frame::errorCode)
+          .hasSize(5)
+          .containsOnly(ErrorCode.IS_BOOTSTRAPPING);
+    }
+  }
+
+  @Test
+  void frozenDatabaseNode_isReplaced() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(1, READ);
+      driver.sync();
+      weir.nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+
+      assertThat(cell(driver.receive())).isEqualTo("link");
+      assertThat(weir.spare.connections()).isOne();
+    }
+  }
+
+  @Test
+  void unansweredRequest_timesOut_andItsLateAnswerIsDropped() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(0, WRITE);
+      weir.relay.awaitHeldAnswer();
+      weir.nanos.addAndGet(Duration.ofSeconds(11).toNanos());
+      assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.WRITE_TIMEOUT);
+
+      driver.send(1, READ);
+      driver.sync();
+      weir.relay.release();
+      assertThat(cell(driver.receive())).isEqualTo("link");
+    }
+  }
+
+  @Test
+  void withoutADatabase_connectionsClose() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.spare.close();
+      weir.relay.close();
+
+      driver.awaitClosed();
+      assertThat(text(weir.open().call(new Startup()))).contains("no database node is reachable");
+    }
+  }
+
+  @Test
+  void driverThatDoesNotRead_isClosed_andOthersAreServed() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.buffer", "2"))) {
+      RawDriver slow = weir.connect();
+      RawDriver other = weir.connect();
+      weir.relay.hold();
+      for (int limit = 1; limit <= 40; limit++) {
+        slow.send(limit, new Query("SELECT v FROM link.t WHERE k = 2 LIMIT " + limit));
+      }
+      slow.sync();
+      other.send(1, new Query("SELECT v FROM link.t WHERE k = 2 LIMIT 40"));
+      weir.relay.release();
+
+      assertThat(cell(other.receive())).hasSize(600_000);
+      eventually(() -> weir.metric("connections") == 1);
+      assertThat(weir.metric("refused", "reason", "slow_driver")).isPositive();
+    }
+  }
+
+  @Test
+  void fullBuffer_refusesRequestsAndOversizedAnswers() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.buffer", "1"))) {
+      Query large = new Query(READ.query + " ".repeat(600_000));
+      RawDriver first = weir.connect();
+      RawDriver second = weir.connect();
+      weir.relay.hold();
+      first.send(1, large);
+      weir.relay.awaitHeldAnswer();
+      assertThat(second.call(large).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+      weir.relay.release();
+
+      assertThat(cell(first.receive())).isEqualTo("link");
+      assertThat(text(second.call(new Query("SELECT v, v FROM link.t WHERE k = 2"))))
+          .contains("smaller page size");
+    }
+  }
+
+  @Test
+  void connectionsAreLimited_andASilentOneLosesItsPlace() throws IOException {
+    try (var weir = new TestEndpoint(Map.of("cql.connections", "1", "cql.request-timeout", "1s"))) {
+      List<RawDriver> silent = List.of(weir.open(), weir.open());
+      for (RawDriver driver : silent) {
+        driver.awaitClosed();
+      }
+
+      assertThat(weir.metric("refused", "reason", "connections")).isOne();
+      assertThat(weir.metric("refused", "reason", "slow_driver")).isOne();
+    }
+  }
+
+  @Test
+  void stoppingNode_finishesRunningRequests_andRefusesNewOnes() throws Exception {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(1, WRITE);
+      driver.sync();
+      Thread stop = Thread.startVirtualThread(() -> weir.endpoint.drain(Duration.ofMinutes(2)));
+      eventually(() -> driver.call(Options.INSTANCE).errorCode() == ErrorCode.IS_BOOTSTRAPPING);
+      weir.relay.release();
+
+      assertThat(driver.receive().resultKind()).isEqualTo(ResultKind.VOID);
+      driver.awaitClosed();
+      stop.join();
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.rows;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Register;
+import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import com.datastax.oss.protocol.internal.response.event.TopologyChangeEvent;
+import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
+import com.datastax.oss.protocol.internal.response.result.Rows;
+import dev.weir.node.cql.discovery.CqlMember;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.topology.NodeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CqlDiscoveryIT {
+  private static final ByteBuffer THIRD = ByteBuffer.wrap(new byte[] {127, 0, 0, 3});
+
+  private TestEndpoint weir;
+  private RawDriver driver;
+
+  private static CqlMember member(int number) {
+    return new CqlMember(
+        new NodeId("node-" + number),
+        new InetSocketAddress("127.0.0." + number, 9_142),
+        CqlMember.State.SERVING);
+  }
+
+  @BeforeEach
+  void start() throws IOException {
+    weir = new TestEndpoint(Map.of());
+    driver = weir.connect();
+    driver.call(new Register(List.of(EventType.TOPOLOGY_CHANGE)));
+    weir.others.addAll(List.of(member(2), member(3)));
+    assertThat(List.of(event(), event()))
+        .containsExactly("NEW_NODE 127.0.0.2", "NEW_NODE 127.0.0.3");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    weir.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "SELECT * FROM system.local | 1",
+        "SELECT now(), schema_version FROM system.local WHERE key='local' | 1",
+        "SELECT JSON key, rack FROM system.local | 1",
+        "SELECT * FROM system.local WHERE key='other' | 0",
+        "SELECT * FROM system.peers | 2",
+        "select peer AS p, \"tokens\" from \"system\" . PEERS_V2 limit 1; | 1",
+        "SELECT * FROM system.peers_v2 WHERE peer = '127.0.0.3' AND peer_port = 9142 | 1",
+        "SELECT * FROM system.peers WHERE peer IN ('127.0.0.3', '127.0.0.4') | 1",
+        "SELECT * FROM system.peers WHERE data_center = 'eu' ALLOW FILTERING | 2",
+        "SELECT count(*) FROM system.peers | 1"
+      })
+  void systemTables_keepTheDatabasesColumns(String cql, int count) throws IOException {
+    for (Frame answer : List.of(driver.query(cql), driver.call(driver.prepare(cql)))) {
+      assertThat(rows(answer)).hasSize(count);
+      assertThat(columns(answer)).isEqualTo(columns(direct(cql)));
+    }
+  }
+
+  @Test
+  void rows_describeWeirsNodes() throws IOException {
+    String cql = "SELECT rpc_address AS a FROM system.peers WHERE peer = :address";
+    QueryOptions named =
+        new QueryOptions(
+            ConsistencyLevel.ONE,
+            List.of(),
+            Map.of("address", THIRD),
+            false,
+            -1,
+            null,
+            ConsistencyLevel.SERIAL,
+            1,
+            null,
+            QueryOptions.NO_NOW_IN_SECONDS);
+
+    assertThat(rows(driver.call(new Query(cql, named)))).containsExactly(List.of(THIRD));
+    assertThat(rows(driver.call(driver.prepare(cql, THIRD)))).containsExactly(List.of(THIRD));
+    assertThat(first("SELECT count(*) FROM system.peers").getLong()).isEqualTo(2);
+    assertThat(first("SELECT rpc_port FROM system.local").getInt()).isEqualTo(weir.address.port());
+    assertThat(RawDriver.text(driver.call(new Query("SELECT toJson(peer) FROM system.peers"))))
+        .contains("support columns");
+  }
+
+  @Test
+  void schemaChange_arrivesAsAnEvent_evenAfterAReconnect_andAllRowsAgree() throws IOException {
+    driver.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
+    weir.relay.cut();
+    ByteBuffer before = first("SELECT schema_version FROM system.peers");
+    direct(TestEndpoint.schema("events")[0]);
+
+    assertThat(RawDriver.text(driver.receive())).contains("SCHEMA_CHANGE", "events");
+    assertThat(first("SELECT schema_version FROM system.peers"))
+        .isNotEqualTo(before)
+        .isEqualTo(first("SELECT schema_version FROM system.local"));
+  }
+
+  @Test
+  void drainingNode_sendsDriversAway_servesThemMeanwhile_andClosesWhenUnused() throws IOException {
+    weir.draining.set(true);
+
+    assertThat(event()).isEqualTo("REMOVED_NODE 127.0.0.1");
+    assertThat(rows(driver.query("SELECT * FROM system.peers"))).hasSize(2);
+    weir.open().awaitClosed();
+    driver.awaitClosed();
+  }
+
+  private ByteBuffer first(String cql) throws IOException {
+    return rows(driver.query(cql)).getFirst().getFirst();
+  }
+
+  private String event() throws IOException {
+    TopologyChangeEvent event = MessageCodec.decode(driver.receive(), TopologyChangeEvent.class);
+    return event.changeType + " " + event.address.getHostString();
+  }
+
+  private static List<ColumnSpec> columns(Frame answer) {
+    return MessageCodec.decode(answer, Rows.class).getMetadata().columnSpecs;
+  }
+}

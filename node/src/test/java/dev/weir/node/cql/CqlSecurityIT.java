@@ -1,0 +1,199 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.RawDriver.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.AuthResponse;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Startup;
+import dev.weir.client.tls.Tls;
+import dev.weir.node.auth.TestCertificateAuthority;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** TLS on both sides, and a database with passwords and permissions. */
+class CqlSecurityIT {
+  private static final Query READ = new Query("SELECT v FROM secret.t WHERE k = 1");
+
+  @TempDir private static Path directory;
+  private static TestCertificateAuthority authority;
+  private static TestCertificateAuthority.Leaf leaf;
+  private static EmbeddedCassandra database;
+
+  @BeforeAll
+  static void start() throws Exception {
+    authority = new TestCertificateAuthority(directory, "ca");
+    leaf = authority.issue("node", true);
+    Path keys =
+        Files.writeString(
+            directory.resolve("database.pem"),
+            Files.readString(leaf.key()) + Files.readString(leaf.certificate()));
+    DatabaseTuning tuning =
+        DatabaseTuning.DEFAULT
+            .withYaml("authenticator", "PasswordAuthenticator")
+            .withYaml("authorizer", "CassandraAuthorizer")
+            .withYaml(
+                "client_encryption_options",
+                "{enabled: true, optional: false, keystore: '%s', truststore: '%s', ssl_context_factory: {class_name: org.apache.cassandra.security.PEMBasedSslContextFactory}}"
+                    .formatted(keys, authority.certificate()));
+    var member = new CassandraMember("db", "127.0.28.1", "eu", "r1");
+    database =
+        EmbeddedCassandra.start(
+            new DatabaseSpec("secured", List.of(member), directory.resolve("data"), tuning));
+    try (var weir = secured(Map.of())) {
+      // The database creates its superuser in the background.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              login(open(weir, false), "cassandra", "cassandra").opcode() == Opcode.AUTH_SUCCESS);
+      RawDriver admin = as(weir, "cassandra");
+      for (String statement : TestEndpoint.schema("secret")) {
+        admin.query(statement);
+      }
+      admin.query("CREATE ROLE guest WITH LOGIN = true AND PASSWORD = 'guest'");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    database.close();
+  }
+
+  @Test
+  void databaseJudgesTheLogin_whichSurvivesAReconnect() throws IOException {
+    try (var weir = secured(Map.of())) {
+      RawDriver driver = open(weir, false);
+      assertThat(login(driver, "cassandra", "wrong").errorCode()).isEqualTo(ErrorCode.AUTH_ERROR);
+      assertThat(driver.call(READ).errorCode()).isEqualTo(ErrorCode.PROTOCOL_ERROR);
+      assertThat(driver.call(credentials("cassandra", "cassandra")).opcode())
+          .isEqualTo(Opcode.AUTH_SUCCESS);
+      weir.relay.cut();
+
+      assertThat(cell(driver.call(READ))).isEqualTo("secret");
+    }
+  }
+
+  @Test
+  void readsShare_onlyWithinOneLogin() throws IOException {
+    try (var weir = secured(Map.of())) {
+      List<RawDriver> admins =
+          List.of(as(weir, "cassandra"), as(weir, "cassandra"), as(weir, "cassandra"));
+      RawDriver guest = as(weir, "guest");
+      weir.relay.hold();
+      weir.spare.hold();
+      for (RawDriver driver : Stream.concat(admins.stream(), Stream.of(guest)).toList()) {
+        driver.send(1, READ);
+        driver.sync();
+      }
+      weir.relay.release();
+      weir.spare.release();
+
+      assertThat(guest.receive().errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
+      for (RawDriver admin : admins) {
+        assertThat(cell(admin.receive())).isEqualTo("secret");
+      }
+      assertThat(weir.metric("reads.joined")).isOne();
+    }
+  }
+
+  @Test
+  void databaseWithoutLogin_isOpenOnlyToCertificates() throws IOException {
+    try (var weir = new TestEndpoint(serverTls())) {
+      RawDriver anonymous = open(weir, false);
+      weir.relay.hold();
+      anonymous.send(1, new Startup());
+      anonymous.send(2, new Query("SELECT * FROM system.local"));
+      TestEndpoint.eventually(() -> weir.metric("requests") == 2);
+      weir.relay.release();
+
+      assertThat(text(anonymous.receive())).contains("the database asks for no login");
+      assertThat(anonymous.receive().opcode()).isEqualTo(Opcode.ERROR);
+      assertThat(open(weir, true).call(new Startup()).opcode()).isEqualTo(Opcode.READY);
+    }
+  }
+
+  @Test
+  void nodesOwnCertificate_isNotLentToDriversWithoutOne() throws IOException {
+    try (var weir =
+        secured(
+            Map.of(
+                "database.tls.certificate",
+                leaf.certificate().toString(),
+                "database.tls.key",
+                leaf.key().toString()))) {
+      assertThat(text(login(open(weir, false), "guest", "guest")))
+          .contains("database.tls.certificate");
+      assertThat(login(open(weir, true), "guest", "guest").opcode()).isEqualTo(Opcode.AUTH_SUCCESS);
+    }
+  }
+
+  @Test
+  void untrustedDatabase_getsNoCredentials() throws IOException {
+    Path stranger = new TestCertificateAuthority(directory, "stranger").certificate();
+    try (var weir = secured(Map.of("database.tls.authorities", stranger.toString()))) {
+      assertThat(text(open(weir, false).call(new Startup())))
+          .contains("no database node is reachable");
+    }
+  }
+
+  private static Map<String, String> serverTls() {
+    return Map.of(
+        "server.tls.certificate",
+        leaf.certificate().toString(),
+        "server.tls.key",
+        leaf.key().toString(),
+        "server.tls.authorities",
+        authority.certificate().toString());
+  }
+
+  private static TestEndpoint secured(Map<String, String> more) throws IOException {
+    Map<String, String> settings = new HashMap<>(serverTls());
+    settings.put("database.tls.authorities", authority.certificate().toString());
+    settings.putAll(more);
+    return new TestEndpoint(database.contactPoints().getFirst(), settings);
+  }
+
+  private static RawDriver open(TestEndpoint weir, boolean showsCertificate) throws IOException {
+    Tls trusting = Tls.trusting(authority.certificate());
+    Tls tls =
+        showsCertificate ? trusting.withCertificate(leaf.certificate(), leaf.key()) : trusting;
+    tls.refresh();
+    return weir.open(tls.context().getSocketFactory());
+  }
+
+  private static RawDriver as(TestEndpoint weir, String user) throws IOException {
+    RawDriver driver = open(weir, false);
+    assertThat(login(driver, user, user).opcode()).isEqualTo(Opcode.AUTH_SUCCESS);
+    return driver;
+  }
+
+  private static Frame login(RawDriver driver, String user, String password) throws IOException {
+    Frame answer = driver.call(new Startup());
+    assertThat(answer.opcode()).as(text(answer)).isEqualTo(Opcode.AUTHENTICATE);
+    return driver.call(credentials(user, password));
+  }
+
+  private static AuthResponse credentials(String user, String password) {
+    return new AuthResponse(StandardCharsets.UTF_8.encode("\0" + user + "\0" + password));
+  }
+}

@@ -1,0 +1,90 @@
+package dev.weir.node.cql;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A TCP relay to a real database. It can hold the answers back and cut its connections. */
+final class DatabaseRelay implements AutoCloseable {
+  private final ServerSocket listener =
+      new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
+  private final Set<Socket> accepted = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger held = new AtomicInteger();
+  private volatile CompletableFuture<Boolean> gate = CompletableFuture.completedFuture(true);
+
+  DatabaseRelay(InetSocketAddress database) throws IOException {
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          Socket near = listener.accept();
+          accepted.add(near);
+          Socket far = new Socket(database.getAddress(), database.getPort());
+          Thread.startVirtualThread(() -> copy(near, far, false));
+          Thread.startVirtualThread(() -> copy(far, near, true));
+        }
+      } catch (IOException _) {
+        // The relay is closed.
+      }
+    });
+  }
+
+  private void copy(Socket from, Socket to, boolean answers) {
+    byte[] buffer = new byte[16_384];
+    try (from;
+        to) {
+      to.setTcpNoDelay(true);
+      for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
+        if (answers && !gate.isDone()) {
+          held.incrementAndGet();
+          gate.join();
+        }
+        to.getOutputStream().write(buffer, 0, length);
+      }
+    } catch (IOException _) {
+      // One side has closed.
+    }
+    accepted.remove(from);
+  }
+
+  InetSocketAddress address() {
+    return new InetSocketAddress("127.0.0.1", listener.getLocalPort());
+  }
+
+  int connections() {
+    return accepted.size();
+  }
+
+  void hold() {
+    held.set(0);
+    gate = new CompletableFuture<>();
+  }
+
+  void awaitHeldAnswer() {
+    TestEndpoint.eventually(() -> held.get() > 0);
+  }
+
+  void release() {
+    gate.complete(true);
+  }
+
+  /** Closes the current connections, and drops their held answers. */
+  void cut() throws IOException {
+    for (Socket socket : List.copyOf(accepted)) {
+      socket.close();
+    }
+    release();
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+    cut();
+  }
+}

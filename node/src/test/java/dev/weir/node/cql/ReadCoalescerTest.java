@@ -1,0 +1,119 @@
+package dev.weir.node.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReadCoalescerTest {
+  private long now;
+  private int step;
+  private final ReadCoalescer<FakeRead> coalescer = new ReadCoalescer<>(() -> now);
+  private final List<Started> running = new ArrayList<>();
+  private final List<Runnable> timers = new ArrayList<>();
+
+  private record Started(FakeRead leader, ReadCoalescer.Flight<FakeRead> flight, int step) {}
+
+  private final class FakeRead implements ReadCoalescer.Read<FakeRead> {
+    private final int arrived = step++;
+    private final String database;
+
+    FakeRead(String database) {
+      this.database = database;
+    }
+
+    @Override
+    public Optional<?> coordinator() {
+      return Optional.of(database).filter(name -> !name.isEmpty());
+    }
+
+    @Override
+    public void lead(ReadCoalescer.Flight<FakeRead> flight) {
+      running.add(new Started(this, flight, step++));
+    }
+
+    @Override
+    public void schedule(Runnable task, long delayNanos) {
+      timers.add(task);
+    }
+  }
+
+  @Test
+  void slowQuery_getsASuccessorOnAnotherDatabaseNode_whichServesBoth() {
+    List<FakeRead> reads = List.of(read("frozen"), read("frozen"), read(""), read("healthy"));
+    pass(19);
+    assertThat(running).hasSize(1);
+    pass(1);
+
+    assertThat(running.getLast().leader()).isSameAs(reads.getLast());
+    assertThat(complete(1, true)).containsExactlyInAnyOrderElementsOf(reads);
+    assertThat(complete(0, true)).isEmpty();
+  }
+
+  @Test
+  void failedSuccessor_leavesTheEarlierQueryItsReads() {
+    FakeRead first = read("a");
+    pass(20);
+    FakeRead second = read("b");
+
+    assertThat(complete(1, false)).containsExactly(second);
+    assertThat(complete(0, true)).containsExactly(first);
+  }
+
+  @Test
+  void afterASlowSpell_oneQueryRunsAtATimeAgain() {
+    for (int i = 0; i < 6; i++) {
+      read("a");
+      pass(20);
+    }
+    assertThat(running).hasSize(4);
+    for (int i = 0; i < 6; i++) {
+      read("a");
+      complete(0, true);
+    }
+    assertThat(running).hasSize(1);
+  }
+
+  @Test
+  void inAnyOrder_eachReadIsServedOnce_byAQueryThatStartedAfterIt() {
+    Random random = new Random(1);
+    Set<FakeRead> open = new HashSet<>();
+    for (int i = 0; i < 20_000 || !running.isEmpty(); i++) {
+      if (i < 20_000 && random.nextInt(3) > 0) {
+        open.add(read("db" + random.nextInt(3)));
+        pass(random.nextInt(20) == 0 ? 500 : 1);
+      } else if (!running.isEmpty()) {
+        int index = random.nextInt(running.size());
+        int started = running.get(index).step();
+        assertThat(complete(index, random.nextInt(5) > 0))
+            .allMatch(read -> read.arrived < started && open.remove(read));
+      }
+      assertThat(running.size()).isLessThanOrEqualTo(4);
+    }
+    assertThat(open).isEmpty();
+    assertThat(coalescer.keys()).isZero();
+  }
+
+  private FakeRead read(String database) {
+    FakeRead read = new FakeRead(database);
+    coalescer.submit("key", read);
+    return read;
+  }
+
+  private List<FakeRead> complete(int index, boolean succeeded) {
+    return coalescer.complete(running.remove(index).flight(), succeeded);
+  }
+
+  private void pass(int millis) {
+    now += Duration.ofMillis(millis).toNanos();
+    List<Runnable> due = List.copyOf(timers);
+    timers.clear();
+    due.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,160 @@
+package dev.weir.node.cql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.Startup;
+import dev.weir.node.NodeConfig;
+import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.cql.discovery.CqlMember;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.eventloops.EventLoops;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.NodeId;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import javax.net.SocketFactory;
+
+/**
+ * An endpoint that reaches a real database through relays. Its clock moves only when a test moves
+ * it.
+ */
+final class TestEndpoint implements AutoCloseable {
+  final DatabaseRelay relay;
+
+  /** Listed as down, so it is used only if {@code relay} fails. */
+  final DatabaseRelay spare;
+
+  final List<CqlMember> others = new CopyOnWriteArrayList<>();
+  final AtomicBoolean draining = new AtomicBoolean();
+  final AtomicLong nanos = new AtomicLong();
+  final RetryBudget retries = new RetryBudget(10);
+  final CqlEndpoint endpoint;
+  final NodeAddress address;
+  private final EventLoops loops = EventLoops.start("cql-test", 2);
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final List<RawDriver> drivers = new ArrayList<>();
+
+  TestEndpoint(Map<String, String> settings) throws IOException {
+    this(SharedCassandra.get().contactPoint(), settings);
+  }
+
+  TestEndpoint(InetSocketAddress database, Map<String, String> settings) throws IOException {
+    relay = new DatabaseRelay(database);
+    spare = new DatabaseRelay(database);
+    Map<String, String> flags = new HashMap<>(settings);
+    flags.put("cql.listen", "127.0.0.1:0");
+    NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
+    List<Database.Node> nodes =
+        List.of(
+            new Database.Node(new UUID(0, 1), relay.address(), true, true),
+            new Database.Node(new UUID(0, 2), spare.address(), true, false));
+    endpoint =
+        new CqlEndpoint(
+            config.cql().orElseThrow(),
+            new CqlEndpoint.RegionView(
+                new NodeId("self"), Optional.empty(), draining::get, () -> List.copyOf(others)),
+            new Database(
+                () -> nodes,
+                config.store().connection().tls().map(tls -> tls::engine),
+                settings.containsKey("database.tls.certificate"),
+                retries),
+            config.security().load(InstantSource.system()),
+            loops,
+            registry,
+            nanos::get);
+    address = endpoint.start();
+  }
+
+  /** Runs statements on the shared database, past any endpoint, and returns the last answer. */
+  static Frame direct(String... statements) throws IOException {
+    try (RawDriver driver =
+        new RawDriver(new Socket(SharedCassandra.get().host(), SharedCassandra.get().port()))) {
+      Frame answer = driver.call(new Startup());
+      for (String statement : statements) {
+        answer = driver.query(statement);
+      }
+      return answer;
+    }
+  }
+
+  /** The statements that create table {@code t}, whose row 1 holds the keyspace's name. */
+  static String[] schema(String keyspace) {
+    return Stream.of(
+            "CREATE KEYSPACE %s WITH replication = {'class': 'SimpleStrategy',"
+                + " 'replication_factor': 1}",
+            "CREATE TABLE %s.t (k int PRIMARY KEY, v text)",
+            "INSERT INTO %1$s.t (k, v) VALUES (1, '%1$s')")
+        .map(each -> each.formatted(keyspace))
+        .toArray(String[]::new);
+  }
+
+  static void eventually(Callable<Boolean> condition) {
+    await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(condition);
+  }
+
+  /** Opens a connection without a handshake. */
+  RawDriver open() throws IOException {
+    return open(SocketFactory.getDefault());
+  }
+
+  RawDriver open(SocketFactory sockets) throws IOException {
+    drivers.add(new RawDriver(sockets.createSocket(address.host(), address.port())));
+    return drivers.getLast();
+  }
+
+  RawDriver connect() throws IOException {
+    RawDriver driver = open();
+    assertThat(driver.call(new Startup()).opcode()).isEqualTo(Opcode.READY);
+    return driver;
+  }
+
+  long metric(String name, String... labels) {
+    return (long)
+        registry
+            .get("weir.cql." + name)
+            .tags(labels)
+            .meter()
+            .measure()
+            .iterator()
+            .next()
+            .getValue();
+  }
+
+  /** Also checks that no connection and no buffered byte is left. */
+  @Override
+  public void close() throws IOException {
+    try (loops;
+        endpoint;
+        relay;
+        spare) {
+      relay.release();
+      for (RawDriver driver : drivers) {
+        driver.close();
+      }
+      eventually(() ->
+          metric("connections") == 0
+              && metric("buffered.bytes") == 0
+              && relay.connections() + spare.connections() == 0);
+    }
+  }
+}

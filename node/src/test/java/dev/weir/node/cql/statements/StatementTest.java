@@ -1,0 +1,59 @@
+package dev.weir.node.cql.statements;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.node.cql.protocol.RequestKind;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StatementTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "SELECT * FROM messages WHERE id IN (1, 2) AND (a, b) < (3, 4) | READ | chat.messages |"
+            + " true",
+        "/* from x */ select count(*), \"from\" FROM \"Big\".T | READ | Big.t | true",
+        "SELECT a FROM t WHERE b = 'it''s now()' AND c = $$uuid()$$ -- now() | READ | chat.t |"
+            + " true",
+        "SELECT a FROM t WHERE b < NOW /* */ () | READ | chat.t | false",
+        "SELECT \"uuid\"() FROM t | READ | chat.t | false",
+        "SELECT a FROM t WHERE b < currentTimestamp() | READ | chat.t | false",
+        "SELECT chat.count(a) FROM t | READ | chat.t | false",
+        "SELECT * FROM system_views.clients | READ | system_views.clients | false",
+        "UPDATE t SET a = 1 WHERE b = 2 IF EXISTS | WRITE | `` | false",
+        "TRUNCATE t | ADMIN | `` | false",
+        "USE\"other\" | SESSION | `` | false",
+        "PRUNE MATERIALIZED VIEW v | UNKNOWN | `` | false"
+      })
+  void text_tellsKindTableAndSharing(
+      String text, RequestKind kind, String table, boolean shareable) {
+    assertThat(Statement.of(text, "chat"))
+        .extracting(Statement::kind, Statement::table, Statement::shareable)
+        .containsExactly(kind, table, shareable);
+  }
+
+  @Test
+  void anyText_isClassified_andOnlySelectsShare() {
+    Random random = new Random(1);
+    List<String> parts =
+        List.of(
+            "select ", " from ", "t", ".", "'", "\"", "$$", "/*", "*/", "--", "\n", "(", "*",
+            "\uD83D");
+    for (int i = 0; i < 20_000; i++) {
+      String text =
+          random
+              .ints(random.nextInt(9), 0, parts.size())
+              .mapToObj(parts::get)
+              .collect(Collectors.joining());
+      if (Statement.of(text, "chat").shareable()) {
+        assertThat(text).containsSubsequence("select", "from");
+      }
+    }
+  }
+}
