@@ -89,6 +89,7 @@ public final class BenchCommand extends CommandGroup {
       footer = {
         "  weir bench run storm",
         "  weir bench run cold --rate 500 -o json",
+        "  weir bench run cql --case hot,hop",
         "  weir bench run import --messages 200000 --rounds 5 --concurrency 64",
         "  weir bench run flights --operations 1000000 --rounds 5 -o json",
         "  weir bench run failover --drill database-killed,link-cut",
@@ -111,11 +112,19 @@ public final class BenchCommand extends CommandGroup {
     private @Nullable Integer rounds;
 
     @Option(
+        names = "--warm-up",
+        paramLabel = "N",
+        description =
+            "The most warm-up rounds per side in storm, spread, cold, append, edit, poll, scale"
+                + " and cql (default: by scenario).")
+    private @Nullable Integer warmUp;
+
+    @Option(
         names = "--concurrency",
         paramLabel = "N",
         description =
             "Requests in flight per side in closed-loop loads. The cold scenario also runs with"
-                + " four times as many (default: 32).")
+                + " four times as many, as do the unshared reads of cql (default: 32).")
     private int concurrency = 32;
 
     @Option(
@@ -142,6 +151,14 @@ public final class BenchCommand extends CommandGroup {
     private List<String> drills = FailoverDrill.words();
 
     @Option(
+        names = "--case",
+        paramLabel = "CASE",
+        split = ",",
+        description =
+            "Cases of the cql scenario: unshared, hot, writes, measure, hop (default: all).")
+    private List<String> cases = CqlScenario.caseNames();
+
+    @Option(
         names = "--node-jvm",
         paramLabel = "FLAG",
         split = ",",
@@ -155,10 +172,12 @@ public final class BenchCommand extends CommandGroup {
           new BenchOptions(
               messages,
               rounds == null ? OptionalInt.empty() : OptionalInt.of(positive(rounds)),
+              warmUp == null ? OptionalInt.empty() : OptionalInt.of(positive(warmUp)),
               positive(concurrency),
               rate == null ? OptionalDouble.empty() : OptionalDouble.of(positive(rate)),
               operations,
               drills,
+              cases,
               nodeJvm);
       try {
         return BenchScenarios.of(scenario).run(context, options);
@@ -179,7 +198,8 @@ public final class BenchCommand extends CommandGroup {
     private static int positive(int number) {
       if (number < 1) {
         throw WeirException.invalid(
-            "--rounds, --concurrency and --rate must be at least 1; got %d".formatted(number));
+            "--rounds, --warm-up, --concurrency and --rate must be at least 1; got %d"
+                .formatted(number));
       }
       return number;
     }

@@ -18,6 +18,7 @@ final class BenchScenarios {
           new Entry("append", WriteScenarios::append, "latency of single appends"),
           new Entry("edit", WriteScenarios::edit, "latency of single edits"),
           new Entry("poll", ReadScenarios::poll, "1,000 pollers of one channel, at different ids"),
+          new Entry("cql", new CqlScenario(), "one driver, with and without the CQL endpoint"),
           new Entry("scale", new ScaleScenario(), "cost of more channels, connections and ranges"),
           new Entry("import", new ImportScenario(), "an import against the driver's inserts"),
           new Entry("ownership", new OwnershipScenario(), "node kill, freeze and rolling restart"),

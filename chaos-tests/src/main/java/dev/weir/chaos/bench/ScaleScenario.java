@@ -60,7 +60,7 @@ final class ScaleScenario implements BenchScenario {
   }
 
   private static List<Double> costs(Map<String, List<RoundResult>> results, long channels) {
-    return SideBySideSetup.values(
+    return SidesTable.values(
         results, channels + " channels", each -> each.microsPerAnswer(each.cpu().nodeNanos()));
   }
 

@@ -42,7 +42,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -58,9 +57,9 @@ import java.util.function.ToDoubleFunction;
 final class SideBySideSetup implements AutoCloseable {
 
   static final String WEIR = "weir";
-  private static final String BARE = "bare driver";
-  private static final int PORT = 7_470;
-  private static final String DATABASE = "127.0.1.10";
+  static final String BARE = "bare driver";
+  static final int PORT = 7_470;
+  static final String DATABASE = "127.0.1.10";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(20_000, 64 << 20, 3);
   private static final long BUCKET_MILLIS = Duration.ofDays(10).toMillis();
@@ -75,20 +74,8 @@ final class SideBySideSetup implements AutoCloseable {
           "limits.connection-in-flight", "20000",
           "limits.connections", "20000");
 
-  private static final List<String> COLUMNS =
-      List.of(
-          "load",
-          "side",
-          "per_second",
-          "p50_millis",
-          "p99_millis",
-          "p999_millis",
-          "client_cpu_micros",
-          "node_cpu_micros",
-          "database_cpu_micros");
-
   private final RegionPlan region = RegionUnderLoad.plan(1, PORT, DATABASE).with(SETTINGS);
-  private final List<List<Object>> rows = new ArrayList<>();
+  private final SidesTable sides = new SidesTable();
   private final List<MeasuredRatio> ratios = new ArrayList<>();
   private final CommandContext context;
   private final Ticker ticker;
@@ -116,10 +103,9 @@ final class SideBySideSetup implements AutoCloseable {
       driver =
           new BareDriver(
               new InetSocketAddress(DATABASE, CassandraMember.CQL_PORT), region.region().name());
-      int count = options.rounds().orElse(defaults.rounds());
       rounds =
           new AlternatingRounds(
-              new RoundPlan(count, defaults.window(), defaults.warmUp()),
+              options.plan(defaults),
               new CpuTime.Meter(pid(), cluster.databasePid(region)),
               ticker,
               progress);
@@ -222,35 +208,8 @@ final class SideBySideSetup implements AutoCloseable {
   Map<String, List<RoundResult>> measure(
       String label, LoadGenerator load, Contender... contenders) {
     Map<String, List<RoundResult>> results = rounds.run(label, load, List.of(contenders));
-    List<ToDoubleFunction<RoundResult>> columns =
-        List.of(
-            RoundResult::perSecond,
-            percentile(50),
-            percentile(99),
-            percentile(99.9),
-            each -> each.microsPerAnswer(each.cpu().clientNanos()),
-            each -> each.microsPerAnswer(each.cpu().nodeNanos()),
-            each -> each.microsPerAnswer(each.cpu().databaseNanos()));
-    for (String contender : results.keySet()) {
-      List<Object> row = new ArrayList<>(List.of(label, contender));
-      columns.forEach(column -> row.add(MeasuredRatio.median(values(results, contender, column))));
-      rows.add(row);
-    }
+    sides.add(label, results);
     return results;
-  }
-
-  static ToDoubleFunction<RoundResult> percentile(double percent) {
-    return result -> result.latencies().millis(percent);
-  }
-
-  /** Extracts one value from each round of a contender. */
-  static List<Double> values(
-      Map<String, List<RoundResult>> results,
-      String contender,
-      ToDoubleFunction<RoundResult> value) {
-    return Objects.requireNonNull(results.get(contender)).stream()
-        .map(value::applyAsDouble)
-        .toList();
   }
 
   /** Adds the ratio of Weir's value to the bare driver's to the report. */
@@ -260,8 +219,8 @@ final class SideBySideSetup implements AutoCloseable {
       Map<String, List<RoundResult>> results,
       ToDoubleFunction<RoundResult> value,
       Threshold target) {
-    List<Double> weir = values(results, WEIR, value);
-    List<Double> bare = values(results, BARE, value);
+    List<Double> weir = SidesTable.values(results, WEIR, value);
+    List<Double> bare = SidesTable.values(results, BARE, value);
     add(MeasuredRatio.of(id, what + ", weir ÷ bare driver", weir, bare, target));
   }
 
@@ -272,7 +231,7 @@ final class SideBySideSetup implements AutoCloseable {
   /** Prints the report and returns the exit status. */
   int report(String scenario, ResultTable... more) {
     List<ResultTable> tables = new ArrayList<>(List.of(more));
-    tables.addFirst(new ResultTable("sides", COLUMNS, rows));
+    tables.addFirst(sides.table());
     return new BenchReport(scenario, ratios, tables, rounds.warnings()).print(context.output());
   }
 

@@ -3,8 +3,8 @@ package dev.weir.chaos.bench;
 import static dev.weir.chaos.bench.SideBySideSetup.bare;
 import static dev.weir.chaos.bench.SideBySideSetup.channel;
 import static dev.weir.chaos.bench.SideBySideSetup.content;
-import static dev.weir.chaos.bench.SideBySideSetup.percentile;
 import static dev.weir.chaos.bench.SideBySideSetup.weir;
+import static dev.weir.chaos.bench.SidesTable.percentile;
 import static dev.weir.chaos.bench.report.Threshold.atLeast;
 import static dev.weir.chaos.bench.report.Threshold.atMost;
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jgroups.protocols.pbcast.STABLE;
 
 /**
@@ -21,15 +22,24 @@ public final class AlternatingRounds {
   private static final double COMPILING = 0.05;
 
   private final RoundPlan plan;
-  private final CpuTime.Meter meter;
+  private final Function<Contender, CpuTime.Meter> meters;
   private final Ticker ticker;
   private final Consumer<String> progress;
   private final List<String> warnings = new ArrayList<>();
 
   public AlternatingRounds(
       RoundPlan plan, CpuTime.Meter meter, Ticker ticker, Consumer<String> progress) {
+    this(plan, _ -> meter, ticker, progress);
+  }
+
+  /** Measures contenders that use different processes. */
+  public AlternatingRounds(
+      RoundPlan plan,
+      Function<Contender, CpuTime.Meter> meters,
+      Ticker ticker,
+      Consumer<String> progress) {
     this.plan = plan;
-    this.meter = meter;
+    this.meters = meters;
     this.ticker = ticker;
     this.progress = progress;
   }
@@ -75,6 +85,7 @@ public final class AlternatingRounds {
 
   /** A cold server may reject requests. Such a window does not count towards stability. */
   private void warmUp(String what, LoadGenerator load, Contender contender) {
+    CpuTime.Meter meter = meters.apply(contender);
     List<Double> costs = new ArrayList<>();
     boolean compiling = true;
     for (int i = 0; i < plan.warmUp() && (compiling || !isStable(costs)); i++) {
@@ -87,6 +98,10 @@ public final class AlternatingRounds {
         warnings.add(what + ", during the warm-up: " + failures(contender, result));
       }
     }
+    if (compiling) {
+      progress.accept(
+          "%s: the warm-up of %s ends with busy JIT compilers".formatted(what, contender.name()));
+    }
   }
 
   /** Whether the last two windows are at most 5 % cheaper than the one before them. */
@@ -96,7 +111,12 @@ public final class AlternatingRounds {
         && Math.min(costs.get(size - 1), costs.get(size - 2)) * STABLE >= costs.get(size - 3);
   }
 
-  private RoundResult sample(String what, LoadGenerator load, Contender contender) {
+  /**
+   * Runs one round without a warm-up. Blocks.
+   *
+   * @throws InvalidMeasurementException if a request fails
+   */
+  public RoundResult sample(String what, LoadGenerator load, Contender contender) {
     RoundResult result = measure(load, contender);
     if (result.errors() > 0) {
       throw new InvalidMeasurementException(what + ": " + failures(contender, result));
@@ -114,6 +134,7 @@ public final class AlternatingRounds {
   }
 
   private RoundResult measure(LoadGenerator load, Contender contender) {
+    CpuTime.Meter meter = meters.apply(contender);
     CpuTime before = meter.read();
     RoundResult result = load.run(contender.requests(), plan.window(), ticker);
     return result.with(meter.read().since(before));

@@ -1,30 +1,42 @@
 package dev.weir.chaos.bench.load;
 
 import java.time.Duration;
+import java.util.List;
 
 /**
- * CPU time of the three processes of a benchmark, with a resolution of 10 ms. The client is this
- * process.
+ * CPU time of a benchmark's client, nodes and database, with a resolution of 10 ms. The client is
+ * this process.
  */
 public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
 
   /**
-   * Reads the CPU time of the three processes.
+   * Reads the CPU time of the processes.
    *
-   * @param node the node's process id
+   * @param nodes the process ids of the nodes, whose times are added up
    * @param database the database's process id
    */
-  public record Meter(long node, long database) {
+  public record Meter(List<Long> nodes, long database) {
+
+    public Meter {
+      nodes = List.copyOf(nodes);
+    }
+
+    public Meter(long node, long database) {
+      this(List.of(node), database);
+    }
 
     /** Returns the CPU time since each process started. */
     public CpuTime read() {
-      return new CpuTime(nanos(ProcessHandle.current().pid()), nanos(node), nanos(database));
+      return new CpuTime(
+          nanos(ProcessHandle.current().pid()),
+          nodes.stream().mapToLong(CpuTime::nanos).sum(),
+          nanos(database));
     }
 
     /** Returns the part spent on JIT compilation. */
     long compilerNanos() {
       return JitActivity.nanos(ProcessHandle.current().pid())
-          + JitActivity.nanos(node)
+          + nodes.stream().mapToLong(JitActivity::nanos).sum()
           + JitActivity.nanos(database);
     }
   }

@@ -25,7 +25,7 @@ public record RoundResult(
     return answers * SECOND / nanos;
   }
 
-  /** Returns the answers per CPU second of all three processes. */
+  /** Returns the answers per CPU second of client, nodes and database. */
   public double perCpuSecond() {
     return answers * SECOND / Math.max(1, cpu.total());
   }

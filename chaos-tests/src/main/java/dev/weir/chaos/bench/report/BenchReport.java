@@ -33,10 +33,14 @@ public record BenchReport(
       output.json(json());
     } else {
       for (ResultTable each : figures) {
-        each.print(output);
-        output.line("");
+        if (!each.rows().isEmpty()) {
+          each.print(output);
+          output.line("");
+        }
       }
-      table().print(output);
+      if (!ratios.isEmpty()) {
+        table().print(output);
+      }
     }
     return isMet() ? ExitStatus.OK : ExitStatus.FAILED;
   }

@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
@@ -49,17 +50,7 @@ public final class BareDriver implements AutoCloseable {
             .addContactPoint(database)
             .withLocalDatacenter(datacenter)
             .withKeyspace("weir")
-            .withConfigLoader(
-                DriverConfigLoader.programmaticBuilder()
-                    .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TIMEOUT)
-                    .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, 2 * CONCURRENCY)
-                    .withClass(
-                        DefaultDriverOption.REQUEST_THROTTLER_CLASS,
-                        ConcurrencyLimitingRequestThrottler.class)
-                    .withInt(
-                        DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, CONCURRENCY)
-                    .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, QUEUE)
-                    .build())
+            .withConfigLoader(settings().build())
             .build();
     insert =
         session.prepare(
@@ -77,6 +68,17 @@ public final class BareDriver implements AutoCloseable {
     newest = session.prepare(select + " LIMIT ?");
     after = session.prepare(select + " AND message_id > ? ORDER BY message_id ASC LIMIT ?");
     bodyType = (UserDefinedType) insert.getVariableDefinitions().get("body").getType();
+  }
+
+  /** Returns the settings that differ from the driver's defaults. */
+  static ProgrammaticDriverConfigLoaderBuilder settings() {
+    return DriverConfigLoader.programmaticBuilder()
+        .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TIMEOUT)
+        .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, 2 * CONCURRENCY)
+        .withClass(
+            DefaultDriverOption.REQUEST_THROTTLER_CLASS, ConcurrencyLimitingRequestThrottler.class)
+        .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_CONCURRENT_REQUESTS, CONCURRENCY)
+        .withInt(DefaultDriverOption.REQUEST_THROTTLER_MAX_QUEUE_SIZE, QUEUE);
   }
 
   /** Inserts a message by author 7. */

@@ -146,6 +146,14 @@ class LoadGeneratorTest {
   }
 
   @Test
+  void cpuOfSeveralNodes_isAddedUp() {
+    long self = ProcessHandle.current().pid();
+    CpuTime used = new CpuTime.Meter(List.of(self, self), Long.MAX_VALUE).read();
+    assertThat(used.nodeNanos()).isGreaterThanOrEqualTo(2 * used.clientNanos());
+    assertThat(new CpuTime.Meter(List.of(), Long.MAX_VALUE).read().nodeNanos()).isZero();
+  }
+
+  @Test
   void jitTime_isCountedWhereAvailable() {
     assertThat(JitActivity.nanos(Long.MAX_VALUE)).isZero();
     if (Files.exists(Path.of("/proc/self/task"))) {

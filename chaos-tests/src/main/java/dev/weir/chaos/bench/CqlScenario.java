@@ -1,0 +1,265 @@
+package dev.weir.chaos.bench;
+
+import static dev.weir.chaos.bench.SidesTable.percentile;
+import static dev.weir.chaos.bench.report.Threshold.atLeast;
+import static dev.weir.chaos.bench.report.Threshold.atMost;
+
+import dev.weir.chaos.bench.CqlSetup.Endpoint;
+import dev.weir.chaos.bench.CqlSetup.Side;
+import dev.weir.chaos.bench.load.AlternatingRounds;
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.LoadGenerator;
+import dev.weir.chaos.bench.load.OpenLoopLoad;
+import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.MeasuredRatio;
+import dev.weir.chaos.bench.report.ResultTable;
+import dev.weir.chaos.bench.report.Threshold;
+import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CommandContext;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+
+/** Compares one application's requests through the CQL endpoint with its direct requests. */
+final class CqlScenario implements BenchScenario {
+
+  /** A part of the scenario that can run alone. */
+  private record Case(String name, Consumer<Run> body) {}
+
+  /**
+   * Unshared reads come first and warm the database. A cold one would inflate the gain of sharing.
+   */
+  private static final List<Case> CASES =
+      List.of(
+          new Case("unshared", Run::unshared),
+          new Case("hot", Run::hot),
+          new Case("writes", Run::writes),
+          new Case("measure", Run::measureMode),
+          new Case("hop", Run::hop));
+
+  private static final RoundPlan SATURATED = new RoundPlan(3, Duration.ofSeconds(2), 10);
+  private static final RoundPlan HOT = new RoundPlan(3, Duration.ofSeconds(2), 6);
+  private static final RoundPlan WRITES = new RoundPlan(3, Duration.ofSeconds(4), 3);
+
+  /** For a load whose code an earlier load has warmed. */
+  private static final RoundPlan WARM = new RoundPlan(3, Duration.ofSeconds(2), 1);
+
+  private static final int READERS = 1_000;
+  private static final int FEW_READERS = 30;
+  private static final int CHANNELS = 2_000;
+  private static final double READ_RATE = 400;
+  private static final double WRITE_RATE = 500;
+
+  /** This multiple of the callers keeps every thread of both sides busy. */
+  private static final int SATURATION = 4;
+
+  static List<String> caseNames() {
+    return CASES.stream().map(Case::name).toList();
+  }
+
+  @Override
+  public int run(CommandContext context, BenchOptions options) throws IOException {
+    for (String name : options.cases()) {
+      if (!caseNames().contains(name)) {
+        throw WeirException.invalid(
+            "no case '%s'; there are %s".formatted(name, String.join(", ", caseNames())));
+      }
+    }
+    try (CqlSetup setup = new CqlSetup(options.nodeJvm(), BenchScenario.progress(context))) {
+      Run run = new Run(context, options, setup);
+      CASES.stream()
+          .filter(each -> options.cases().contains(each.name()))
+          .forEach(each -> each.body().accept(run));
+      return run.report().print(context.output());
+    }
+  }
+
+  /** The requests that both sides send, when they send them and for how long. */
+  private record Load(
+      String label,
+      RoundPlan plan,
+      LoadGenerator generator,
+      BiFunction<ChatApplication, Long, CompletionStage<?>> request) {}
+
+  /** The cases and their results. */
+  private static final class Run {
+
+    private final SidesTable sides = new SidesTable();
+    private final List<List<Object>> queries = new ArrayList<>();
+    private final List<MeasuredRatio> ratios = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+    private final CommandContext context;
+    private final BenchOptions options;
+    private final CqlSetup setup;
+    private final Endpoint sharing;
+    private final Side weir;
+
+    Run(CommandContext context, BenchOptions options, CqlSetup setup) {
+      this.context = context;
+      this.options = options;
+      this.setup = setup;
+      sharing = setup.start("on");
+      weir = setup.through(SideBySideSetup.WEIR, sharing);
+    }
+
+    /** The endpoint's overhead when concurrent reads all differ. */
+    void unshared() {
+      setup.fill(CHANNELS);
+      Load saturated = unsharedReads();
+      Comparison capacity = new Comparison(saturated, setup.bare(), weir);
+      capacity.judge(
+          "unshared_throughput", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.85));
+      capacity.countQueries();
+
+      double rate = options.perSecond().orElse(READ_RATE);
+      Load paced =
+          new Load(
+              "%.0f unshared reads/s".formatted(rate),
+              WARM,
+              new OpenLoopLoad(rate),
+              saturated.request());
+      new Comparison(paced, setup.bare(), weir)
+          .judge("unshared_p50", "p50", percentile(50), atMost(1.3));
+    }
+
+    /** Many concurrent readers of one partition's newest page. */
+    void hot() {
+      setup.fill(1);
+      Comparison hot = new Comparison(hotReads(READERS, HOT), setup.bare(), weir);
+      hot.judge("hot_throughput", "reads/s", RoundResult::perSecond, atLeast(15));
+      hot.judge("hot_p99", "p99", percentile(99), atMost(0.15));
+      hot.countQueries();
+    }
+
+    /** Single inserts, at a rate that both sides sustain. */
+    void writes() {
+      double rate = options.perSecond().orElse(WRITE_RATE);
+      AtomicLong ids = new AtomicLong();
+      Load load =
+          new Load(
+              "%.0f writes/s".formatted(rate),
+              WRITES,
+              new OpenLoopLoad(rate),
+              (application, n) -> application.write(n % CHANNELS, ids.incrementAndGet()));
+      new Comparison(load, setup.bare(), weir)
+          .judge("writes_p99", "p99", percentile(99), atMost(1.3));
+    }
+
+    /** The cost of {@code cql.share: measure}. Both nodes are new, so that neither is warmer. */
+    void measureMode() {
+      setup.fill(CHANNELS);
+      Endpoint off = setup.start("off");
+      Endpoint measure = setup.start("measure");
+      new Comparison(unsharedReads(), setup.through("off", off), setup.through("measure", measure))
+          .judge(
+              "measure_cost",
+              "total CPU per read",
+              each -> each.microsPerAnswer(each.cpu().total()),
+              atMost(1.03));
+      setup.stop(off, measure);
+    }
+
+    /**
+     * Hot reads that land evenly on three nodes; there is no target. Every node shares its own
+     * reads. On one side each node then queries the database. On the other, two nodes query the
+     * third, which acts as the partition's owner and shares again.
+     */
+    void hop() {
+      setup.fill(1);
+      Side local = setup.through("3 nodes, no hop", sharing, setup.start("on"), setup.start("on"));
+      Endpoint second = setup.start("on", sharing.address());
+      Endpoint third = setup.start("on", sharing.address());
+      Side hop = setup.through("3 nodes, hop to owner", sharing, second, third);
+      new Comparison(hotReads(READERS, HOT), local, hop).countQueries();
+      new Comparison(hotReads(FEW_READERS, WARM), local, hop).countQueries();
+      // The owner's drain would otherwise wait for these two.
+      setup.stop(second, third);
+    }
+
+    private Load unsharedReads() {
+      int callers = SATURATION * options.concurrency();
+      return new Load(
+          callers + " unshared readers",
+          SATURATED,
+          new ClosedLoopLoad(callers),
+          (application, n) -> application.read(n % CHANNELS));
+    }
+
+    private static Load hotReads(int readers, RoundPlan plan) {
+      return new Load(
+          readers + " hot readers",
+          plan,
+          new ClosedLoopLoad(readers),
+          (application, _) -> application.read(0));
+    }
+
+    BenchReport report() {
+      ResultTable counts =
+          new ResultTable(
+              "queries",
+              List.of("load", "side", "queries_per_second", "queries_per_read"),
+              queries);
+      return new BenchReport("cql", ratios, List.of(sides.table(), counts), warnings);
+    }
+
+    /** The rounds of two sides under one load. */
+    private final class Comparison {
+
+      private final Load load;
+      private final Contender baseline;
+      private final Contender candidate;
+      private final AlternatingRounds rounds;
+      private final Map<String, List<RoundResult>> results;
+
+      /** Runs the rounds and adds their medians to the report. Blocks. */
+      Comparison(Load load, Side baseline, Side candidate) {
+        this.load = load;
+        this.baseline = baseline.sending(load.request());
+        this.candidate = candidate.sending(load.request());
+        rounds =
+            new AlternatingRounds(
+                options.plan(load.plan()),
+                each -> each.name().equals(baseline.name()) ? baseline.meter() : candidate.meter(),
+                context.ticker(),
+                BenchScenario.progress(context));
+        results =
+            rounds.run(load.label(), load.generator(), List.of(this.baseline, this.candidate));
+        sides.add(load.label(), results);
+        warnings.addAll(rounds.warnings());
+      }
+
+      /** Adds the ratio of the candidate's value to the baseline's. */
+      void judge(String id, String what, ToDoubleFunction<RoundResult> value, Threshold target) {
+        ratios.add(
+            MeasuredRatio.of(
+                id,
+                "%s: %s, %s ÷ %s".formatted(load.label(), what, candidate.name(), baseline.name()),
+                SidesTable.values(results, candidate.name(), value),
+                SidesTable.values(results, baseline.name(), value),
+                target));
+      }
+
+      /** Runs one more round per side, in which the database counts its queries. */
+      void countQueries() {
+        for (Contender contender : List.of(baseline, candidate)) {
+          long before = setup.databaseQueries();
+          RoundResult round = rounds.sample(load.label(), load.generator(), contender);
+          double perRead = (double) (setup.databaseQueries() - before) / round.answers();
+          queries.add(
+              List.of(load.label(), contender.name(), perRead * round.perSecond(), perRead));
+        }
+      }
+    }
+  }
+}

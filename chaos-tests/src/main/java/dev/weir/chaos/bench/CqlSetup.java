@@ -1,0 +1,144 @@
+package dev.weir.chaos.bench;
+
+import dev.weir.chaos.bench.load.Contender;
+import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.RequestSender;
+import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.topology.NodeId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/**
+ * One database and its CQL endpoints in separate processes, with a {@link ChatApplication} for each
+ * in this process. Each node forms a cluster of its own, so that the load decides where a read
+ * lands.
+ */
+final class CqlSetup implements AutoCloseable {
+
+  /** A running node, and the application that uses its endpoint. */
+  record Endpoint(NodeId node, String address, ChatApplication application) {}
+
+  /**
+   * A route to the database.
+   *
+   * @param applications take the requests in turns
+   * @param meter covers only the nodes on this route
+   */
+  record Side(String name, List<ChatApplication> applications, CpuTime.Meter meter) {
+
+    Contender sending(BiFunction<ChatApplication, Long, CompletionStage<?>> request) {
+      return new Contender(
+          name, n -> request.apply(applications.get((int) (n % applications.size())), n));
+    }
+  }
+
+  private static final int FIRST_CQL_PORT = 9_170;
+  private static final int FILL_CONCURRENCY = 4;
+
+  private final RegionPlan region =
+      RegionUnderLoad.plan(1, SideBySideSetup.PORT, SideBySideSetup.DATABASE);
+  private final List<Endpoint> endpoints = new ArrayList<>();
+  private final Consumer<String> progress;
+  private final LocalCluster cluster;
+  private final ChatApplication direct;
+  private int filled;
+
+  /** Starts the database. Blocks until it is ready. */
+  CqlSetup(List<String> nodeJvm, Consumer<String> progress) throws IOException {
+    this.progress = progress;
+    ClusterTuning tuning = ClusterTuning.FAST.withNodeJvm(nodeJvm);
+    cluster =
+        LocalCluster.startDatabases(List.of(region), tuning, BenchScenario.directory(), progress);
+    try {
+      direct = connect(region.databaseAddress(), CassandraMember.CQL_PORT);
+    } catch (RuntimeException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  private ChatApplication connect(String host, int port) {
+    return new ChatApplication(new InetSocketAddress(host, port), region.region().name());
+  }
+
+  /** Fills those of the first channels that are still empty. */
+  void fill(int channels) {
+    int first = filled;
+    if (channels > first) {
+      progress.accept("filling %d channels".formatted(channels - first));
+      // Retries once, because a freshly started database may stall briefly.
+      RequestSender batches =
+          n -> direct.fill(first + n).exceptionallyCompose(_ -> direct.fill(first + n));
+      batches.sendAll(channels - first, FILL_CONCURRENCY);
+      filled = channels;
+    }
+  }
+
+  /** Starts a node with this value of {@code cql.share}. Blocks until it is ready. */
+  Endpoint start(String share) {
+    return start(share, region.databaseAddress() + ":" + CassandraMember.CQL_PORT);
+  }
+
+  /** Starts a node whose database is at this address, which may be another endpoint's. */
+  Endpoint start(String share, String database) {
+    int index = endpoints.size();
+    NodePlan node = NodePlan.local("eu-" + (index + 1), SideBySideSetup.PORT + index);
+    String host = node.listen().host();
+    int port = FIRST_CQL_PORT + index;
+    String address = host + ":" + port;
+    progress.accept("starting %s: cql.share %s, database %s".formatted(node.id(), share, database));
+    RegionPlan alone =
+        new RegionPlan(region.region(), region.number(), region.databaseAddress(), List.of(node));
+    Map<String, String> settings =
+        Map.of("cql.listen", address, "cql.share", share, "database.contact-points", database);
+    cluster.start(alone.with(settings), node);
+    endpoints.add(new Endpoint(node.id(), address, connect(host, port)));
+    return endpoints.getLast();
+  }
+
+  /** Stops nodes, so that they take no CPU time from later measurements. */
+  void stop(Endpoint... unused) {
+    for (Endpoint endpoint : unused) {
+      endpoint.application().close();
+      cluster.stop(endpoint.node());
+    }
+  }
+
+  /** Returns the side without Weir. */
+  Side bare() {
+    return new Side(SideBySideSetup.BARE, List.of(direct), meter(List.of()));
+  }
+
+  /** Returns a side that spreads its requests evenly over endpoints. */
+  Side through(String name, Endpoint... used) {
+    List<Endpoint> all = List.of(used);
+    return new Side(name, all.stream().map(Endpoint::application).toList(), meter(all));
+  }
+
+  private CpuTime.Meter meter(List<Endpoint> used) {
+    return new CpuTime.Meter(
+        used.stream().map(each -> cluster.pid(each.node())).toList(), cluster.databasePid(region));
+  }
+
+  long databaseQueries() {
+    return direct.databaseQueries();
+  }
+
+  @Override
+  public void close() {
+    endpoints.forEach(each -> each.application().close());
+    direct.close();
+    cluster.close();
+  }
+}

@@ -1,0 +1,168 @@
+package dev.weir.chaos.bench.rival;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.BatchStatementBuilder;
+import com.datastax.oss.driver.api.core.cql.BatchType;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * An application with its own message table and one driver session. Only its contact point decides
+ * whether it uses the database or a CQL endpoint. It decodes and checks each row that it reads.
+ */
+public final class ChatApplication implements AutoCloseable {
+
+  private static final int PAGE = 50;
+
+  /** More than a page, as in any active channel. */
+  private static final int MESSAGES = 60;
+
+  private static final int READ_BUCKET = 0;
+
+  /** Writes have their own partitions, so that every round reads the same pages. */
+  private static final int WRITE_BUCKET = 1;
+
+  private static final long AUTHOR = 7;
+  private static final List<String> CONTENTS =
+      IntStream.range(0, MESSAGES)
+          .mapToObj(
+              n -> "message " + n + " lorem ipsum dolor sit amet, consectetur adipiscing elit")
+          .toList();
+
+  private final CqlSession session;
+  private final PreparedStatement insert;
+  private final PreparedStatement newest;
+
+  /**
+   * Opens a session, and creates the table if it is missing. Blocks.
+   *
+   * @throws InvalidMeasurementException if the driver finds any server besides the contact point
+   */
+  public ChatApplication(InetSocketAddress contactPoint, String datacenter) {
+    session =
+        CqlSession.builder()
+            .addContactPoint(contactPoint)
+            .withLocalDatacenter(datacenter)
+            .withConfigLoader(
+                BareDriver.settings()
+                    .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
+                    .withBoolean(DefaultDriverOption.REQUEST_DEFAULT_IDEMPOTENCE, true)
+                    // A run opens and closes many sessions.
+                    .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
+                    .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+                    .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+                    .build())
+            .build();
+    try {
+      requireOnly(contactPoint);
+      createTable(datacenter);
+      insert =
+          session.prepare(
+              "INSERT INTO chat.messages (channel_id, bucket, message_id, author_id, content)"
+                  + " VALUES (?, ?, ?, ?, ?)");
+      newest =
+          session.prepare(
+              "SELECT message_id, author_id, content FROM chat.messages"
+                  + " WHERE channel_id = ? AND bucket = ? LIMIT ?");
+    } catch (RuntimeException e) {
+      session.close();
+      throw e;
+    }
+  }
+
+  private void requireOnly(InetSocketAddress contactPoint) {
+    List<SocketAddress> found =
+        session.getMetadata().getNodes().values().stream()
+            .map(node -> node.getEndPoint().resolve())
+            .toList();
+    if (!found.equals(List.of(contactPoint))) {
+      throw new InvalidMeasurementException(
+          "the driver found %s instead of %s alone".formatted(found, contactPoint));
+    }
+  }
+
+  private void createTable(String datacenter) {
+    session.execute(
+        "CREATE KEYSPACE IF NOT EXISTS chat WITH replication ="
+            + " {'class': 'NetworkTopologyStrategy', '%s': 1}".formatted(datacenter));
+    session.execute(
+        """
+        CREATE TABLE IF NOT EXISTS chat.messages (
+          channel_id bigint, bucket int, message_id bigint, author_id bigint, content text,
+          PRIMARY KEY ((channel_id, bucket), message_id)
+        ) WITH CLUSTERING ORDER BY (message_id DESC)
+        """);
+  }
+
+  /** Stores the messages that {@link #read} expects in a channel. */
+  public CompletionStage<AsyncResultSet> fill(long channel) {
+    BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);
+    for (int n = 0; n < MESSAGES; n++) {
+      batch.addStatement(
+          insert.bind(channel, READ_BUCKET, id(channel, n), AUTHOR, CONTENTS.get(n)));
+    }
+    return session.executeAsync(batch.build());
+  }
+
+  /** Inserts one message. */
+  public CompletionStage<AsyncResultSet> write(long channel, long id) {
+    return session.executeAsync(
+        insert.bind(channel, WRITE_BUCKET, id, AUTHOR, CONTENTS.getFirst()));
+  }
+
+  /** Reads a channel's newest 50 messages. Fails if any differs from the stored one. */
+  public CompletionStage<Void> read(long channel) {
+    return session
+        .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
+        .thenAccept(page -> check(channel, page));
+  }
+
+  private static void check(long channel, AsyncResultSet page) {
+    if (page.remaining() != PAGE) {
+      throw new IllegalStateException(
+          "channel %d returned %d rows instead of %d".formatted(channel, page.remaining(), PAGE));
+    }
+    int n = MESSAGES;
+    for (Row row : page.currentPage()) {
+      n--;
+      if (row.getLong(0) != id(channel, n)
+          || row.getLong(1) != AUTHOR
+          || !CONTENTS.get(n).equals(row.getString(2))) {
+        throw new IllegalStateException(
+            "channel %d returned %s as message %d"
+                .formatted(channel, row.getFormattedContents(), n));
+      }
+    }
+  }
+
+  /** Ids are unique across channels, so that another channel's page fails the check. */
+  private static long id(long channel, int message) {
+    return channel * MESSAGES + message;
+  }
+
+  /** Returns Cassandra's own count of the table's reads. Blocks. */
+  public long databaseQueries() {
+    Row row =
+        session
+            .execute(
+                "SELECT count FROM system_views.local_read_latency"
+                    + " WHERE keyspace_name = 'chat' AND table_name = 'messages'")
+            .one();
+    return Objects.requireNonNull(row).getLong(0);
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}
