@@ -100,7 +100,9 @@ public record NodeConfig(
                   + " that no client waits for the JIT.");
   private static final ConfigKey<Duration> DRAIN_TIMEOUT =
       KEYS.duration("drain.timeout", "10s", "0s", "10m")
-          .help("How long a stopping node waits for the requests in flight.");
+          .help(
+              "How long a stopping node waits for the requests in flight. A CQL endpoint gets the"
+                  + " same time before that.");
 
   /** Every component's keys, in the order of the reference page. */
   static final List<ConfigSection> SECTIONS =

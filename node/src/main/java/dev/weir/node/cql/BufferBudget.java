@@ -1,31 +1,42 @@
 package dev.weir.node.cql;
 
 import io.netty.channel.Channel;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
-/** Bounds the memory that all connections hold for requests and for answers. Thread-safe. */
+/** Bounds the memory that all connections hold for requests and for unread answers. Thread-safe. */
 final class BufferBudget {
   /** The objects that track one request. Counting them bounds the number of waiters too. */
   static final int REQUEST_OVERHEAD = 512;
 
+  /** A larger answer counts once, however many connections hold it. */
+  private static final int SMALL_ANSWER_BYTES = 16 * 1024;
+
   private final long limit;
   private final AtomicLong requestBytes = new AtomicLong();
+  private final LongAdder answerBytes = new LongAdder();
 
-  /** The connections with unread answers. Guarded by this, as is {@code answerBytes}. */
+  /** The number of holders of each large answer. Guarded by this, as is {@code backlogs}. */
+  private final IdentityHashMap<byte[], Integer> holders = new IdentityHashMap<>();
+
   private final Map<Channel, Long> backlogs = new HashMap<>();
-
-  private long answerBytes;
 
   BufferBudget(long limit) {
     this.limit = limit;
   }
 
-  boolean tryReserve(long bodyBytes) {
-    if (requestBytes.addAndGet(bodyBytes + REQUEST_OVERHEAD) <= limit) {
+  /**
+   * Reserves memory for a request.
+   *
+   * @param heavy whether the connection holds much already. The last quarter is kept for the others
+   */
+  boolean tryReserve(long bodyBytes, boolean heavy) {
+    if (requestBytes.addAndGet(bodyBytes + REQUEST_OVERHEAD)
+        <= (heavy ? limit - limit / 4 : limit)) {
       return true;
     }
     release(bodyBytes);
@@ -36,25 +47,45 @@ final class BufferBudget {
     requestBytes.addAndGet(-bodyBytes - REQUEST_OVERHEAD);
   }
 
+  /** Counts one holder of an answer more (+1) or less (-1). */
+  void holdAnswer(byte[] body, int change) {
+    if (body.length <= SMALL_ANSWER_BYTES || isFirstOrLastHolder(body, change)) {
+      answerBytes.add((long) change * body.length);
+    }
+  }
+
+  private synchronized boolean isFirstOrLastHolder(byte[] body, int change) {
+    int before = holders.getOrDefault(body, 0);
+    if (before + change == 0) {
+      holders.remove(body);
+    } else {
+      holders.put(body, before + change);
+    }
+    return before == 0 || before + change == 0;
+  }
+
   /**
    * Records a connection's unread bytes. Above the limit, returns the connection to close: the one
    * with the most.
    */
   synchronized Optional<Channel> setBacklog(Channel channel, long bytes) {
-    Long before = bytes == 0 ? backlogs.remove(channel) : backlogs.put(channel, bytes);
-    answerBytes += bytes - (before == null ? 0 : before);
-    if (answerBytes <= limit) {
+    if (bytes == 0) {
+      backlogs.remove(channel);
+    } else {
+      backlogs.put(channel, bytes);
+    }
+    // Answers that are about to be flushed are no reason to close a connection.
+    if (answerBytes.sum() <= limit
+        || backlogs.values().stream().mapToLong(each -> each).sum() <= limit) {
       return Optional.empty();
     }
-    Map.Entry<Channel, Long> largest =
-        Collections.max(backlogs.entrySet(), Map.Entry.comparingByValue());
-    Channel slowest = largest.getKey();
-    answerBytes -= largest.getValue();
-    backlogs.remove(slowest);
-    return Optional.of(slowest);
+    return backlogs.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .filter(Channel::isOpen);
   }
 
-  synchronized long usedBytes() {
-    return requestBytes.get() + answerBytes;
+  long usedBytes() {
+    return requestBytes.get() + answerBytes.sum();
   }
 }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * The settings of the CQL endpoint.
  *
  * @param tables each as {@code keyspace.table}; empty for all
- * @param bufferBytes applies to requests and to answers separately
+ * @param bufferBytes applies separately to requests, arriving answers and unread answers
  */
 public record CqlConfig(
     NodeAddress listen,
@@ -74,13 +74,13 @@ public record CqlConfig(
                   + " limit the node stops reading from the connection.");
   private static final ConfigKey<Integer> REQUEST_SIZE =
       KEYS.number("cql.request-size", 16, 1, 256, "MiB")
-          .help("The largest request. The limit of cql.buffer applies too.");
+          .help("The largest request. At most half of cql.buffer.");
   private static final ConfigKey<Integer> BUFFER =
       KEYS.number("cql.buffer", 256, 1, 2_000, "MiB")
           .help(
-              "The memory for unanswered requests, and as much again for unread answers; each at"
-                  + " most an eighth of the heap. Further requests go to another node. Further"
-                  + " answers close the connection with the most unread bytes.");
+              "The memory for unanswered requests, for arriving answers and for unread answers;"
+                  + " each at most an eighth of the heap. Further requests go to another node."
+                  + " Further unread answers close the connection that has the most.");
   private static final ConfigKey<Duration> REQUEST_TIMEOUT =
       KEYS.duration("cql.request-timeout", "10s", "1s", "1h")
           .help(
@@ -103,10 +103,7 @@ public record CqlConfig(
             settings.get(TABLES),
             settings.get(CONNECTIONS),
             settings.get(IN_FLIGHT),
-            (int)
-                Math.min(
-                    (long) settings.get(REQUEST_SIZE) * MEBIBYTE,
-                    buffer - BufferBudget.REQUEST_OVERHEAD),
+            (int) Math.min((long) settings.get(REQUEST_SIZE) * MEBIBYTE, buffer / 2),
             buffer,
             settings.get(REQUEST_TIMEOUT));
     return listen.map(_ -> config);

@@ -94,7 +94,7 @@ public final class CqlEndpoint implements AutoCloseable {
     CqlMetrics metrics = new CqlMetrics(registry, connections::size, buffers::usedBytes);
     var limits =
         new DatabaseConnector.Limits(
-            config.requestTimeout(), config.bufferBytes() - BufferBudget.REQUEST_OVERHEAD);
+            config.requestTimeout(), Math.toIntExact(config.bufferBytes()));
     this.context =
         new EndpointContext(
             config,

@@ -48,6 +48,11 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** One connection stops being read when its requests hold this part of the buffer. */
   private static final int BUFFER_PARTS = 4;
 
+  /** Up to these sizes, a connection's requests may use the buffer's reserve. */
+  private static final int LIGHT_BYTES = 64 * 1024;
+
+  private static final int LIGHT_HANDSHAKE_BYTES = 1_024;
+
   private final EndpointContext context;
   private final Channel channel;
   private final Consumer<DriverConnection> ended;
@@ -81,11 +86,13 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** New requests are refused, and the socket closes after the last answer. */
   private boolean closing;
 
+  private boolean finished;
+
   DriverConnection(EndpointContext context, Channel channel, Consumer<DriverConnection> ended) {
     this.context = context;
     this.channel = channel;
     this.ended = ended;
-    writer = new FrameWriter(channel, this::onBacklog);
+    writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
     upstream = new Upstream(context.connector(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
@@ -140,7 +147,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
                   .formatted(
                       length, limit, admitted ? "(cql.request-size)" : "during the handshake")));
     }
-    if (!channel.isOpen() || !context.buffers().tryReserve(length)) {
+    boolean heavy =
+        length > 0 && requestBytes + length > (admitted ? LIGHT_BYTES : LIGHT_HANDSHAKE_BYTES);
+    if (!channel.isOpen() || !context.buffers().tryReserve(length, heavy)) {
       return refuse(
           header,
           Refusal.MEMORY,
@@ -167,7 +176,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   private StatementRouter.Route route(Frame request) {
-    if (closing) {
+    // A failed heartbeat would make the driver drop the requests that are still running.
+    if (closing && !(admitted && request.opcode() == Opcode.OPTIONS)) {
       context.metrics().refused(Refusal.DRAINING);
       return StatementRouter.Route.answering(
           ErrorFrames.notRun(request, "this connection is closing: use another node"));
@@ -287,6 +297,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   public void onReconnect(int retries) {
     context.metrics().reconnects.increment();
     context.metrics().retries.increment(retries);
+    if (session.wants(EventType.SCHEMA_CHANGE) && !router.servesApplication()) {
+      // Events may have been lost. A driver reloads the schema when its control connection closes.
+      channel.eventLoop().execute(this::closeWhenIdle);
+    }
   }
 
   @Override
@@ -307,7 +321,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     if (channel.isOpen()) {
       writer.closeWhenFlushed();
-    } else if (timer.cancel(false)) {
+    } else if (!finished) {
+      finished = true;
+      timer.cancel(false);
       upstream.close("the driver has disconnected");
       ended.accept(this);
     }

@@ -94,7 +94,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     do {
       group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
     } while (!enqueue(group, read));
-    startIfDue(group);
+    startIfDue(group, true);
   }
 
   private boolean enqueue(Group<R> group, R read) {
@@ -125,7 +125,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
         return served;
       }
     }
-    startIfDue(group);
+    startIfDue(group, false);
     return served;
   }
 
@@ -134,22 +134,36 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     return groups.size();
   }
 
-  private void startIfDue(Group<R> group) {
+  private void startIfDue(Group<R> group, boolean trustTimer) {
     Flight<R> flight;
     synchronized (group) {
-      if (group.waiting.isEmpty() || group.running.size() == MAX_FLIGHTS) {
+      boolean wanted =
+          !group.waiting.isEmpty()
+              || group.running.stream().anyMatch(each -> each.reads.size() > 1);
+      if (!wanted
+          || group.running.size() == MAX_FLIGHTS
+          || (trustTimer && group.timerSet && !group.running.isEmpty())) {
         return;
       }
       long now = ticker.nanos();
-      boolean awaited = !group.running.isEmpty() && !group.running.getLast().reads.isEmpty();
-      long delay = awaited ? group.running.getLast().startedNanos + 2 * group.usualNanos - now : 0;
-      if (delay > 0) {
-        setTimer(group, delay);
+      long patience = 2 * group.usualNanos;
+      long age = group.running.isEmpty() ? patience : now - group.running.getLast().startedNanos;
+      if (age < patience && !group.running.getLast().reads.isEmpty()) {
+        setTimer(group, patience - age);
         return;
       }
-      flight = new Flight<>(group, chooseLeader(group), now);
+      Optional<R> leader = chooseLeader(group);
+      if (leader.isEmpty()) {
+        // Each search visits all reads, so searches become rarer during a stall.
+        setTimer(group, Math.max(patience, age / SMOOTHING));
+        return;
+      }
+      flight = new Flight<>(group, leader.get(), now);
       group.waiting = new ArrayList<>();
       group.running.add(flight);
+      if (flight.reads.size() > 1) {
+        setTimer(group, patience);
+      }
     }
     flight.leader.lead(flight);
   }
@@ -158,34 +172,44 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     if (!group.timerSet) {
       group.timerSet = true;
       group
-          .waiting
-          .getFirst()
+          .running
+          .getLast()
+          .leader
           .schedule(
               () -> {
                 synchronized (group) {
                   group.timerSet = false;
                 }
-                startIfDue(group);
+                startIfDue(group, false);
               },
               delayNanos);
     }
   }
 
-  /** Prefers a ready connection, to a database node on which no query of this key is overdue. */
-  private R chooseLeader(Group<R> group) {
-    R leader = group.waiting.getFirst();
+  /**
+   * Prefers a ready connection to a database node that runs no query of this key. The last slot is
+   * kept for such a leader, so that one frozen node cannot fill them all.
+   */
+  private Optional<R> chooseLeader(Group<R> group) {
+    List<Optional<?>> avoided = new ArrayList<>(List.of(Optional.empty()));
+    group.running.forEach(flight -> avoided.add(flight.leader.coordinator()));
     for (R read : group.waiting) {
-      Optional<?> coordinator = read.coordinator();
-      if (coordinator.isPresent()) {
-        leader = read;
-        if (group.running.isEmpty()
-            || group.running.stream()
-                .noneMatch(slow -> coordinator.equals(slow.leader.coordinator()))) {
-          break;
+      if (!avoided.contains(read.coordinator())) {
+        return Optional.of(read);
+      }
+    }
+    for (Flight<R> overdue : group.running) {
+      for (R read : overdue.reads) {
+        if (!read.equals(overdue.leader) && !avoided.contains(read.coordinator())) {
+          overdue.reads.remove(read);
+          group.waiting.add(read);
+          return Optional.of(read);
         }
       }
     }
-    return leader;
+    return group.running.size() < MAX_FLIGHTS - 1
+        ? group.waiting.stream().findFirst()
+        : Optional.empty();
   }
 
   private static long average(long usual, long latest) {

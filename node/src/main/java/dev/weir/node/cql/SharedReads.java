@@ -24,11 +24,15 @@ final class SharedReads {
    * These errors describe the data's replicas. All others may depend on the leader's connection.
    */
   private static final Set<Integer> SHARED_ERRORS =
+      Set.of(ErrorCode.READ_TIMEOUT, ErrorCode.READ_FAILURE, ErrorCode.UNAVAILABLE);
+
+  /**
+   * These errors are shared if a second query fails too. ScyllaDB's partition rate limit is a
+   * CONFIG_ERROR.
+   */
+  private static final Set<Integer> LASTING_ERRORS =
       Set.of(
-          ErrorCode.READ_TIMEOUT,
-          ErrorCode.READ_FAILURE,
-          ErrorCode.UNAVAILABLE,
-          ErrorCode.OVERLOADED);
+          ErrorCode.OVERLOADED, ErrorCode.CONFIG_ERROR, ErrorCode.INVALID, ErrorCode.SYNTAX_ERROR);
 
   /**
    * A shareable read. Its functions run on {@code loop}.
@@ -136,7 +140,9 @@ final class SharedReads {
     private void deliver(Frame answer) {
       if (led) {
         request.respond().accept(answer);
-      } else if (answer.opcode() == Opcode.RESULT || SHARED_ERRORS.contains(answer.errorCode())) {
+      } else if (answer.opcode() == Opcode.RESULT
+          || SHARED_ERRORS.contains(answer.errorCode())
+          || (resubmitted && LASTING_ERRORS.contains(answer.errorCode()))) {
         countJoined();
         request.respond().accept(answer);
       } else if (resubmitted) {

@@ -18,10 +18,13 @@ import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Upstream;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,6 +44,12 @@ final class StatementRouter {
    * The endpoint's own PREPAREs in flight, each completing with whether the statement is unchanged.
    */
   private final Map<ByteBuffer, CompletableFuture<Boolean>> repreparing = new HashMap<>();
+
+  /** The changes of prepared statements that this connection's driver has been told about. */
+  private final Set<PreparedStatements.Alteration> told =
+      Collections.newSetFromMap(new WeakHashMap<>());
+
+  private boolean servesApplication;
 
   /**
    * How to serve a request.
@@ -71,6 +80,7 @@ final class StatementRouter {
             context
                 .prepared()
                 .find(StatementFrame.preparedId(frame))
+                .filter(entry -> !entry.alteration().map(told::add).orElse(false))
                 .map(entry -> statement(entry.statement(), Optional.of(entry), frame))
                 .orElseGet(() -> Route.answering(ErrorFrames.unprepared(frame)));
         case Opcode.QUERY -> statement(classify(frame), Optional.empty(), frame);
@@ -91,6 +101,11 @@ final class StatementRouter {
       context.metrics().refused(CqlMetrics.Refusal.MALFORMED);
       return Route.answering(ErrorFrames.malformed(request, String.valueOf(e.getMessage())));
     }
+  }
+
+  /** False for a driver's control connection, which reads only system tables. */
+  boolean servesApplication() {
+    return servesApplication;
   }
 
   private Statement classify(Frame frame) {
@@ -139,7 +154,9 @@ final class StatementRouter {
                         .add(
                             statement,
                             session.scope().keyspace(),
-                            MessageCodec.decode(answer, Prepared.class));
+                            MessageCodec.decode(answer, Prepared.class))
+                        .alteration()
+                        .ifPresent(told::add);
                   }
                   return answer;
                 }));
@@ -148,6 +165,7 @@ final class StatementRouter {
   private Route statement(
       Statement statement, Optional<PreparedStatements.Entry> prepared, Frame frame) {
     StatementFrame parsed = new StatementFrame(frame);
+    servesApplication |= !Statement.isSystemTable(statement.table());
     if (statement.kind().isExclusive()) {
       return passThrough(frame, statement.kind());
     }
@@ -235,7 +253,9 @@ final class StatementRouter {
 
   private CompletableFuture<Boolean> reprepare(Frame execute, PreparedStatements.Entry entry) {
     String text = entry.statement().text();
-    if (entry.altered() || text.isEmpty() || !entry.keyspace().equals(session.scope().keyspace())) {
+    if (entry.alteration().isPresent()
+        || text.isEmpty()
+        || !entry.keyspace().equals(session.scope().keyspace())) {
       return CompletableFuture.completedFuture(false);
     }
     ByteBuffer id = StatementFrame.preparedId(execute);
@@ -255,11 +275,7 @@ final class StatementRouter {
   }
 
   private boolean isUnchanged(ByteBuffer id, PreparedStatements.Entry before, Prepared answer) {
-    return id.equals(ByteBuffer.wrap(answer.preparedQueryId))
-        && context
-            .prepared()
-            .add(before.statement(), before.keyspace(), answer)
-            .columns()
-            .equals(before.columns());
+    context.prepared().add(before.statement(), before.keyspace(), answer);
+    return id.equals(ByteBuffer.wrap(answer.preparedQueryId)) && before.hasShapeOf(answer);
   }
 }

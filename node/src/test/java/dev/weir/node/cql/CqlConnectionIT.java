@@ -5,13 +5,15 @@ import static dev.weir.node.cql.RawDriver.text;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static dev.weir.node.cql.TestEndpoint.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
-import com.datastax.oss.protocol.internal.request.Options;
+import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Startup;
+import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import dev.weir.node.cql.protocol.Frame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -153,8 +155,14 @@ class CqlConnectionIT {
       RawDriver driver = weir.connect();
       weir.relay.hold();
       driver.send(1, READ);
-      driver.sync();
-      weir.nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+      weir.relay.awaitHeldAnswer();
+      await()
+          .pollInterval(Duration.ofMillis(300))
+          .atMost(Duration.ofMinutes(1))
+          .until(() ->
+              weir.metric("reconnects") == 1
+                  || weir.nanos.addAndGet(Duration.ofMillis(500).toNanos())
+                      > Duration.ofSeconds(9).toNanos());
 
       assertThat(cell(driver.receive())).isEqualTo("link");
       assertThat(weir.spare.connections()).isOne();
@@ -212,7 +220,7 @@ class CqlConnectionIT {
   @Test
   void fullBuffer_refusesRequestsAndOversizedAnswers() throws IOException {
     try (var weir = new TestEndpoint(Map.of("cql.buffer", "1"))) {
-      Query large = new Query(READ.query + " ".repeat(600_000));
+      Query large = new Query(READ.query + " ".repeat(500_000));
       RawDriver first = weir.connect();
       RawDriver second = weir.connect();
       weir.relay.hold();
@@ -248,7 +256,9 @@ class CqlConnectionIT {
       driver.send(1, WRITE);
       driver.sync();
       Thread stop = Thread.startVirtualThread(() -> weir.endpoint.drain(Duration.ofMinutes(2)));
-      eventually(() -> driver.call(Options.INSTANCE).errorCode() == ErrorCode.IS_BOOTSTRAPPING);
+      Execute unknown = new Execute(new byte[16], QueryOptions.DEFAULT);
+      eventually(() -> driver.call(unknown).errorCode() == ErrorCode.IS_BOOTSTRAPPING);
+      driver.sync();
       weir.relay.release();
 
       assertThat(driver.receive().resultKind()).isEqualTo(ResultKind.VOID);

@@ -103,9 +103,9 @@ class CqlDiscoveryIT {
   }
 
   @Test
-  void schemaChange_arrivesAsAnEvent_evenAfterAReconnect_andAllRowsAgree() throws IOException {
+  void schemaChange_arrivesAsAnEvent_andAllRowsAgree() throws IOException {
     driver.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
-    weir.relay.cut();
+
     ByteBuffer before = first("SELECT schema_version FROM system.peers");
     direct(TestEndpoint.schema("events")[0]);
 
@@ -113,6 +113,14 @@ class CqlDiscoveryIT {
     assertThat(first("SELECT schema_version FROM system.peers"))
         .isNotEqualTo(before)
         .isEqualTo(first("SELECT schema_version FROM system.local"));
+  }
+
+  @Test
+  void controlConnectionThatMayHaveMissedEvents_isClosed() throws IOException {
+    driver.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
+    weir.relay.cut();
+
+    driver.awaitClosed();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static dev.weir.node.cql.TestEndpoint.direct;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.request.Execute;
 import com.datastax.oss.protocol.internal.request.Query;
@@ -14,6 +15,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,7 +117,7 @@ class CqlSharingIT {
       weir.relay.hold();
       send(leader, 2, READ);
       send(other, 5, READ);
-      leader.close();
+      leader.disconnect();
       weir.relay.release();
 
       assertThat(other.receive(5).values()).extracting(RawDriver::cell).containsOnly("share_a");
@@ -124,7 +126,7 @@ class CqlSharingIT {
   }
 
   @Test
-  void errorThatMayDependOnTheConnection_isNotShared() throws IOException {
+  void errorThatMayDependOnTheConnection_isSharedOnlyTheSecondTime() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       weir.relay.hold();
@@ -134,7 +136,39 @@ class CqlSharingIT {
       assertThat(driver.receive(20).values())
           .extracting(Frame::errorCode)
           .containsOnly(ErrorCode.INVALID);
-      assertThat(weir.metric("reads.joined")).isZero();
+      // Each of the two rounds has a first read that runs alone, and one shared query.
+      assertThat(weir.metric("reads.joined")).isEqualTo(20 - 4);
+    }
+  }
+
+  @Test
+  void missingReplicas_areReportedToAllReads() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      send(driver, 20, new Query(READ.query, RawDriver.options(ConsistencyLevel.THREE, 1)));
+      weir.relay.release();
+
+      assertThat(driver.receive(20).values())
+          .extracting(Frame::errorCode)
+          .containsOnly(ErrorCode.UNAVAILABLE);
+      assertThat(weir.metric("reads.joined")).isEqualTo(18);
+    }
+  }
+
+  @Test
+  void readOnAFrozenDatabaseNode_isServedByASuccessorOnAnother() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver stuck = weir.connect();
+      weir.relay.hold();
+      RawDriver onSpare = weir.connect();
+      send(stuck, 1, READ);
+      send(onSpare, 1, READ);
+      weir.nanos.addAndGet(Duration.ofMillis(20).toNanos());
+
+      assertThat(List.of(stuck.receive(), onSpare.receive()))
+          .extracting(RawDriver::cell)
+          .containsOnly("share_a");
     }
   }
 
@@ -148,9 +182,10 @@ class CqlSharingIT {
 
       assertThat(cell(driver.call(named))).isEqualTo("share_b");
       assertThat(driver.call(all).errorCode()).isEqualTo(ErrorCode.UNPREPARED);
-      // Another driver never sees that error, so it needs the new columns in its answer.
-      assertThat(
-              MessageCodec.decode(weir.connect().call(all), Rows.class).getMetadata().columnSpecs)
+      RawDriver other = weir.connect();
+      assertThat(other.call(all).errorCode()).isEqualTo(ErrorCode.UNPREPARED);
+      // Some drivers keep their old columns even then, so the answer carries the new ones.
+      assertThat(MessageCodec.decode(other.call(all), Rows.class).getMetadata().columnSpecs)
           .extracting(column -> column.name)
           .containsExactly("k", "a", "v");
     }

@@ -88,7 +88,7 @@ class FrameParsingTest {
   void writtenFrames_areDecoded_whereverTheBytesAreCut() {
     Random random = new Random(2);
     EmbeddedChannel channel = new EmbeddedChannel();
-    FrameWriter writer = new FrameWriter(channel, _ -> {});
+    FrameWriter writer = new FrameWriter(channel, (_, _) -> {}, _ -> {});
     List<ByteBuffer> sent = new ArrayList<>();
     for (int stream = 0; stream < 300; stream++) {
       byte[] body = new byte[random.nextInt(1 << random.nextInt(18))];

@@ -131,6 +131,12 @@ final class RawDriver implements AutoCloseable {
     assertThat(call(Options.INSTANCE).opcode()).isEqualTo(Opcode.SUPPORTED);
   }
 
+  /** Returns when the endpoint has seen the end of the connection. */
+  void disconnect() throws IOException {
+    socket.shutdownOutput();
+    awaitClosed();
+  }
+
   void awaitClosed() throws IOException {
     assertThat(in.read()).isEqualTo(-1);
   }

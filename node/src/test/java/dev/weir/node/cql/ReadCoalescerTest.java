@@ -57,6 +57,28 @@ class ReadCoalescerTest {
   }
 
   @Test
+  void frozenDatabaseNode_leavesASlotForTheOthers() {
+    for (int i = 0; i < 6; i++) {
+      read("frozen");
+      pass(20);
+    }
+    read("healthy");
+    pass(20);
+
+    assertThat(complete(3, true)).hasSize(7);
+  }
+
+  @Test
+  void readsOfAStuckQuery_getASuccessorWithoutANewRead() {
+    read("healthy");
+    List<FakeRead> stuck = List.of(read("frozen"), read("healthy"));
+    complete(0, true);
+    pass(20);
+
+    assertThat(complete(1, true)).containsExactlyInAnyOrderElementsOf(stuck);
+  }
+
+  @Test
   void failedSuccessor_leavesTheEarlierQueryItsReads() {
     FakeRead first = read("a");
     pass(20);
@@ -69,7 +91,7 @@ class ReadCoalescerTest {
   @Test
   void afterASlowSpell_oneQueryRunsAtATimeAgain() {
     for (int i = 0; i < 6; i++) {
-      read("a");
+      read("db" + i);
       pass(20);
     }
     assertThat(running).hasSize(4);

@@ -100,16 +100,21 @@ public final class SystemTables {
       return readView(version, 0).thenApply(view -> peers(query, rows, view, request.frame()));
     }
     if (!query.selects(SCHEMA_VERSION)) {
-      return CompletableFuture.completedFuture(local(query, rows, version));
+      return CompletableFuture.completedFuture(local(query, rows, version, true));
     }
     // A driver is checking schema agreement. One row cannot show a disagreement, so its answer
     // waits instead.
-    return readView(version, AGREEMENT_POLLS).thenApply(_ -> local(query, rows, version));
+    return readView(version, AGREEMENT_POLLS)
+        .thenApply(view -> local(query, rows, version, view.otherSchema().isEmpty()));
   }
 
-  private Frame local(SystemQuery query, Rows rows, int version) {
+  private Frame local(SystemQuery query, Rows rows, int version, boolean agreed) {
     CqlTopology current = topology.get();
     Map<String, ByteBuffer> own = cellsOf(current.self(), current);
+    if (!agreed) {
+      // The Rust driver compares only the nodes' own rows.
+      own.put(SCHEMA_VERSION, Cells.of(current.self().hostId()));
+    }
     if (current.isLeaving()) {
       // The Node.js driver never removes its control connection's node, but it ignores other data
       // centres.

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelFutureListener;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongConsumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public final class FrameWriter {
   private record Entry(int stream, Frame frame) {}
 
   private final Channel channel;
+  private final ObjIntConsumer<byte[]> holdListener;
   private final LongConsumer backlogListener;
   private final Deque<Entry> queue = new ArrayDeque<>();
 
@@ -36,16 +38,19 @@ public final class FrameWriter {
   /**
    * Creates a writer. Call {@link #flushSoon} when the channel becomes writable or closes.
    *
+   * @param holdListener gets +1 when the queue starts to hold a body, and -1 when it lets go
    * @param backlogListener gets the memory that the queue still holds after each flush
    */
-  public FrameWriter(Channel channel, LongConsumer backlogListener) {
+  public FrameWriter(
+      Channel channel, ObjIntConsumer<byte[]> holdListener, LongConsumer backlogListener) {
+    this.holdListener = holdListener;
     this.channel = channel;
     this.backlogListener = backlogListener;
   }
 
   /** Sends a frame under the given stream id. */
   public void write(int stream, Frame frame) {
-    backlogBytes += memoryOf(frame, queue.peekLast());
+    account(frame, queue.peekLast(), 1);
     unsentBytes += Frame.HEADER_BYTES + frame.body().length;
     queue.add(new Entry(stream, frame));
     flushSoon();
@@ -66,9 +71,8 @@ public final class FrameWriter {
 
   private void flush() {
     flushScheduled = false;
-    if (!channel.isOpen()) {
-      queue.clear();
-      backlogBytes = 0;
+    while (!channel.isOpen() && !queue.isEmpty()) {
+      account(queue.remove().frame(), queue.peek(), -1);
     }
     while (!queue.isEmpty() && channel.isWritable()) {
       var _ = channel.writeAndFlush(nextChunk(), channel.voidPromise());
@@ -95,7 +99,7 @@ public final class FrameWriter {
       offset += length;
       if (offset == frame.body().length) {
         queue.remove();
-        backlogBytes -= memoryOf(frame, queue.peek());
+        account(frame, queue.peek(), -1);
         offset = -1;
       }
     }
@@ -104,8 +108,11 @@ public final class FrameWriter {
   }
 
   /** Consecutive entries with the same body count it once. */
-  private static int memoryOf(Frame frame, @Nullable Entry neighbour) {
-    boolean shared = neighbour != null && neighbour.frame().body() == frame.body();
-    return ENTRY_BYTES + (shared ? 0 : frame.body().length);
+  private void account(Frame frame, @Nullable Entry neighbour, int change) {
+    backlogBytes += (long) change * ENTRY_BYTES;
+    if (neighbour == null || neighbour.frame().body() != frame.body()) {
+      backlogBytes += (long) change * frame.body().length;
+      holdListener.accept(frame.body(), change);
+    }
   }
 }

@@ -26,15 +26,27 @@ public final class PreparedStatements {
    * @param keyspace the connection's keyspace at PREPARE, on which the id can depend
    * @param partitionKey the variables that make up the partition key; empty if unknown
    * @param alterable whether ALTER can change the result's columns or their types
-   * @param altered whether this node has seen different result columns under this id
+   * @param alteration the latest change of columns or variables that this node has seen under this
+   *     id
    */
   public record Entry(
       Statement statement,
       String keyspace,
       List<ColumnSpec> partitionKey,
+      List<ColumnSpec> variables,
       List<ColumnSpec> columns,
       boolean alterable,
-      boolean altered) {}
+      Optional<Alteration> alteration) {
+    public boolean hasShapeOf(Prepared answer) {
+      return variables.equals(answer.variablesMetadata.columnSpecs)
+          && columns.equals(answer.resultMetadata.columnSpecs);
+    }
+  }
+
+  /** Stands for one change of a statement's shape. Only its identity matters. */
+  public static final class Alteration {
+    private Alteration() {}
+  }
 
   private final Cache<ByteBuffer, Entry> entries =
       Caffeine.newBuilder()
@@ -62,10 +74,20 @@ public final class PreparedStatements {
         .compute(
             ByteBuffer.wrap(answer.preparedQueryId),
             (_, before) -> {
-              boolean altered =
-                  before != null && (before.altered() || !before.columns().equals(columns));
+              Optional<Alteration> alteration =
+                  Optional.ofNullable(before)
+                      .flatMap(known ->
+                          known.hasShapeOf(answer)
+                              ? known.alteration()
+                              : Optional.of(new Alteration()));
               return new Entry(
-                  statement, keyspace, partitionKey, columns, alterable || altered, altered);
+                  statement,
+                  keyspace,
+                  partitionKey,
+                  variables.columnSpecs,
+                  columns,
+                  alterable || alteration.isPresent(),
+                  alteration);
             });
   }
 
@@ -82,6 +104,8 @@ public final class PreparedStatements {
   }
 
   private static int weightOf(Entry entry) {
-    return ENTRY_BYTES + entry.statement().text().length() + COLUMN_BYTES * entry.columns().size();
+    return ENTRY_BYTES
+        + entry.statement().text().length()
+        + COLUMN_BYTES * (entry.variables().size() + entry.columns().size());
   }
 }

@@ -20,6 +20,8 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 final class DatabaseConnection extends ChannelInboundHandlerAdapter
     implements FrameDecoder.Listener {
   private static final int STREAMS = 32_768;
+
+  /** Smaller answers need no reservation, because the number of connections bounds them. */
+  private static final int LARGE_ANSWER_BYTES = 16 * 1024;
 
   /** Above the database's own timeout for TRUNCATE. */
   private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
@@ -48,6 +53,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   private final InetSocketAddress address;
   private final DatabaseConnector.Limits limits;
+  private final Semaphore arrivingBytes;
   private final Ticker ticker;
   private final Listener listener;
   private final FrameDecoder decoder = new FrameDecoder(this);
@@ -58,6 +64,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   private @Nullable Channel channel;
   private @Nullable FrameWriter writer;
+  private int reservedBytes;
+  private long unsentBytes;
   private long silentSinceNanos;
   private boolean awaitsHeartbeat;
   private boolean closed;
@@ -65,10 +73,12 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   DatabaseConnection(
       InetSocketAddress address,
       DatabaseConnector.Limits limits,
+      Semaphore arrivingBytes,
       Ticker ticker,
       Listener listener) {
     this.address = address;
     this.limits = limits;
+    this.arrivingBytes = arrivingBytes;
     this.ticker = ticker;
     this.listener = listener;
   }
@@ -101,9 +111,11 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Sends OPTIONS, unless one is under way. */
+  /** Sends OPTIONS, unless one is under way. Databases reject it during a login. */
   void heartbeat(int version) {
-    if (!awaitsHeartbeat) {
+    if (!awaitsHeartbeat
+        && inFlight.values().stream()
+            .noneMatch(sent -> sent.request().frame().opcode() == Opcode.AUTH_RESPONSE)) {
       awaitsHeartbeat = true;
       silentSinceNanos = ticker.nanos();
       send(
@@ -132,6 +144,9 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
         .removeIf(sent -> now - sent.deadlineNanos() > 0 && expired.add(sent.request()));
     if (expired.stream().anyMatch(request -> request.kind().isExclusive())) {
       close("its keyspace or login is unknown after a timeout");
+    } else if (!expired.isEmpty() && unsentBytes > 0) {
+      // A timed-out request must not stay queued, outside every limit.
+      close("it reads requests too slowly");
     }
     expired.forEach(
         request -> request.callback().accept(ErrorFrames.timeout(request.frame(), request.kind())));
@@ -142,6 +157,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
       return;
     }
     closed = true;
+    releaseReservation();
     if (channel != null) {
       var _ = channel.close();
     }
@@ -157,7 +173,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    FrameWriter connected = new FrameWriter(context.channel(), _ -> {});
+    FrameWriter connected =
+        new FrameWriter(context.channel(), (_, _) -> {}, bytes -> unsentBytes = bytes);
     inFlight.forEach((stream, sent) -> connected.write(stream, sent.request().frame()));
     writer = connected;
   }
@@ -170,32 +187,47 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public boolean onHeader(Frame header, long length) {
-    if (length <= limits.answerBytes()) {
-      return true;
+    if (closed || length <= LARGE_ANSWER_BYTES) {
+      return !closed;
     }
-    answer(
-        header.stream(),
-        ErrorFrames.invalid(
-            header,
-            "the answer has %d bytes, the limit is %d: use a smaller page size, or raise cql.buffer and the heap"
-                .formatted(length, limits.answerBytes())));
-    return false;
+    if (length > limits.answerBytes()) {
+      Frame error =
+          ErrorFrames.invalid(
+              header,
+              "the answer has %d bytes, the limit is %d: use a smaller page size, or raise cql.buffer and the heap"
+                  .formatted(length, limits.answerBytes()));
+      finish(header.stream()).ifPresent(request -> request.callback().accept(error));
+      return false;
+    }
+    if (!arrivingBytes.tryAcquire((int) length)) {
+      finish(header.stream())
+          .ifPresent(request -> request.fail("too many large answers are arriving (cql.buffer)"));
+      return false;
+    }
+    reservedBytes = (int) length;
+    return true;
   }
 
   @Override
   public void onFrame(Frame frame) {
+    releaseReservation();
     if (frame.opcode() == Opcode.EVENT) {
       listener.onEvent(frame);
     } else {
-      answer(frame.stream(), frame);
+      finish(frame.stream()).ifPresent(request -> request.callback().accept(frame));
     }
   }
 
-  private void answer(int stream, Frame answer) {
+  /** Frees a stream, and returns its request unless that has timed out. */
+  private Optional<UpstreamRequest> finish(int stream) {
     usedStreams.clear(stream);
-    Sent sent = inFlight.remove(stream);
-    if (sent != null) {
-      sent.request().callback().accept(answer);
+    return Optional.ofNullable(inFlight.remove(stream)).map(Sent::request);
+  }
+
+  private void releaseReservation() {
+    if (reservedBytes > 0) {
+      arrivingBytes.release(reservedBytes);
+      reservedBytes = 0;
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 
 /**
  * Opens connections to the local data centre's healthy node with the fewest of them. Thread-safe.
@@ -29,14 +30,15 @@ public final class DatabaseConnector {
   private static final Duration AVOID = Duration.ofSeconds(5);
 
   /**
-   * The limits of each connection.
+   * The limits of the connections.
    *
-   * @param answerBytes larger answers are replaced by an error
+   * @param answerBytes the limit for one answer, and for all large answers that are arriving
    */
-  public record Limits(Duration requestTimeout, long answerBytes) {}
+  public record Limits(Duration requestTimeout, int answerBytes) {}
 
   private final Database database;
   private final Limits limits;
+  private final Semaphore arrivingBytes;
   private final Transport transport;
   private final Ticker ticker;
 
@@ -52,6 +54,7 @@ public final class DatabaseConnector {
       Database database, Limits limits, Transport transport, Ticker ticker, NodeId self) {
     this.database = database;
     this.limits = limits;
+    this.arrivingBytes = new Semaphore(limits.answerBytes());
     this.transport = transport;
     this.ticker = ticker;
     this.salt = self.name().hashCode();
@@ -72,7 +75,8 @@ public final class DatabaseConnector {
   DatabaseConnection connect(
       List<Database.Node> candidates, EventLoop loop, DatabaseConnection.Listener listener) {
     InetSocketAddress address = acquire(candidates);
-    DatabaseConnection connection = new DatabaseConnection(address, limits, ticker, listener);
+    DatabaseConnection connection =
+        new DatabaseConnection(address, limits, arrivingBytes, ticker, listener);
     ChannelFuture connected =
         new Bootstrap()
             .group(loop)

@@ -34,6 +34,9 @@ public final class Upstream {
   private static final Logger log = LoggerFactory.getLogger(Upstream.class);
   private static final int MAX_ATTEMPTS = 3;
 
+  /** The one reason for closing that says nothing about the database node's health. */
+  private static final String REJECTED = "it rejected the connection's version, login or keyspace";
+
   /** After this time without an answer, the next node is tried. Drivers give up after 5 s. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
 
@@ -186,7 +189,7 @@ public final class Upstream {
           if (answer.opcode() == step.answerOpcode()) {
             next.accept(answer);
           } else {
-            attempt.close("it rejected the connection's version, login or keyspace");
+            attempt.close(REJECTED);
           }
         };
     attempt.send(new UpstreamRequest(step.request(), RequestKind.SESSION, callback, true));
@@ -203,7 +206,7 @@ public final class Upstream {
         DatabaseConnection closed, List<UpstreamRequest> unanswered, String reason) {
       String failure = "database node %s: %s".formatted(closed.address().getHostString(), reason);
       boolean unexpected = closedBecause.isEmpty();
-      connector.release(closed.address(), unexpected);
+      connector.release(closed.address(), unexpected && !reason.equals(REJECTED));
       List<UpstreamRequest> failed = new ArrayList<>();
       for (UpstreamRequest request : unanswered) {
         if (unexpected
