@@ -26,13 +26,13 @@ class ConnectTest extends ClientFixture {
 
   @Test
   void contacts_areTriedInOrder() throws Exception {
-    NodeAddress nobody = unusedAddress();
+    NodeAddress unreachable = unusedAddress();
     FakeNode second = node(FakeNode.ACKNOWLEDGE);
     FakeNode third = node(FakeNode.ACKNOWLEDGE);
     ClientConfig config = config(second, third);
     WeirClient client =
         connect(
-            ClientConfig.of(List.of(nobody, second.address(), third.address()))
+            ClientConfig.of(List.of(unreachable, second.address(), third.address()))
                 .withConnecting(config.connecting()));
     answer(send(client, 1));
     assertThat(second.requests()).hasSize(1);
@@ -96,9 +96,9 @@ class ConnectTest extends ClientFixture {
 
   @Test
   void noNodeListens_connectSaysWhere_andWhy() throws Exception {
-    NodeAddress nobody = unusedAddress();
+    NodeAddress unreachable = unusedAddress();
     ClientConfig config =
-        ClientConfig.of(List.of(nobody))
+        ClientConfig.of(List.of(unreachable))
             .withConnecting(
                 new ClientConfig.Connecting(
                     Duration.ofMillis(200),
@@ -110,7 +110,7 @@ class ConnectTest extends ClientFixture {
     assertThatThrownBy(() -> connect(config))
         .isInstanceOfSatisfying(
             WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_CONNECTED))
-        .hasMessageContaining(nobody.toString())
+        .hasMessageContaining(unreachable.toString())
         .hasMessageContaining("refused")
         .hasCauseInstanceOf(WeirException.class);
   }

@@ -182,7 +182,7 @@ class SuspicionTest extends RegionFixture {
   @Test
   void backlogOfAStalledNode_movesToANewNode() throws Exception {
     owner.onHello(owner.welcoming(2));
-    int port = portOfNobody();
+    int port = unusedPort();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
     answer(send(client, 6));
     owner.freeze();
@@ -199,7 +199,7 @@ class SuspicionTest extends RegionFixture {
 
   @Test
   void requestsOfASilentDrainingNode_moveToANewNode() throws Exception {
-    int port = portOfNobody();
+    int port = unusedPort();
     WeirClient client = connect(impatient(SUSPECT_AFTER, owner, port));
     answer(send(client, 6));
     owner.script(FakeNode.SILENCE);
@@ -229,7 +229,7 @@ class SuspicionTest extends RegionFixture {
   }
 
   /** A free port for a node that starts later. */
-  private static int portOfNobody() {
+  private static int unusedPort() {
     try (FakeNode node = new FakeNode(FakeNode.ACKNOWLEDGE)) {
       return node.address().port();
     }

@@ -32,7 +32,7 @@ class VirtualPlatformTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
   private static final MessageId ID = MessageId.of(1_767_225_600_000L, 0, 1, 0);
-  private static final int[] NOBODY = {-1};
+  private static final int[] NO_STANDBY = {-1};
   private static final long ONE_WAY = FakePlatform.LATENCY_NANOS;
 
   private final VirtualTime time = new VirtualTime();
@@ -278,7 +278,7 @@ class VirtualPlatformTest {
   private static RangeTable table(ScriptedNode... nodes) {
     List<Member> members = Arrays.stream(nodes).map(ScriptedNode::member).toList();
     return RangeTable.of(
-        new Region("eu"), new Epoch(1, members.get(0).node()), members, new int[] {0}, NOBODY);
+        new Region("eu"), new Epoch(1, members.get(0).node()), members, new int[] {0}, NO_STANDBY);
   }
 
   private static Append append(long author) {

@@ -29,7 +29,7 @@ class FailoverMetricsTest {
   private static final Region EU = new Region("eu");
 
   /** Never called. */
-  private static final RequestHandler NOBODY =
+  private static final RequestHandler UNCALLED_HANDLER =
       new RequestHandler() {
         @Override
         public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
@@ -54,7 +54,7 @@ class FailoverMetricsTest {
     Failover failover =
         new Failover(
             new FailoverTargets(
-                new RegionTarget.Local(EU, NOBODY, () -> true),
+                new RegionTarget.Local(EU, UNCALLED_HANDLER, () -> true),
                 0,
                 deadline -> CompletableFuture.completedStage(true),
                 List.of()),

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class QueryCountsTest {
 
   /** No process listens on this port. */
-  private static final NodePlan NOBODY = NodePlan.local("nobody", 1);
+  private static final NodePlan UNREACHABLE = NodePlan.local("unreachable", 1);
 
   @Test
   void queries_countOnlyReadsSinceTheBaseline() {
@@ -29,7 +29,7 @@ class QueryCountsTest {
 
   @Test
   void silentNode_givesNoFigure() {
-    NodeMetrics nothing = NodeMetrics.of(NOBODY);
+    NodeMetrics nothing = NodeMetrics.of(UNREACHABLE);
     assertThatThrownBy(() -> QueryCounts.of(nothing))
         .isInstanceOf(InvalidMeasurementException.class)
         .hasMessageContaining("measurement is invalid");

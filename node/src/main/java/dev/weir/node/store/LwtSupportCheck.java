@@ -22,7 +22,7 @@ final class LwtSupportCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** No holder has this id, so nothing is ever written. */
-  private static final UUID NOBODY = new UUID(0, 0);
+  private static final UUID NO_HOLDER = new UUID(0, 0);
 
   private LwtSupportCheck() {}
 
@@ -37,7 +37,7 @@ final class LwtSupportCheck {
           SimpleStatement.newInstance(
                   "UPDATE worker_leases SET until = 0 WHERE region = 0 AND worker = 0 IF holder ="
                       + " ?",
-                  NOBODY)
+                  NO_HOLDER)
               .setTimeout(TIMEOUT));
     } catch (QueryValidationException e) {
       throw new WeirException(

@@ -98,13 +98,13 @@ class AdminAuthFilterTest {
 
   @Test
   void anonymousCaller_seesOnlyHealth() throws Exception {
-    Tls nobody = Tls.trusting(authority.certificate());
-    assertThat(ask(nobody, "GET", "/livez", Optional.empty())).isEqualTo(200);
-    assertThat(ask(nobody, "GET", "/readyz", Optional.empty())).isIn(200, 503);
+    Tls anonymous = Tls.trusting(authority.certificate());
+    assertThat(ask(anonymous, "GET", "/livez", Optional.empty())).isEqualTo(200);
+    assertThat(ask(anonymous, "GET", "/readyz", Optional.empty())).isIn(200, 503);
     for (String path : new String[] {"/metrics", "/status", "/ranges", "/top", "/regions", "/x"}) {
-      assertThat(ask(nobody, "GET", path, Optional.empty())).as(path).isEqualTo(401);
+      assertThat(ask(anonymous, "GET", path, Optional.empty())).as(path).isEqualTo(401);
     }
-    assertThat(ask(nobody, "POST", "/drain", Optional.empty())).isEqualTo(401);
+    assertThat(ask(anonymous, "POST", "/drain", Optional.empty())).isEqualTo(401);
   }
 
   @Test

@@ -232,8 +232,8 @@ class AccessTokenTest {
     assertThat(new Permissions(Set.of(Role.WRITE), READER.channels()).missingFor(naming))
         .contains("channel 2000");
     assertThat(READER.missingFor(Role.WRITE)).contains("the role write");
-    Permissions nobody = new Permissions(Set.of(), ChannelScope.ALL);
-    assertThat(nobody.missingFor(new Get(new ChannelId(42), id))).contains("the role read");
+    Permissions noRoles = new Permissions(Set.of(), ChannelScope.ALL);
+    assertThat(noRoles.missingFor(new Get(new ChannelId(42), id))).contains("the role read");
   }
 
   private static String encoded(String json) {

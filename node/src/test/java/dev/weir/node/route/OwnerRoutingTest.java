@@ -176,10 +176,10 @@ class OwnerRoutingTest {
 
   @Test
   void withoutTable_orChannel_theNodeServes() {
-    PeerCalls nobody = ((Asking) this::refuse).peers();
+    PeerCalls refusingPeers = ((Asking) this::refuse).peers();
     OwnerRouting ownerRouting =
         new OwnerRouting(
-            A.node(), here(), this::here, nobody, Optional::empty, outcomes::add, budget);
+            A.node(), here(), this::here, refusingPeers, Optional::empty, outcomes::add, budget);
     ownerRouting.get(GET, CALL).toCompletableFuture().join();
     OwnerRouting routed = route(A, table(B, C), this::refuse);
     routed.channels(new Channels(Optional.empty(), 1), CALL).toCompletableFuture().join();
@@ -226,7 +226,7 @@ class OwnerRoutingTest {
   }
 
   private CompletionStage<? extends Answer> refuse(NodeId node, Request<?> request, Call call) {
-    throw new AssertionError("nobody is to be asked");
+    throw new AssertionError("no peer may be called");
   }
 
   private CompletionStage<? extends Answer> refuseOrServe(

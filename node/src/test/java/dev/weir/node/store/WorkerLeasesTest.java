@@ -35,7 +35,7 @@ final class WorkerLeasesTest {
   private static final long START_MILLIS = 1_700_000_000_000L;
   private static final int NODES = 4;
   private static final int HOLDERS = 40;
-  private static final UUID NOBODY = new UUID(0, 0);
+  private static final UUID NO_HOLDER = new UUID(0, 0);
   private static final Deadline NEVER = new Deadline(Long.MAX_VALUE);
 
   private static final RandomGenerator NEVER_ZERO = () -> 2L << Integer.SIZE;
@@ -70,7 +70,7 @@ final class WorkerLeasesTest {
   private static void fillAllBut(int free, UnreliableLeases table) {
     for (int worker = free; worker < 511; worker++) {
       var _ =
-          table.insert(worker, new LeaseRow(NOBODY, 0, Long.MAX_VALUE), Call.by(new Deadline(0)));
+          table.insert(worker, new LeaseRow(NO_HOLDER, 0, Long.MAX_VALUE), Call.by(new Deadline(0)));
     }
     for (int i = 0; i < 10_000; i++) {
       table.step();
@@ -178,7 +178,7 @@ final class WorkerLeasesTest {
 
   /** The holder releases its lease part-way through. */
   private void giveBack(WorkerLeases node, int number, SplittableRandom random) {
-    UUID holder = holders.getOrDefault(number, NOBODY);
+    UUID holder = holders.getOrDefault(number, NO_HOLDER);
     int worker = kept.getOrDefault(number, OptionalInt.empty()).orElse(0);
     List<Held> leases = history.getOrDefault(worker, List.of());
     Optional<Held> latest =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LoadGeneratorTest {
 
   private static final long MILLI = 1_000_000;
-  private static final CpuTime.Meter NOBODY = new CpuTime.Meter(Long.MAX_VALUE, Long.MAX_VALUE);
+  private static final CpuTime.Meter NO_PROCESSES = new CpuTime.Meter(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final AtomicLong now = new AtomicLong();
 
@@ -66,7 +66,7 @@ class LoadGeneratorTest {
   void rounds_refuseAFigureAfterAnError() {
     AlternatingRounds rounds =
         new AlternatingRounds(
-            new RoundPlan(1, Duration.ofMillis(10), 0), NOBODY, now::get, _ -> {});
+            new RoundPlan(1, Duration.ofMillis(10), 0), NO_PROCESSES, now::get, _ -> {});
     Contender broken =
         new Contender(
             "rival",
@@ -86,7 +86,7 @@ class LoadGeneratorTest {
   void warmUp_toleratesAndReportsAColdServer() {
     AlternatingRounds rounds =
         new AlternatingRounds(
-            new RoundPlan(1, Duration.ofMillis(10), 4), NOBODY, now::get, _ -> {});
+            new RoundPlan(1, Duration.ofMillis(10), 4), NO_PROCESSES, now::get, _ -> {});
     long warm = 15 * MILLI;
     Contender cold =
         new Contender(
@@ -110,7 +110,7 @@ class LoadGeneratorTest {
   void rounds_alternate() {
     StringBuilder order = new StringBuilder();
     AlternatingRounds rounds =
-        new AlternatingRounds(new RoundPlan(2, Duration.ofMillis(1), 0), NOBODY, now::get, _ -> {});
+        new AlternatingRounds(new RoundPlan(2, Duration.ofMillis(1), 0), NO_PROCESSES, now::get, _ -> {});
     Map<String, List<RoundResult>> results =
         rounds.run("load", new ClosedLoopLoad(1), List.of(side("a", order), side("b", order)));
     assertThat(order).hasToString("abab");
