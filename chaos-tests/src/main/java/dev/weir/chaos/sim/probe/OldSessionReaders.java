@@ -68,7 +68,7 @@ final class OldSessionReaders extends Probe {
     for (int reader = 0; reader < READERS; reader++) {
       read(reader);
     }
-    if (quiet.contains(nanos())) {
+    if (nanos() >= quiet.fromNanos()) {
       later(1_000, 2_000, this::visit);
     } else {
       at(Math.min(quiet.fromNanos(), nanos() + TimeUnit.SECONDS.toNanos(8)), this::visit);
