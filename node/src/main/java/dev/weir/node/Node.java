@@ -17,6 +17,7 @@ import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.StoreMetrics;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -278,8 +279,7 @@ public final class Node implements AutoCloseable {
             ground.wall(),
             ticker,
             new StoreMetrics(registry),
-            loops.lent(),
-            registry);
+            new DriverResources(loops.lent(), registry, ground.random()));
       } catch (WeirException e) {
         if (!TRANSIENT_ERRORS.contains(e.code()) || ticker.nanos() >= deadlineNanos) {
           throw e;

@@ -21,6 +21,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreEvents;
 import dev.weir.node.store.StoreSettings;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -110,8 +112,8 @@ class BucketsUnderFaultsIT {
         () -> now,
         System::nanoTime,
         StoreEvents.NONE,
-        EventLoops.start("weir-buckets-test"),
-        new SimpleMeterRegistry());
+        new DriverResources(
+            EventLoops.start("weir-buckets-test"), new SimpleMeterRegistry(), new Random(1)));
   }
 
   private MessageId anyId() {

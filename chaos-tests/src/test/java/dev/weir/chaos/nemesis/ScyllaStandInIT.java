@@ -24,6 +24,7 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreEvents;
 import dev.weir.node.store.StoreSettings;
@@ -96,8 +97,7 @@ class ScyllaStandInIT {
         InstantSource.system(),
         System::nanoTime,
         StoreEvents.NONE,
-        loops.lent(),
-        new SimpleMeterRegistry());
+        new DriverResources(loops.lent(), new SimpleMeterRegistry(), new Random(1)));
   }
 
   private CqlStore open(String keyspace) {

@@ -12,6 +12,7 @@ import dev.weir.messages.Payload;
 import dev.weir.node.Node;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.CqlStore;
+import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.LeaseRow;
 import dev.weir.node.store.LeaseTable;
 import dev.weir.node.store.StoreEvents;
@@ -26,6 +27,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -253,8 +255,8 @@ final class OlderReleaseMaker {
             InstantSource.system(),
             System::nanoTime,
             StoreEvents.NONE,
-            EventLoops.start("leases"),
-            new SimpleMeterRegistry())) {
+            new DriverResources(
+                EventLoops.start("leases"), new SimpleMeterRegistry(), new Random(1)))) {
       LeaseTable leases = store.leases(0);
       for (int worker = 0; worker < LEASED; worker++) {
         LeaseRow row = new LeaseRow(UUID.randomUUID(), now, micros(FAR));

@@ -9,7 +9,6 @@ import com.datastax.oss.driver.api.core.metadata.NodeShardingInfo;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.store.netty.ContactPointResolver;
 import dev.weir.node.store.netty.DriverEventLoops;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,31 +36,26 @@ final class CqlSessions implements AutoCloseable {
   private final List<CqlSession> each = new ArrayList<>();
 
   private CqlSessions(
-      StoreConnection connection, EventLoops loops, ContactPointResolver.Hosts hosts) {
-    this.loops = loops;
+      StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
+    this.loops = resources.loops();
     this.contacts = new ContactPointResolver(connection.contactPoints(), hosts);
-    this.sockets = new DriverEventLoops(loops, contacts);
+    this.sockets = new DriverEventLoops(loops, contacts, resources.random().nextLong());
   }
 
   /**
    * Opens the sessions, and creates the keyspace if it is missing and the settings allow it.
    * Blocks.
-   *
-   * @param loops closed with the sessions
    */
-  static CqlSessions open(StoreConnection connection, EventLoops loops, MeterRegistry registry) {
-    return open(connection, loops, registry, InetAddress::getAllByName);
+  static CqlSessions open(StoreConnection connection, DriverResources resources) {
+    return open(connection, resources, InetAddress::getAllByName);
   }
 
   /** Opens the sessions with a custom host resolver. */
   static CqlSessions open(
-      StoreConnection connection,
-      EventLoops loops,
-      MeterRegistry registry,
-      ContactPointResolver.Hosts hosts) {
-    CqlSessions sessions = new CqlSessions(connection, loops, hosts);
+      StoreConnection connection, DriverResources resources, ContactPointResolver.Hosts hosts) {
+    CqlSessions sessions = new CqlSessions(connection, resources, hosts);
     try {
-      sessions.openAll(new SessionOpener(connection, sessions.contacts, registry));
+      sessions.openAll(new SessionOpener(connection, sessions.contacts, resources.registry()));
       return sessions;
     } catch (RuntimeException e) {
       sessions.close();

@@ -30,9 +30,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.overrides.OverrideStore;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -100,8 +98,6 @@ public final class CqlStore implements Store, AutoCloseable {
    *
    * @param wall timestamps index entries and detects writes dated in the future
    * @param ticker the time source of request deadlines
-   * @param loops serve the connections; closed with the store
-   * @param registry receives the driver's metrics
    * @throws WeirException DATABASE_UNREACHABLE; SCHEMA_TOO_NEW; CONFIG_INVALID if the keyspace is
    *     missing or lacks lightweight transactions
    */
@@ -110,10 +106,9 @@ public final class CqlStore implements Store, AutoCloseable {
       InstantSource wall,
       Ticker ticker,
       StoreEvents events,
-      EventLoops loops,
-      MeterRegistry registry) {
+      DriverResources resources) {
     StoreConnection connection = settings.connection();
-    CqlSessions sessions = CqlSessions.open(connection, loops, registry);
+    CqlSessions sessions = CqlSessions.open(connection, resources);
     try {
       new SchemaMigrations(sessions.first(), connection.keyspace(), wall).apply();
       LwtSupportCheck.tryOne(sessions.first(), connection.keyspace());

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.node.eventloops.EventLoops;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.EventLoop;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +25,8 @@ class CqlSessionsIT {
   static void open() {
     sessions =
         CqlSessions.open(
-            CqlStores.settings().connection(), LOOPS.lent(), new SimpleMeterRegistry());
+            CqlStores.settings().connection(),
+            new DriverResources(LOOPS.lent(), new SimpleMeterRegistry(), new Random(1)));
   }
 
   @AfterAll

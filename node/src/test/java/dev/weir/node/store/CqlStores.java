@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 
 /** Opens stores on the database and keyspace that this JVM's tests share. */
 final class CqlStores {
@@ -36,13 +37,19 @@ final class CqlStores {
   static CqlStore open(
       StoreSettings settings, SettableClock wall, StoreEvents events, MeterRegistry registry) {
     return CqlStore.open(
-        settings, wall, System::nanoTime, events, EventLoops.start("weir-store-test"), registry);
+        settings,
+        wall,
+        System::nanoTime,
+        events,
+        new DriverResources(EventLoops.start("weir-store-test"), registry, new Random(1)));
   }
 
   /** Separate sessions for inspecting a store's tables. */
   static CqlSessions sessions(StoreSettings settings) {
     return CqlSessions.open(
-        settings.connection(), EventLoops.start("weir-store-test"), new SimpleMeterRegistry());
+        settings.connection(),
+        new DriverResources(
+            EventLoops.start("weir-store-test"), new SimpleMeterRegistry(), new Random(1)));
   }
 
   /** A new clock, set days away from a bucket boundary. */

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -38,8 +39,7 @@ class MovedDatabaseIT {
     try (CqlSessions sessions =
         CqlSessions.open(
             connection,
-            loops.lent(),
-            new SimpleMeterRegistry(),
+            new DriverResources(loops.lent(), new SimpleMeterRegistry(), new Random(1)),
             host -> new InetAddress[] {address.get()})) {
       PreparedStatement statement = sessions.prepare("SELECT key FROM system.local");
       assertThat(answered(sessions, statement)).isTrue();

@@ -70,7 +70,8 @@ final class WorkerLeasesTest {
   private static void fillAllBut(int free, UnreliableLeases table) {
     for (int worker = free; worker < 511; worker++) {
       var _ =
-          table.insert(worker, new LeaseRow(NO_HOLDER, 0, Long.MAX_VALUE), Call.by(new Deadline(0)));
+          table.insert(
+              worker, new LeaseRow(NO_HOLDER, 0, Long.MAX_VALUE), Call.by(new Deadline(0)));
     }
     for (int i = 0; i < 10_000; i++) {
       table.step();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class LoadGeneratorTest {
 
   private static final long MILLI = 1_000_000;
-  private static final CpuTime.Meter NO_PROCESSES = new CpuTime.Meter(Long.MAX_VALUE, Long.MAX_VALUE);
+  private static final CpuTime.Meter NO_PROCESSES =
+      new CpuTime.Meter(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final AtomicLong now = new AtomicLong();
 
@@ -110,7 +111,8 @@ class LoadGeneratorTest {
   void rounds_alternate() {
     StringBuilder order = new StringBuilder();
     AlternatingRounds rounds =
-        new AlternatingRounds(new RoundPlan(2, Duration.ofMillis(1), 0), NO_PROCESSES, now::get, _ -> {});
+        new AlternatingRounds(
+            new RoundPlan(2, Duration.ofMillis(1), 0), NO_PROCESSES, now::get, _ -> {});
     Map<String, List<RoundResult>> results =
         rounds.run("load", new ClosedLoopLoad(1), List.of(side("a", order), side("b", order)));
     assertThat(order).hasToString("abab");

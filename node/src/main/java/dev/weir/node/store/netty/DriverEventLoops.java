@@ -33,7 +33,7 @@ public final class DriverEventLoops implements AutoCloseable {
   private final ContactPointResolver contacts;
 
   /** Used only on the admin thread. */
-  private final Random random = new Random();
+  private final Random random;
 
   private final HashedWheelTimer timer =
       new HashedWheelTimer(
@@ -44,9 +44,10 @@ public final class DriverEventLoops implements AutoCloseable {
       new DefaultEventLoopGroup(1, new DefaultThreadFactory(THREADS, true));
 
   /** The caller keeps ownership of {@code loops}. */
-  public DriverEventLoops(EventLoops loops, ContactPointResolver contacts) {
+  public DriverEventLoops(EventLoops loops, ContactPointResolver contacts, long seed) {
     this.loops = loops;
     this.contacts = contacts;
+    this.random = new Random(seed);
     timer.start();
   }
 
