@@ -177,7 +177,9 @@ final class StatementRouter {
                   .read(parsed.withMetadata().frame())
                   .thenCompose(answer ->
                       answer.resultKind() == ResultKind.ROWS
-                          ? systemTables.rewrite(statement, parsed, answer)
+                          ? systemTables
+                              .rewrite(statement, parsed, answer)
+                              .thenApply(answer::withMessageOf)
                           : CompletableFuture.completedFuture(answer)));
     }
     // Version 4 cannot tell a driver that its stored column definitions are outdated.

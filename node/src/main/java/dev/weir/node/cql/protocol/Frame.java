@@ -1,6 +1,7 @@
 package dev.weir.node.cql.protocol;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import java.util.Arrays;
 
 /**
  * A decoded header and an undecoded body. Nothing changes a body, so one answer can go to many
@@ -38,6 +39,18 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
 
   public Frame withBody(byte[] other) {
     return new Frame(versionByte, flags, stream, opcode, other);
+  }
+
+  /**
+   * Replaces this response's message, and keeps its tracing id, warnings and custom payload.
+   *
+   * @param other a response without flags
+   */
+  public Frame withMessageOf(Frame other) {
+    int start = message().position();
+    byte[] bytes = Arrays.copyOf(body, start + other.body.length);
+    System.arraycopy(other.body, 0, bytes, start, other.body.length);
+    return new Frame(versionByte, flags, stream, other.opcode, bytes);
   }
 
   /** Returns a reader that stands after the tracing id, the warnings and the custom payload. */
