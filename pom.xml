@@ -701,10 +701,23 @@
                     <condition else="" property="lack.java17" value="${line.separator}  a JDK 17, for the client's tests: install openjdk-17-jdk-headless, or set JAVA17_HOME">
                       <istrue value="${java17.missing}"/>
                     </condition>
-                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}">
+                    <condition else="" property="lack.npm" value="${line.separator}  npm: install Node.js and npm">
+                      <not>
+                        <available file="npm" filepath="${env.PATH}"/>
+                      </not>
+                    </condition>
+                    <exec executable="/usr/bin/python3" failifexecutionfails="false" outputproperty="python.output" resultproperty="python.status">
+                      <arg line="-c 'import cassandra'"/>
+                    </exec>
+                    <condition else="" property="lack.python" value="${line.separator}  the CQL driver for /usr/bin/python3: install python3-cassandra">
+                      <not>
+                        <equals arg1="${python.status}" arg2="0"/>
+                      </not>
+                    </condition>
+                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}">
                       <condition>
                         <not>
-                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}"/>
+                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}"/>
                         </not>
                       </condition>
                     </fail>

@@ -13,6 +13,8 @@
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/..</test.jvm.arguments>
+    <version.apache-driver>4.19.3</version.apache-driver>
+    <version.apache-driver-protocol>1.5.2</version.apache-driver-protocol>
   </properties>
   <dependencies>
     <dependency>
@@ -148,4 +150,49 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>long</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- For TransparencyIT. Apache's driver has the class names of ScyllaDB's, so it is no dependency. -->
+                <id>apache-driver</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>pre-integration-test</phase>
+                <configuration>
+                  <outputDirectory>${project.build.directory}/apache-driver</outputDirectory>
+                  <overWriteReleases>true</overWriteReleases>
+                  <stripVersion>true</stripVersion>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.cassandra</groupId>
+                      <artifactId>java-driver-core</artifactId>
+                      <version>${version.apache-driver}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.cassandra</groupId>
+                      <artifactId>java-driver-guava-shaded</artifactId>
+                      <version>${version.apache-driver}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>com.datastax.oss</groupId>
+                      <artifactId>native-protocol</artifactId>
+                      <version>${version.apache-driver-protocol}</version>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,0 +1,73 @@
+"""Runs the corpus with the Python driver. CorpusRunner.java describes the arguments and the output."""
+import functools
+import json
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import cassandra
+from cassandra.cluster import Cluster, NoHostAvailable
+from cassandra.query import BatchStatement, SimpleStatement, tuple_factory
+
+file, host, port, version = sys.argv[1:]
+pinned = {"protocol_version": int(version)} if int(version) else {}
+cluster = Cluster([host], port=int(port), connect_timeout=60, control_connection_timeout=60, **pinned)
+session = cluster.connect(wait_for_all_pools=True)
+session.row_factory = tuple_factory
+session.default_timeout = 60
+prepare = functools.cache(session.prepare)
+coordinators = set()
+previous_rows = []
+
+
+def statement(step):
+    if not step["prepare"]:
+        return SimpleStatement(step["cql"])
+    if not step["batch"]:
+        return prepare(step["cql"]).bind(previous_rows[0] if step["copy"] else step["values"])
+    batch = BatchStatement()
+    for values in step["batch"]:
+        batch.add(prepare(step["cql"]), values)
+    return batch
+
+
+def execute(step):
+    global previous_rows
+    request = statement(step)
+    request.fetch_size = step["page"]
+    request.consistency_level = cassandra.ConsistencyLevel.name_to_value[step["consistency"]]
+    rows, pages, state = [], [], None
+    while state or not pages:
+        result = session.execute(request, trace=step["trace"], paging_state=state)
+        response = result.response_future
+        coordinators.add(str(response.coordinator_host))
+        types = [column.cql_parameterized_type() for column in result.column_types or []]
+        traced = bool(step["trace"] and response.get_query_trace_ids())
+        pages.append((result.column_names, types, response.warnings, traced, response.is_schema_agreed))
+        rows += result.current_rows
+        state = result.paging_state
+    previous_rows = rows
+    return f"rows {len(rows)} {rows} {pages}"
+
+
+def answer(step):
+    try:
+        return execute(step)
+    except NoHostAvailable as error:
+        # Whether the driver runs out of nodes depends on their number.
+        return f"error {next(iter(error.errors.values()), error)!r}"
+    except Exception as error:
+        return f"error {error!r}"
+
+
+with cluster, ThreadPoolExecutor() as threads:
+    answers = [
+        list({answer(step), *threads.map(answer, [step] * step["concurrent"])})
+        for step in json.loads(Path(file).read_text())
+    ]
+    print(json.dumps({
+        "driver": f"Python {cassandra.__version__}",
+        "version": cluster.protocol_version,
+        "coordinators": list(coordinators),
+        "answers": answers,
+    }))
