@@ -24,7 +24,7 @@ final class SeedWatchdog {
     return run(plan, simulation, plan.length().multipliedBy(MAX_SLOWDOWN));
   }
 
-  /** A run that exceeds the limit is interrupted. If it loops, it goes on until the JVM exits. */
+  /** A run that exceeds the limit is interrupted. It then ends before its next event. */
   static SimResult run(SimPlan plan, Function<SimPlan, SimResult> simulation, Duration limit) {
     FutureTask<SimResult> run = new FutureTask<>(() -> SimResult.of(plan, simulation));
     Thread thread = Thread.ofPlatform().name("weir-sim-seed-" + plan.seed()).daemon().start(run);

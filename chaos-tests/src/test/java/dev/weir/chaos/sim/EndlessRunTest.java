@@ -43,6 +43,22 @@ class EndlessRunTest {
   }
 
   @Test
+  void interruptedRun_endsBeforeItsNextEvent() {
+    SimResult result =
+        SeedWatchdog.run(
+            PLAN,
+            plan -> {
+              EventQueue events = new EventQueue(_ -> {});
+              events.after(0, Thread.currentThread()::interrupt);
+              reschedule(events, 0);
+              events.runUntil(plan.length().toNanos());
+              throw new AssertionError("the run ended");
+            });
+
+    assertCrash(result, "the run was interrupted");
+  }
+
+  @Test
   void errorThatEndsTheThread_isReported() {
     SimResult result =
         SeedWatchdog.run(

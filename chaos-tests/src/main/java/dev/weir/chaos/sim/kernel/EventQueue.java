@@ -3,6 +3,7 @@ package dev.weir.chaos.sim.kernel;
 import dev.weir.messages.Ticker;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -103,6 +104,9 @@ public final class EventQueue {
   private void step() {
     if (livelock != null) {
       throw livelock;
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("the run was interrupted");
     }
     ScheduledEvent next = queue.remove();
     if (!next.isPending()) {
