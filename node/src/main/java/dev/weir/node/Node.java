@@ -5,11 +5,13 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.RecentRequests;
 import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.operations.CqlViewMapper;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
@@ -73,7 +75,7 @@ public final class Node implements AutoCloseable {
 
   private NodeAddress address;
   private NodeAddress adminAddress;
-  private Optional<NodeAddress> cqlAddress = Optional.empty();
+  private volatile Optional<NodeAddress> cqlAddress = Optional.empty();
 
   private Node(NodeConfig config) {
     this.config = config;
@@ -149,6 +151,7 @@ public final class Node implements AutoCloseable {
             regions,
             checks,
             monitor(core, store),
+            () -> cqlView(cql),
             ground.ticker()),
         core.security().authenticator());
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
@@ -164,6 +167,13 @@ public final class Node implements AutoCloseable {
     closeOnStop(() -> endpoint.drain(config.drainTimeout()));
     core.membership().setCqlAddress(advertised);
     cqlAddress = Optional.of(advertised);
+  }
+
+  private CqlView cqlView(Optional<CqlEndpoint> endpoint) {
+    String node = config.identity().node().name();
+    return cqlAddress
+        .map(at -> CqlViewMapper.of(node, at, endpoint.orElseThrow().report()))
+        .orElseGet(() -> CqlView.withoutEndpoint(node));
   }
 
   private void logStart() {

@@ -2,6 +2,7 @@ package dev.weir.node;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.admin.AdminOperations;
+import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.EpochView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
@@ -47,6 +48,7 @@ final class NodeOperations implements AdminOperations {
   private final RegionOperations regions;
   private final Supplier<List<ReadinessCheck>> checks;
   private final NodeStatusSampler monitor;
+  private final Supplier<CqlView> cql;
   private final Ticker ticker;
 
   NodeOperations(
@@ -56,6 +58,7 @@ final class NodeOperations implements AdminOperations {
       RegionOperations regions,
       Supplier<List<ReadinessCheck>> checks,
       NodeStatusSampler monitor,
+      Supplier<CqlView> cql,
       Ticker ticker) {
     this.identity = identity;
     this.membership = membership;
@@ -63,6 +66,7 @@ final class NodeOperations implements AdminOperations {
     this.regions = regions;
     this.checks = checks;
     this.monitor = monitor;
+    this.cql = cql;
     this.ticker = ticker;
   }
 
@@ -172,6 +176,11 @@ final class NodeOperations implements AdminOperations {
 
   private int nodes(ChannelId channel) {
     return hotChannels.spread(channel).map(spread -> spread.nodes()).orElse(1);
+  }
+
+  @Override
+  public CqlView cql() {
+    return cql.get();
   }
 
   @Override

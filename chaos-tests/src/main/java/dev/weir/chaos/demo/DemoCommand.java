@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     description = {
       "Starts the regions eu and us, each with a Cassandra and two nodes as separate processes."
           + " Then runs a chat load with one hot channel and prints its rates and latency. Ctrl-C"
-          + " stops all processes.",
+          + " stops all processes. Each node has a CQL endpoint for your own driver.",
       "",
       "On a terminal, a prompt lets you inject faults and watch the failover. Type help there.",
       "",
@@ -74,7 +74,7 @@ public final class DemoCommand implements CliCommand {
   @Option(
       names = "--network",
       paramLabel = "127.X.Y",
-      description = "Address prefix of the databases (default: 127.0.1).")
+      description = "Address prefix of the databases and CQL endpoints (default: 127.0.1).")
   private String network = DemoPlan.NETWORK;
 
   @Option(
@@ -166,6 +166,8 @@ public final class DemoCommand implements CliCommand {
   private static void introduce(Output output, Demo demo) {
     output.line("");
     demo.inventory().forEach(line -> output.line("  " + line));
+    output.line("");
+    DemoEndpoints.instructions(demo.regions()).forEach(line -> output.line("  " + line));
     output.line("");
     output.line("  data and logs: " + demo.directory());
     output.line(

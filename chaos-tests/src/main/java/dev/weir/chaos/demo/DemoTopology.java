@@ -33,13 +33,18 @@ record DemoTopology(
 
   /** Runs all processes on loopback. */
   static DemoTopology together(int basePort, String network) {
-    return new DemoTopology(DemoPlan.regions(basePort, network), Optional.empty(), Map.of());
+    List<RegionPlan> regions =
+        DemoPlan.regions(basePort, network).stream()
+            .map(region -> DemoEndpoints.onLoopback(region, DemoEndpoints::isLocal))
+            .toList();
+    return new DemoTopology(regions, Optional.empty(), Map.of());
   }
 
   /** Runs each process in its own network namespace. Needs root. */
   static DemoTopology apart(Ticker ticker) {
     RegionHosts hosts = RegionHosts.create(List.of("eu", "us"), NODES, SEED, ticker);
-    return new DemoTopology(hosts.plans(), Optional.of(hosts), Map.of());
+    List<RegionPlan> regions = hosts.plans().stream().map(DemoEndpoints::inNamespaces).toList();
+    return new DemoTopology(regions, Optional.of(hosts), Map.of());
   }
 
   /**

@@ -2,22 +2,29 @@ package dev.weir.chaos.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
+import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.topology.NodeAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the whole demo on its own ports and addresses. */
 @Tag("long")
@@ -45,6 +52,7 @@ class DemoIT {
       assertThat(lines).isNotEmpty().allMatch(line -> line.contains("errors 0"));
       assertThat(demo.inventory()).hasSize(6);
       assertBothRegionsHoldTheHotChannel(regions);
+      regions.forEach(DemoIT::assertADriverReadsThroughTheEndpoints);
     }
     assertThat(ProcessHandle.current().descendants().count()).isEqualTo(children);
     for (int port : new int[] {BASE_PORT, BASE_PORT + 1, BASE_PORT + 10, BASE_PORT + 11}) {
@@ -73,6 +81,34 @@ class DemoIT {
         assertRegionsWriteTextsOfTheirOwn(messages);
       }
     }
+  }
+
+  private static void assertADriverReadsThroughTheEndpoints(RegionPlan region) {
+    NodeAddress contact = region.nodes().getFirst().cql().orElseThrow();
+    int reads = 200;
+    try (CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(new InetSocketAddress(contact.host(), contact.port()))
+            .withLocalDatacenter(region.region().name())
+            .build()) {
+      assertThat(session.getMetadata().getNodes().values())
+          .hasSameSizeAs(region.nodes())
+          .allMatch(node -> region.region().name().equals(node.getDatacenter()));
+      PreparedStatement name =
+          session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?");
+      for (int i = 0; i < reads; i++) {
+        assertThat(session.execute(name.bind(ChatLoad.HOT.value())).map(row -> row.getString(0)))
+            .containsExactly(ChatLoad.HOT_NAME);
+      }
+    }
+    CommandsInProcess weir =
+        new CommandsInProcess(Map.of("WEIR_ADMIN", region.nodes().getFirst().admin().toString()));
+    assertThat(weir.run("cql", "report", "-o", "json")).isZero();
+    JsonNode report = JsonMapper.shared().readTree(weir.out());
+    assertThat(report.get("nodes").findValuesAsString("share")).containsExactly("on", "on");
+    assertThat(report.at("/partitions/0/table").asString()).isEqualTo("weir.channel_names");
+    assertThat(report.at("/partitions/0/key").asString()).isEqualTo("(" + ChatLoad.HOT + ")");
+    assertThat(report.at("/partitions/0/reads").asInt()).isEqualTo(reads);
   }
 
   /** A few sentences may repeat by chance, but not a tenth of them. */

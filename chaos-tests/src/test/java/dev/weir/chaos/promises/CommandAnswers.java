@@ -40,6 +40,7 @@ final class CommandAnswers {
       delete 42 --before 2016-01-01 --yes
       status
       top
+      cql report
       ranges owner 42
       ranges ls
       ranges ls --node nobody
@@ -67,6 +68,7 @@ final class CommandAnswers {
       channels
       status
       top
+      cql report
       ranges owner 42
       ranges ls
       drain eu-1

@@ -42,7 +42,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25",
               810,
-              "bec290427487c7ab74abdbade6511836491e9dbffb8b703d1f5792cc8f0203b2"));
+              "bec290427487c7ab74abdbade6511836491e9dbffb8b703d1f5792cc8f0203b2"),
+          new Seal(
+              "2026-12-25, CQL",
+              843,
+              "3e4a8d3dc16950c4a27cdacf19c40223d7defe286f8fd4870398835e05033188"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -31,7 +31,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-21",
               105,
-              "79f35ebd4773bb12acc3311cdc0041575ceababa78c2f37a9b2df735db0b59f4"));
+              "79f35ebd4773bb12acc3311cdc0041575ceababa78c2f37a9b2df735db0b59f4"),
+          new Seal(
+              "2026-12-25, CQL",
+              117,
+              "85220e878896064886eae6bbdf6ee03a2960570170d591e47c0ca8558e45cb86"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

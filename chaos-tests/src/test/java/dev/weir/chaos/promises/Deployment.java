@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.node.cli.CommandsInProcess;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 public final class Deployment implements AutoCloseable {
 
   private static final Duration START = Duration.ofMinutes(2);
+  private static final int CQL_PORT = 9142;
 
   private final String network =
       "127.%d.%d."
@@ -63,6 +65,16 @@ public final class Deployment implements AutoCloseable {
     return host(region) + ":7480";
   }
 
+  /** The CQL endpoint of a region's node. */
+  InetSocketAddress cql(int region) {
+    return new InetSocketAddress(host(region), CQL_PORT);
+  }
+
+  /** The JSON that a region's node printed when it was ready. */
+  String readyLine(int region) {
+    return nodes.get(region).out();
+  }
+
   private String host(int region) {
     return network + (region + 1);
   }
@@ -75,6 +87,7 @@ public final class Deployment implements AutoCloseable {
             Map.entry("ids.region", Integer.toString(number)),
             Map.entry("listen", contact(number)),
             Map.entry("admin.listen", admin(number)),
+            Map.entry("cql.listen", host(number) + ":" + CQL_PORT),
             Map.entry("cluster.listen", host(number) + ":7500"),
             Map.entry("bridge.listen", host(number) + ":7900"),
             Map.entry("bridge.members", "eu = %s:7900; us = %s:7900".formatted(host(0), host(1))),

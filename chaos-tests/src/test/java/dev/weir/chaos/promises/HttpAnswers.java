@@ -29,6 +29,7 @@ final class HttpAnswers implements AutoCloseable {
       GET /top
       GET /top?limit=1
       GET /top?limit=0
+      GET /cql
       GET /nothing
       POST /status
       GET /drain

@@ -1,7 +1,11 @@
 package dev.weir.chaos.promises;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -13,8 +17,25 @@ final class MetricFamilies {
 
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\S+) (\\S+)");
   private static final Pattern TAG = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
+  private static final Pattern ROW =
+      Pattern.compile("(?m)^\\| `(\\w+)` \\| (counter|gauge|histogram) \\|([^|]*)\\|");
+  private static final Pattern LABEL = Pattern.compile("`(\\w+)`");
 
   private MetricFamilies() {}
+
+  /** Reads the reference page, which {@code ReferencePagesTest} keeps equal to the declarations. */
+  static Set<String> declared() throws IOException {
+    Path page = Path.of(System.getProperty("weir.home"), "docs/operations/metrics.md");
+    Set<String> lines = new TreeSet<>();
+    for (MatchResult row : ROW.matcher(Files.readString(page)).results().toList()) {
+      lines.add(row.group(1) + " " + row.group(2));
+      LABEL
+          .matcher(row.group(3))
+          .results()
+          .forEach(label -> lines.add("%s{%s}".formatted(row.group(1), label.group(1))));
+    }
+    return lines;
+  }
 
   /** Reads Prometheus' text format, in which the series of a family follow its type. */
   static Set<String> of(String text) {

@@ -2,6 +2,9 @@ package dev.weir.chaos.promises;
 
 import static org.awaitility.Awaitility.await;
 
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.chaos.promises.ReleasedList.Seal;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
@@ -14,11 +17,13 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What running nodes answer to commands, to HTTP requests, and to Prometheus. */
 class RunningNodesIT {
@@ -39,7 +44,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, formats",
               386,
-              "28136dcd107a963e81b4ef5180bffa5d44f0989465778c7f29acfa6f6f3ed905"));
+              "28136dcd107a963e81b4ef5180bffa5d44f0989465778c7f29acfa6f6f3ed905"),
+          new Seal(
+              "2026-12-25, CQL",
+              419,
+              "ea96dd25f20885c052b1bb2411a3b541936c51bd884bdb3d7aee9820472c3718"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -48,7 +57,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25",
               230,
-              "70f67168957f6a50c95bc2f5c770fec741fa5ed7f9c668f1db35bcc1a39de3ec"));
+              "70f67168957f6a50c95bc2f5c770fec741fa5ed7f9c668f1db35bcc1a39de3ec"),
+          new Seal(
+              "2026-12-25, CQL",
+              246,
+              "c85e476d24a60d1066c0c38858299c6f56c34ad7e28320b6ce3df9d983078a0a"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -61,10 +74,18 @@ class RunningNodesIT {
           new Seal(
               "2026-12-21",
               132,
-              "1989c725bb38ff1fbb1df81ee83ccdc120c9d526c5b863c1ddf137f3992a40ba"));
+              "1989c725bb38ff1fbb1df81ee83ccdc120c9d526c5b863c1ddf137f3992a40ba"),
+          new Seal(
+              "2026-12-25, CQL",
+              150,
+              "f8c645e8ea972dfd6457ac2565ec97ec3992c24f1900726946b65e5f54d482cd"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";
+
+  /** These nodes never export the matching metrics, so their declarations count instead. */
+  private static final Pattern NEEDS_FAILOVER_OR_TLS =
+      Pattern.compile("^weir_(failover_(hedges|transitions)|tls_certificate)_");
 
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final Duration SETTLED = Duration.ofSeconds(15);
@@ -85,6 +106,7 @@ class RunningNodesIT {
     remoteClient = WeirClient.connect(ClientConfig.of(deployment.contact(1)));
     eu = new HttpAnswers(deployment.admin(0));
     metricsAtStart = MetricFamilies.of(eu.get("/metrics"));
+    readThroughTheEndpoint();
     var _ =
         reader.scheduleWithFixedDelay(
             () -> {
@@ -100,6 +122,25 @@ class RunningNodesIT {
           String regions = eu.get("/regions");
           return regions.contains("\"fresh\"") && !regions.contains("\"hot\":[]");
         });
+  }
+
+  /** Gives the CQL report a partition and a caller. */
+  private static void readThroughTheEndpoint() {
+    DriverConfigLoader patient =
+        DriverConfigLoader.programmaticBuilder()
+            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, SOON)
+            .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, SOON)
+            .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+            .build();
+    try (CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(deployment.cql(0))
+            .withLocalDatacenter("eu")
+            .withConfigLoader(patient)
+            .build()) {
+      session.execute(
+          session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?").bind(42L));
+    }
   }
 
   @AfterAll
@@ -136,14 +177,22 @@ class RunningNodesIT {
               file + ".gz");
       Set<String> present = answers.of(CommandAnswers.WITH_NODES, values);
       present.add(CORRECTED);
+      JsonShape.of(JsonMapper.shared().readTree(deployment.readyLine(0)))
+          .forEach(field -> present.add("weir node: " + field));
       COMMANDS.check(present);
     });
   }
 
-  /** Some metrics appear only after an event, so only those present at the start must be listed. */
+  /** Every declared metric must be listed, and so must each library metric present at the start. */
   @Test
-  void releasedMetrics_areStillThere() {
-    settled(() -> METRICS.check(MetricFamilies.of(eu.get("/metrics")), metricsAtStart));
+  void releasedMetrics_areStillThere() throws Exception {
+    Set<String> required = MetricFamilies.declared();
+    required.addAll(metricsAtStart);
+    settled(() -> {
+      Set<String> present = MetricFamilies.of(eu.get("/metrics"));
+      required.stream().filter(NEEDS_FAILOVER_OR_TLS.asPredicate()).forEach(present::add);
+      METRICS.check(present, required);
+    });
   }
 
   /** Nodes need a moment to count reads and to discover each other. */

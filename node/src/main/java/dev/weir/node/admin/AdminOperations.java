@@ -17,6 +17,9 @@ public interface AdminOperations {
   /** Returns up to {@code limit} of this node's most-read channels. */
   List<HotChannel> top(int limit);
 
+  /** Returns the reads of this node's CQL endpoint. */
+  CqlView cql();
+
   /** Returns this node's view of all regions. */
   RegionsView regions();
 

@@ -46,7 +46,7 @@ public final class AdminServer implements AutoCloseable {
   private static final String JSON = "application/json";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String PATHS =
-      "try /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20, /regions,"
+      "try /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20, /cql, /regions,"
           + " or POST to /drain, /drain?undo,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
 
@@ -176,6 +176,7 @@ public final class AdminServer implements AutoCloseable {
       case "/status" -> json(operations.status());
       case "/ranges" -> json(operations.ranges());
       case "/top" -> top(call, operations);
+      case "/cql" -> json(operations.cql());
       case "/regions" -> json(operations.regions());
       case "/drain" -> drain(call, operations);
       default ->

@@ -131,6 +131,7 @@ final class NodeCommand implements CliCommand {
       ready.put("region", config.identity().region().toString());
       ready.put("listen", node.address().toString());
       ready.put("admin", node.adminAddress().toString());
+      node.cqlAddress().ifPresent(address -> ready.put("cql", address.toString()));
       output.json(ready);
     }
     output.line(
@@ -141,6 +142,10 @@ final class NodeCommand implements CliCommand {
                 node.address(),
                 config.isEncrypted() ? "https" : "http",
                 node.adminAddress()));
+    node.cqlAddress()
+        .ifPresent(address ->
+            output.line(
+                "  CQL endpoint at %s; weir cql report shows what it saves".formatted(address)));
     output.line(
         config.insecure()
             ? "  insecure: no encryption, no authentication; for closed test networks only"

@@ -2,6 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
@@ -119,6 +120,23 @@ final class RegionAdminClient implements AutoCloseable {
         member -> List.of(client.get(address(member), path, HotChannel[].class, MEMBER_TIMEOUT)));
   }
 
+  /** Returns the reads of each member's CQL endpoint, by member name. */
+  Map<String, Reply<CqlView>> cqlReads(List<MemberView> members) {
+    return each(members, this::cqlReadsOf);
+  }
+
+  private CqlView cqlReadsOf(MemberView member) {
+    try {
+      CqlView view = client.get(address(member), "/cql", CqlView.class, MEMBER_TIMEOUT);
+      requireAnswerFrom(member, view.node());
+      return view;
+    } catch (WeirException e) {
+      throw e.code() == ErrorCode.UNKNOWN_OPERATION
+          ? new WeirException(e.code(), "it runs an older version without /cql; upgrade it", e)
+          : e;
+    }
+  }
+
   /**
    * Fetches a member's own status.
    *
@@ -127,13 +145,17 @@ final class RegionAdminClient implements AutoCloseable {
    */
   NodeView statusOf(MemberView member) {
     NodeView view = client.get(address(member), "/status", NodeView.class, MEMBER_TIMEOUT);
-    if (!view.node().equals(member.node())) {
+    requireAnswerFrom(member, view.node());
+    return view;
+  }
+
+  private static void requireAnswerFrom(MemberView member, String answering) {
+    if (!answering.equals(member.node())) {
       throw new WeirException(
           ErrorCode.NOT_CONNECTED,
           "%s advertises the admin address %s, but %s answers there; set admin.listen on %1$s"
-              .formatted(member.node(), member.admin(), view.node()));
+              .formatted(member.node(), member.admin(), answering));
     }
-    return view;
   }
 
   /** Drains a member or undoes that, after checking that its address leads to it. */

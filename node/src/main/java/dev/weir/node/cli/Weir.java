@@ -70,6 +70,7 @@ public final class Weir {
                 new NodeCommand(),
                 new StatusCommand(),
                 new TopCommand(),
+                new CqlCommand(),
                 new RangesCommand(),
                 new DrainCommand(),
                 new RegionCommands(),

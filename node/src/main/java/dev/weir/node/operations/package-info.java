@@ -1,5 +1,5 @@
 /**
- * Connects the admin API to the bridge, the overrides, failover and the store.
+ * Connects the admin API to the bridge, the overrides, failover, the store and the CQL endpoint.
  *
  * <p>Start at {@link dev.weir.node.operations.RegionOperations}. The admin port's threads call this
  * package; it is thread-safe and may block.

@@ -196,6 +196,16 @@ class AdminServerTest {
   }
 
   @Test
+  void cql_answersWithoutAnEndpointToo() throws Exception {
+    assertThat(get("/cql").body())
+        .isEqualTo(
+            """
+            {"node":"eu-1","address":null,"share":"off","seconds":0,"reads":0,"shareable":0,\
+            "joined":0,"partitions":[]}\
+            """);
+  }
+
+  @Test
   void drain_isPosted_answersTheStatus_andIsAudited() throws Exception {
     Logger audit = (Logger) LoggerFactory.getLogger("dev.weir.audit");
     ListAppender<ILoggingEvent> lines = new ListAppender<>();

@@ -22,6 +22,7 @@ public final class FakeOperations implements AdminOperations {
   public volatile RangesView ranges =
       new RangesView(Optional.empty(), List.of(), List.of(), List.of());
   public volatile List<HotChannel> top = List.of();
+  public volatile CqlView cql;
   public volatile Optional<RegionView.Database> database = Optional.empty();
   public volatile Optional<TrafficView> traffic = Optional.empty();
 
@@ -56,6 +57,7 @@ public final class FakeOperations implements AdminOperations {
 
   public FakeOperations(String node) {
     this.node = node;
+    this.cql = CqlView.withoutEndpoint(node);
   }
 
   /** Serves these operations on a free loopback port. */
@@ -98,6 +100,11 @@ public final class FakeOperations implements AdminOperations {
   @Override
   public List<HotChannel> top(int limit) {
     return top.stream().limit(limit).toList();
+  }
+
+  @Override
+  public CqlView cql() {
+    return cql;
   }
 
   @Override
