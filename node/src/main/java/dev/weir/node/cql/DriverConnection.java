@@ -4,6 +4,7 @@ import com.datastax.oss.protocol.internal.Message;
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import dev.weir.node.cql.CqlMetrics.Refusal;
+import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
@@ -44,6 +45,9 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
    * within 1 s.
    */
   private static final Duration UNUSED = Duration.ofSeconds(2);
+
+  /** The Python driver's running writes get this long to end before it hears of a removal. */
+  private static final Duration PYTHON_EVENT_DELAY = Duration.ofSeconds(1);
 
   /** One connection stops being read when its requests hold this part of the buffer. */
   private static final int BUFFER_PARTS = 4;
@@ -178,11 +182,18 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private StatementRouter.Route route(Frame request) {
     // A failed heartbeat would make the driver drop the requests that are still running.
     if (closing && !(admitted && request.opcode() == Opcode.OPTIONS)) {
-      context.metrics().refused(Refusal.DRAINING);
-      return StatementRouter.Route.answering(
-          ErrorFrames.notRun(request, "this connection is closing: use another node"));
+      return sendElsewhere(request);
     }
-    return router.route(request);
+    StatementRouter.Route route = router.route(request);
+    boolean mayRunTwice =
+        session.driver() == DriverKind.PYTHON && context.topology().get().isLeaving();
+    return mayRunTwice && !route.kind().isRepeatable() ? sendElsewhere(request) : route;
+  }
+
+  private StatementRouter.Route sendElsewhere(Frame request) {
+    context.metrics().refused(Refusal.DRAINING);
+    return StatementRouter.Route.answering(
+        ErrorFrames.notRun(request, "this connection is closing: use another node"));
   }
 
   private void respond(Frame request, Frame answer) {
@@ -270,7 +281,16 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** Sends an event about a Weir node, if the driver has registered for its type. */
   void announce(Message event) {
     if (admitted) {
-      sendEvent(MessageCodec.encode(version, event));
+      Frame frame = MessageCodec.encode(version, event);
+      if (session.driver() == DriverKind.PYTHON) {
+        var _ =
+            channel
+                .eventLoop()
+                .schedule(
+                    () -> sendEvent(frame), PYTHON_EVENT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
+      } else {
+        sendEvent(frame);
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.response.Supported;
 import com.datastax.oss.protocol.internal.response.result.SetKeyspace;
+import dev.weir.node.cql.discovery.DriverKind;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.MessageCodec;
@@ -40,6 +41,7 @@ final class DriverSession {
   private final Set<String> events = new TreeSet<>();
   private ReadKey.Scope scope = new ReadKey.Scope("", "");
   private String caller;
+  private DriverKind driver = DriverKind.OTHER;
   private boolean ready;
 
   DriverSession(String host) {
@@ -85,6 +87,10 @@ final class DriverSession {
     return caller;
   }
 
+  DriverKind driver() {
+    return driver;
+  }
+
   boolean wants(String eventType) {
     return events.contains(eventType);
   }
@@ -121,6 +127,7 @@ final class DriverSession {
           "the CQL endpoint offers no compression: turn it off in the driver");
     }
     options.keySet().removeIf(DriverSession::isExtension);
+    driver = DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
     String name = options.getOrDefault("APPLICATION_NAME", "");
     caller =
         name.isEmpty()

@@ -178,7 +178,7 @@ final class StatementRouter {
                   .thenCompose(answer ->
                       answer.resultKind() == ResultKind.ROWS
                           ? systemTables
-                              .rewrite(statement, parsed, answer)
+                              .rewrite(statement, parsed, answer, session.driver())
                               .thenApply(answer::withMessageOf)
                           : CompletableFuture.completedFuture(answer)));
     }

@@ -5,9 +5,11 @@ import static dev.weir.node.cql.TestEndpoint.direct;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Register;
+import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.event.TopologyChangeEvent;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
@@ -19,6 +21,7 @@ import dev.weir.topology.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -131,6 +134,48 @@ class CqlDiscoveryIT {
     assertThat(rows(driver.query("SELECT * FROM system.peers"))).hasSize(2);
     weir.open().awaitClosed();
     driver.awaitClosed();
+  }
+
+  @Test
+  void nodeJsDriver_seesTokensOnlyInAnotherDataCenter() throws IOException {
+    RawDriver nodeJs = connectAs("Apache Cassandra Node.js Driver");
+
+    assertThat(rows(nodeJs.query("SELECT tokens FROM system.local")).getFirst().getFirst().getInt())
+        .isZero();
+    assertThat(rows(nodeJs.query("SELECT tokens, data_center FROM system.peers")))
+        .hasSize(3)
+        .filteredOn(row -> row.getFirst().getInt() > 0)
+        .singleElement()
+        .matches(row -> !row.getLast().equals(StandardCharsets.UTF_8.encode("eu")));
+  }
+
+  @Test
+  void drainingNode_changesItsDataCenter_onlyForNodeJs() throws IOException {
+    String cql = "SELECT data_center FROM system.local";
+    RawDriver nodeJs = connectAs("DataStax Node.js Driver for Apache Cassandra");
+    weir.draining.set(true);
+    assertThat(event()).startsWith("REMOVED_NODE");
+
+    assertThat(RawDriver.cell(nodeJs.query(cql))).isEqualTo("weir-draining");
+    assertThat(RawDriver.cell(driver.query(cql))).isEqualTo("eu");
+  }
+
+  @Test
+  void drainingNode_refusesWrites_onlyOfPython() throws IOException {
+    Query write = new Query("DELETE FROM missing.rows WHERE k = 1");
+    RawDriver python = connectAs("DataStax Python Driver");
+    weir.draining.set(true);
+    assertThat(event()).startsWith("REMOVED_NODE");
+
+    assertThat(python.call(write).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+    assertThat(driver.call(write).errorCode()).isEqualTo(ErrorCode.INVALID);
+    assertThat(rows(python.query("SELECT * FROM system.peers"))).hasSize(2);
+  }
+
+  private RawDriver connectAs(String driverName) throws IOException {
+    RawDriver named = weir.open();
+    named.call(new Startup(Map.of("CQL_VERSION", "3.0.0", "DRIVER_NAME", driverName)));
+    return named;
   }
 
   private ByteBuffer first(String cql) throws IOException {

@@ -14,6 +14,8 @@ import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.Upstream;
+import dev.weir.topology.NodeId;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -56,6 +58,17 @@ public final class SystemTables {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /**
+   * The Node.js driver never returns a removed node to its token map, and fails on an empty ring.
+   * So it sees all tokens on this placeholder in another data centre, and uses the real nodes in
+   * turn. The address is loopback's broadcast address, which accepts no connection.
+   */
+  private static final CqlMember RING_OWNER =
+      new CqlMember(
+          new NodeId("weir-tokens"),
+          new InetSocketAddress("127.255.255.255", 0),
+          CqlMember.State.ABSENT);
+
+  /**
    * The database's own view.
    *
    * @param local the row of the connection's database node
@@ -92,32 +105,34 @@ public final class SystemTables {
    * @param answer rows with their column definitions
    */
   public CompletableFuture<Frame> rewrite(
-      Statement statement, StatementFrame request, Frame answer) {
+      Statement statement, StatementFrame request, Frame answer, DriverKind driver) {
     SystemQuery query = new SystemQuery(statement.text(), request.values());
     Rows rows = MessageCodec.decode(answer, Rows.class);
     int version = answer.version();
     if (!statement.table().equals(LOCAL)) {
-      return readView(version, 0).thenApply(view -> peers(query, rows, view, request.frame()));
+      return readView(version, 0)
+          .thenApply(view -> peers(query, rows, view, request.frame(), driver));
     }
     if (!query.selects(SCHEMA_VERSION)) {
-      return CompletableFuture.completedFuture(local(query, rows, version, true));
+      return CompletableFuture.completedFuture(local(query, rows, version, true, driver));
     }
     // A driver is checking schema agreement. One row cannot show a disagreement, so its answer
     // waits instead.
     return readView(version, AGREEMENT_POLLS)
-        .thenApply(view -> local(query, rows, version, view.otherSchema().isEmpty()));
+        .thenApply(view -> local(query, rows, version, view.otherSchema().isEmpty(), driver));
   }
 
-  private Frame local(SystemQuery query, Rows rows, int version, boolean agreed) {
+  private Frame local(
+      SystemQuery query, Rows rows, int version, boolean agreed, DriverKind driver) {
     CqlTopology current = topology.get();
-    Map<String, ByteBuffer> own = cellsOf(current.self(), current);
+    Map<String, ByteBuffer> own = cellsOf(current.self(), current, driver);
     if (!agreed) {
       // The Rust driver compares only the nodes' own rows.
       own.put(SCHEMA_VERSION, Cells.of(current.self().hostId()));
     }
-    if (current.isLeaving()) {
+    if (driver == DriverKind.NODE_JS && current.isLeaving()) {
       // The Node.js driver never removes its control connection's node, but it ignores other data
-      // centres.
+      // centres. An invented data centre makes gocql panic.
       own.put(DATA_CENTER, Cells.of("weir-draining"));
     }
     return encode(
@@ -127,12 +142,17 @@ public final class SystemTables {
         (row, column) -> own.getOrDefault(query.sourceOf(column), row.get(column.index)));
   }
 
-  private Frame peers(SystemQuery query, Rows shape, DatabaseView view, Frame request) {
+  private Frame peers(
+      SystemQuery query, Rows shape, DatabaseView view, Frame request, DriverKind driver) {
     CqlTopology current = topology.get();
     List<Map<String, ByteBuffer>> rows = new ArrayList<>();
-    for (CqlMember peer : current.peers()) {
+    List<CqlMember> peers = new ArrayList<>(current.peers());
+    if (driver == DriverKind.NODE_JS) {
+      peers.add(RING_OWNER);
+    }
+    for (CqlMember peer : peers) {
       Map<String, ByteBuffer> row = new HashMap<>(view.local());
-      row.putAll(cellsOf(peer, current));
+      row.putAll(cellsOf(peer, current, driver));
       view.otherSchema().ifPresent(other -> row.put(SCHEMA_VERSION, other));
       rows.add(row);
     }
@@ -150,7 +170,8 @@ public final class SystemTables {
     return encode(request.version(), shape, rows, (row, column) -> row.get(query.sourceOf(column)));
   }
 
-  private static Map<String, ByteBuffer> cellsOf(CqlMember member, CqlTopology topology) {
+  private static Map<String, ByteBuffer> cellsOf(
+      CqlMember member, CqlTopology topology, DriverKind driver) {
     Map<String, ByteBuffer> cells = new HashMap<>();
     ADDRESSES.forEach(column -> cells.put(column, Cells.of(member.address().getAddress())));
     PORTS.forEach(column -> cells.put(column, Cells.of(member.address().getPort())));
@@ -159,6 +180,11 @@ public final class SystemTables {
     cells.put("rack", Cells.of("weir"));
     cells.put("partitioner", Cells.of("org.apache.cassandra.dht.Murmur3Partitioner"));
     cells.put("native_protocol_version", Cells.of(Integer.toString(Frame.GREATEST_VERSION)));
+    if (member.equals(RING_OWNER)) {
+      cells.put(DATA_CENTER, Cells.of("weir-tokens"));
+    } else if (driver == DriverKind.NODE_JS) {
+      cells.put("tokens", Cells.ofTokens(List.of()));
+    }
     return cells;
   }
 
