@@ -2,6 +2,7 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.topology.NodeId;
 import java.io.IOException;
@@ -41,11 +42,17 @@ public final class ClusterFaults {
     alive.forEach(NodeProcess::kill);
   }
 
-  /** Kills a region's database, if it is running. */
+  /** Kills the running members of a region's database. */
   public void killDatabase(RegionPlan region) {
-    if (cluster.isDatabaseRunning(region)) {
-      database.kill(region.database().name());
-    }
+    region.databaseMembers().stream()
+        .map(CassandraMember::name)
+        .filter(database::isRunning)
+        .forEach(database::kill);
+  }
+
+  /** Kills one member of a region's database, counting from 0. */
+  public void killDatabaseMember(RegionPlan region, int index) {
+    database.kill(region.databaseMembers().get(index).name());
   }
 
   /** Kills a region's database and then its nodes. */
@@ -68,7 +75,7 @@ public final class ClusterFaults {
     return freeze;
   }
 
-  /** Freezes a region's database until the result is closed. */
+  /** Freezes a region's first database member until the result is closed. */
   public Freeze freezeDatabase(RegionPlan region) {
     return freeze(cluster.databasePid(region));
   }
@@ -80,7 +87,9 @@ public final class ClusterFaults {
     return freeze;
   }
 
-  /** Limits a region's database to a share of one processor until the quota is closed. */
+  /**
+   * Limits a region's first database member to a share of one processor until the quota is closed.
+   */
   public CpuQuota limitDatabase(RegionPlan region, double share) {
     return CpuQuota.of(cluster.databasePid(region), share);
   }

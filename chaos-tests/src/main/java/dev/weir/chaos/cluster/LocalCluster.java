@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * A multi-region cluster of processes on this machine. Each region has one database member, as its
- * own data centre, and some nodes.
+ * A multi-region cluster of processes on this machine. Each region has a data centre of the
+ * database and some nodes.
  */
 public final class LocalCluster implements AutoCloseable {
 
@@ -75,7 +75,8 @@ public final class LocalCluster implements AutoCloseable {
   public static LocalCluster startDatabases(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     progress.accept("starting " + regions.size() + " databases");
-    List<CassandraMember> members = regions.stream().map(RegionPlan::database).toList();
+    List<CassandraMember> members =
+        regions.stream().flatMap(region -> region.databaseMembers().stream()).toList();
     EmbeddedCassandra database =
         EmbeddedCassandra.start(
             new DatabaseSpec("weir", members, directory.resolve("databases"), tuning.database()));
@@ -204,23 +205,25 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a region's database on its existing data, unless it is running. Blocks until it is ready
-   * and sees the other members.
+   * Starts a region's stopped database members on their existing data. Blocks until they are ready
+   * and see the other members.
    */
   public void startDatabase(RegionPlan region) {
-    if (!isDatabaseRunning(region)) {
-      database.restart(memberOf(region));
+    for (CassandraMember member : region.databaseMembers()) {
+      if (!database.isRunning(member.name())) {
+        database.restart(member.name());
+      }
     }
   }
 
-  /** Whether a region's database runs, frozen or not. */
+  /** Whether a region's first database member runs, frozen or not. */
   public boolean isDatabaseRunning(RegionPlan region) {
-    return database.isRunning(memberOf(region));
+    return database.isRunning(firstMember(region));
   }
 
-  /** Returns the process id of a region's running database. */
+  /** Returns the process id of a region's first database member. */
   public long databasePid(RegionPlan region) {
-    return database.pid(memberOf(region));
+    return database.pid(firstMember(region));
   }
 
   public long pid(NodeId node) {
@@ -255,8 +258,8 @@ public final class LocalCluster implements AutoCloseable {
     return process;
   }
 
-  private static String memberOf(RegionPlan region) {
-    return region.database().name();
+  private static String firstMember(RegionPlan region) {
+    return region.databaseMembers().getFirst().name();
   }
 
   /** Describes each running process in one line. */
@@ -269,7 +272,7 @@ public final class LocalCluster implements AutoCloseable {
                 .formatted(
                     region.region(),
                     "database",
-                    database.pid(memberOf(region)),
+                    database.pid(firstMember(region)),
                     region.databaseAddress(),
                     CassandraMember.CQL_PORT));
       }

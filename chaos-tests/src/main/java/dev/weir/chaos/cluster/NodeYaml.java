@@ -76,7 +76,9 @@ final class NodeYaml {
             members.size() > 1 ? String.join(", ", members) : "",
             region.databaseAddress(),
             CassandraMember.CQL_PORT,
-            regions.stream().map(each -> each.region() + "=1").collect(Collectors.joining(", ")));
+            regions.stream()
+                .map(each -> each.region() + "=" + each.databaseAddresses().size())
+                .collect(Collectors.joining(", ")));
   }
 
   /**

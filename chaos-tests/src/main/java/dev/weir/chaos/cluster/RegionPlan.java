@@ -5,42 +5,51 @@ import dev.weir.topology.Region;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * The database and nodes of one region.
  *
  * @param number the region's number in message ids
- * @param databaseAddress an address of this machine
- * @param databaseNamespace the network namespace with that address; empty for this process's
+ * @param databaseAddresses an address of this machine for each database member; each holds a
+ *     replica
+ * @param databaseNamespace the network namespace with those addresses; empty for this process's
  * @param settings additional configuration for every node
  */
 public record RegionPlan(
     Region region,
     int number,
-    String databaseAddress,
+    List<String> databaseAddresses,
     Optional<String> databaseNamespace,
     List<NodePlan> nodes,
     Map<String, String> settings) {
 
   public RegionPlan {
+    databaseAddresses = List.copyOf(databaseAddresses);
     nodes = List.copyOf(nodes);
     settings = Map.copyOf(settings);
   }
 
-  /** Plans a region without additional configuration. */
+  /** Plans a region with one database member and no additional configuration. */
   public RegionPlan(Region region, int number, String databaseAddress, List<NodePlan> nodes) {
-    this(region, number, databaseAddress, Optional.empty(), nodes, Map.of());
+    this(region, number, List.of(databaseAddress), Optional.empty(), nodes, Map.of());
+  }
+
+  /** Returns the address of the first database member, which is the nodes' contact point. */
+  public String databaseAddress() {
+    return databaseAddresses.getFirst();
   }
 
   /** Returns a copy with these settings. */
   public RegionPlan with(Map<String, String> more) {
-    return new RegionPlan(region, number, databaseAddress, databaseNamespace, nodes, more);
+    return new RegionPlan(region, number, databaseAddresses, databaseNamespace, nodes, more);
   }
 
   /** Returns a copy whose database runs in a network namespace. */
   public RegionPlan withDatabaseIn(String namespace) {
-    return new RegionPlan(region, number, databaseAddress, Optional.of(namespace), nodes, settings);
+    return new RegionPlan(
+        region, number, databaseAddresses, Optional.of(namespace), nodes, settings);
   }
 
   /** Returns the regions after {@code home}, followed by those before it. */
@@ -51,9 +60,14 @@ public record RegionPlan(
         .toList();
   }
 
-  CassandraMember database() {
+  List<CassandraMember> databaseMembers() {
+    return IntStream.range(0, databaseAddresses.size()).mapToObj(this::databaseMember).toList();
+  }
+
+  private CassandraMember databaseMember(int index) {
+    String name = "db-" + region + (index == 0 ? "" : "-" + (index + 1));
     CassandraMember member =
-        new CassandraMember("db-" + region, databaseAddress, region.name(), "r1");
+        new CassandraMember(name, databaseAddresses.get(index), region.name(), "r1");
     return databaseNamespace.map(member::in).orElse(member);
   }
 }

@@ -60,7 +60,7 @@ final class DemoEndpoints {
     return new RegionPlan(
         region.region(),
         region.number(),
-        region.databaseAddress(),
+        region.databaseAddresses(),
         region.databaseNamespace(),
         nodes,
         region.settings());

@@ -116,7 +116,7 @@ public final class TwoRegionCluster implements AutoCloseable {
     return new RegionPlan(
         region.region(),
         region.number(),
-        region.databaseAddress(),
+        region.databaseAddresses(),
         region.databaseNamespace(),
         region.nodes().subList(0, nodes),
         shape.settings().apply(region));

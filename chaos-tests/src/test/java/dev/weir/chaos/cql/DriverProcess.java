@@ -89,9 +89,14 @@ final class DriverProcess implements AutoCloseable {
   }
 
   private Optional<String> line(String prefix) throws IOException {
+    return lines().stream().filter(line -> line.startsWith(prefix)).findFirst();
+  }
+
+  /** Returns the output so far. */
+  List<String> lines() throws IOException {
     String text = Files.readString(output);
     String completeLines = text.substring(0, text.lastIndexOf('\n') + 1);
-    return completeLines.lines().filter(line -> line.startsWith(prefix)).findFirst();
+    return completeLines.lines().toList();
   }
 
   /** Closes the program's standard input, waits for exit status 0, and returns its output. */

@@ -43,10 +43,15 @@ public final class MutantLoader extends ClassLoader {
   /**
    * Writes the mutated classes to a folder, for the front of another process's class path.
    *
+   * @param called test classes that the mutated code calls
    * @throws IllegalStateException if a mutation does not match the code
    */
-  public void writeTo(Path folder) throws ClassNotFoundException, IOException {
-    for (String type : mutations.keySet()) {
+  public void writeTo(Path folder, Class<?>... called) throws ClassNotFoundException, IOException {
+    List<String> types = new ArrayList<>(mutations.keySet());
+    for (Class<?> type : called) {
+      types.add(type.getName());
+    }
+    for (String type : types) {
       Path file = folder.resolve(type.replace('.', '/') + ".class");
       Files.createDirectories(file.getParent());
       Files.write(file, changed(type));

@@ -5,7 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 
 /** Gives replacement methods access to private members. */
-final class ReflectiveAccess {
+public final class ReflectiveAccess {
 
   private ReflectiveAccess() {}
 
@@ -37,7 +37,7 @@ final class ReflectiveAccess {
     }
   }
 
-  static Object field(Object target, String name) {
+  public static Object field(Object target, String name) {
     try {
       Field field = target.getClass().getDeclaredField(name);
       field.setAccessible(true);

@@ -1,0 +1,130 @@
+package dev.weir.chaos.cql;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.LocalCluster;
+import dev.weir.chaos.cluster.NodeMetrics;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.topology.NodeAddress;
+import dev.weir.topology.Region;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * A region of real processes: three database members, and nodes whose CQL endpoints share reads.
+ */
+final class ReplicatedRegion implements AutoCloseable {
+
+  static final String DATA_CENTER = "eu";
+  static final int ENDPOINT_PORT = 9_142;
+
+  /** A timeout for statements whose speed is not under test. */
+  private static final Duration LONG_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final int PROCESS_SLOT = (int) (ProcessHandle.current().pid() % 200);
+  private static final String NETWORK = "127.28." + PROCESS_SLOT + ".";
+  private static final int BASE_PORT = 24_000 + PROCESS_SLOT % 20 * 4;
+
+  private final LocalCluster cluster;
+  private final CqlSession direct;
+
+  /** Starts the processes and creates the keyspace {@code chat} with three replicas. */
+  ReplicatedRegion(int nodes, ClusterTuning tuning, Path directory) {
+    RegionPlan plan =
+        new RegionPlan(
+            new Region(DATA_CENTER),
+            0,
+            List.of(NETWORK + 101, NETWORK + 102, NETWORK + 103),
+            Optional.empty(),
+            IntStream.rangeClosed(1, nodes).mapToObj(ReplicatedRegion::node).toList(),
+            Map.of("cql.share", "on"));
+    cluster = LocalCluster.start(List.of(plan), tuning, directory, _ -> {});
+    try {
+      direct =
+          session(new NodeAddress(plan.databaseAddress(), CassandraMember.CQL_PORT))
+              .withConfigLoader(withLongTimeouts(1))
+              .build();
+      direct.execute(
+          "CREATE KEYSPACE chat WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': 3}");
+    } catch (RuntimeException e) {
+      cluster.close();
+      throw e;
+    }
+  }
+
+  /** The Node.js driver needs an IP address for each node and one port for all. */
+  private static NodePlan node(int number) {
+    return NodePlan.local("eu-" + number, BASE_PORT + number)
+        .withCql(new NodeAddress(NETWORK + number, ENDPOINT_PORT));
+  }
+
+  static NodeAddress endpoint(NodePlan node) {
+    return node.cql().orElseThrow();
+  }
+
+  /** Returns a builder with the driver's default settings. */
+  static CqlSessionBuilder session(NodeAddress contactPoint) {
+    return CqlSession.builder()
+        .addContactPoint(new InetSocketAddress(contactPoint.host(), contactPoint.port()))
+        .withLocalDatacenter(DATA_CENTER);
+  }
+
+  private static DriverConfigLoader withLongTimeouts(int connectionsPerNode) {
+    return DriverConfigLoader.programmaticBuilder()
+        .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connectionsPerNode)
+        .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, LONG_TIMEOUT)
+        .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, LONG_TIMEOUT)
+        .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+        .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+        .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+        .build();
+  }
+
+  /** Opens a session through the endpoints, in the keyspace {@code chat}. */
+  CqlSession connect(int connectionsPerNode) {
+    return session(endpoint(nodes().getFirst()))
+        .withKeyspace("chat")
+        .withConfigLoader(withLongTimeouts(connectionsPerNode))
+        .build();
+  }
+
+  /** Returns a session that goes past Weir. The region closes it. */
+  CqlSession direct() {
+    return direct;
+  }
+
+  LocalCluster cluster() {
+    return cluster;
+  }
+
+  RegionPlan plan() {
+    return cluster.regions().getFirst();
+  }
+
+  List<NodePlan> nodes() {
+    return plan().nodes();
+  }
+
+  /** Sums a metric over the running nodes. */
+  long metric(String name) {
+    return (long) nodes().stream().mapToDouble(node -> NodeMetrics.of(node).sum(name)).sum();
+  }
+
+  /** Kills the processes, because the data is discarded and a graceful stop takes seconds. */
+  @Override
+  public void close() {
+    direct.close();
+    cluster.faults().killRegion(plan());
+    cluster.close();
+  }
+}

@@ -1,0 +1,42 @@
+// The Node.js program of DriverLoad.
+const { Client } = require('cassandra-driver');
+
+const CHANNELS = 16;
+const READS_PER_ROUND = 4;
+const THINK_MILLIS = 20;
+const READ = 'SELECT * FROM chat.counts WHERE channel = ?';
+const WRITE = 'UPDATE chat.counts SET n = n + 1 WHERE channel = ? AND writer = ?';
+
+const [host, port, writer] = process.argv.slice(2);
+const client = new Client({
+  contactPoints: [host],
+  protocolOptions: { port: Number(port) },
+  localDataCenter: 'eu',
+});
+
+async function send(kind, statement, values) {
+  const started = performance.now();
+  const outcome = await client.execute(statement, values, { prepare: true, isIdempotent: kind === 'read' }).then(
+    (result) => `ok ${result.info.queriedHost.split(':')[0]}`,
+    (error) => `failed ${error}`,
+  );
+  console.log(`${kind} ${Math.round(performance.now() - started)} ${outcome}`);
+}
+
+async function main() {
+  await client.connect();
+  console.log('ready');
+  process.stdin.resume();
+  for (let channel = 0; !process.stdin.readableEnded; channel = (channel + 1) % CHANNELS) {
+    const round = Array.from({ length: READS_PER_ROUND }, () => send('read', READ, [channel]));
+    if (writer) {
+      round.push(send('write', WRITE, [channel, writer]));
+    }
+    await Promise.all(round);
+    await new Promise((resolve) => setTimeout(resolve, THINK_MILLIS));
+  }
+  await client.shutdown();
+  process.exit();
+}
+
+main();

@@ -1,0 +1,34 @@
+"""The Python program of DriverLoad."""
+
+import itertools
+import select
+import sys
+import time
+
+from cassandra.cluster import Cluster
+
+CHANNELS = 16
+READS_PER_ROUND = 4
+THINK_SECONDS = 0.02
+
+host, port, writer = sys.argv[1:]
+with Cluster([host], port=int(port)) as cluster:
+    session = cluster.connect()
+    read = session.prepare("SELECT * FROM chat.counts WHERE channel = ?")
+    read.is_idempotent = True
+    write = session.prepare("UPDATE chat.counts SET n = n + 1 WHERE channel = ? AND writer = ?")
+    print("ready")
+    for channel in itertools.cycle(range(CHANNELS)):
+        if select.select([sys.stdin], [], [], THINK_SECONDS)[0]:
+            break
+        started = time.monotonic()
+        requests = [("read", session.execute_async(read, [channel])) for _ in range(READS_PER_ROUND)]
+        if writer:
+            requests.append(("write", session.execute_async(write, [channel, writer])))
+        for kind, future in requests:
+            try:
+                future.result()
+                outcome = f"ok {future.coordinator_host.address}"
+            except Exception as error:
+                outcome = f"failed {error!r}"
+            print(f"{kind} {round((time.monotonic() - started) * 1000)} {outcome}")
