@@ -257,7 +257,8 @@ public final class WeirClient implements Room, AutoCloseable {
             }),
         reply -> {
           Served<A> served = servedOf(request, reply);
-          return Served.of(served.answer(), receipts.apply(served.receipt()));
+          Receipt receipt = receipts.apply(served.receipt());
+          return receipt.degraded().isEmpty() ? served : Served.of(served.answer(), receipt);
         });
   }
 

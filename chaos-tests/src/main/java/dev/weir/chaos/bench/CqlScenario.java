@@ -50,7 +50,7 @@ final class CqlScenario implements BenchScenario {
 
   private static final RoundPlan SATURATED = new RoundPlan(3, Duration.ofSeconds(2), 10);
   private static final RoundPlan HOT = new RoundPlan(3, Duration.ofSeconds(2), 6);
-  private static final RoundPlan WRITES = new RoundPlan(3, Duration.ofSeconds(4), 3);
+  private static final RoundPlan WRITES = new RoundPlan(3, Duration.ofSeconds(4), 8);
 
   /** For a load whose code an earlier load has warmed. */
   private static final RoundPlan WARM = new RoundPlan(3, Duration.ofSeconds(2), 1);

@@ -12,6 +12,7 @@ import dev.weir.chaos.checker.Verdict;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.evidence.Observations;
 import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.node.embedded.DatabaseTuning;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +72,13 @@ class CqlConsistencyIT {
 
   @BeforeAll
   static void start() {
-    region = new ReplicatedRegion(1, ClusterTuning.SMALL.patchedClasses(patchedClasses), directory);
+    // Three cold members on two processors can exceed the default timeouts.
+    DatabaseTuning patient =
+        DatabaseTuning.DEFAULT
+            .withYaml("read_request_timeout", "9000ms")
+            .withYaml("write_request_timeout", "9000ms");
+    ClusterTuning tuning = new ClusterTuning(patient, ClusterTuning.SMALL.nodeJvm());
+    region = new ReplicatedRegion(1, tuning.patchedClasses(patchedClasses), directory);
     region.direct().execute(HotPartitionLoad.TABLE);
   }
 

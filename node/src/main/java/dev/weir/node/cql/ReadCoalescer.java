@@ -94,7 +94,22 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     do {
       group = groups.computeIfAbsent(key, _ -> new Group<>(key, usualNanos.get()));
     } while (!enqueue(group, read));
-    startIfDue(group, true);
+    if (!timerSuffices(group, read)) {
+      startIfDue(group);
+    }
+  }
+
+  /**
+   * Spares most arrivals the search for a leader. Only a read on another database node can take the
+   * last slot.
+   */
+  private boolean timerSuffices(Group<R> group, R read) {
+    synchronized (group) {
+      return group.timerSet
+          && !group.running.isEmpty()
+          && (group.running.size() < MAX_FLIGHTS - 1
+              || avoided(group).contains(read.coordinator()));
+    }
   }
 
   private boolean enqueue(Group<R> group, R read) {
@@ -125,7 +140,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
         return served;
       }
     }
-    startIfDue(group, false);
+    startIfDue(group);
     return served;
   }
 
@@ -134,15 +149,13 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     return groups.size();
   }
 
-  private void startIfDue(Group<R> group, boolean trustTimer) {
+  private void startIfDue(Group<R> group) {
     Flight<R> flight;
     synchronized (group) {
       boolean wanted =
           !group.waiting.isEmpty()
               || group.running.stream().anyMatch(each -> each.reads.size() > 1);
-      if (!wanted
-          || group.running.size() == MAX_FLIGHTS
-          || (trustTimer && group.timerSet && !group.running.isEmpty())) {
+      if (!wanted || group.running.size() == MAX_FLIGHTS) {
         return;
       }
       long now = ticker.nanos();
@@ -161,7 +174,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
       flight = new Flight<>(group, leader.get(), now);
       group.waiting = new ArrayList<>();
       group.running.add(flight);
-      if (flight.reads.size() > 1) {
+      if (flight.reads.size() > 1 || group.running.size() > 1) {
         setTimer(group, patience);
       }
     }
@@ -180,7 +193,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
                 synchronized (group) {
                   group.timerSet = false;
                 }
-                startIfDue(group, false);
+                startIfDue(group);
               },
               delayNanos);
     }
@@ -191,8 +204,7 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
    * kept for such a leader, so that one frozen node cannot fill them all.
    */
   private Optional<R> chooseLeader(Group<R> group) {
-    List<Optional<?>> avoided = new ArrayList<>(List.of(Optional.empty()));
-    group.running.forEach(flight -> avoided.add(flight.leader.coordinator()));
+    List<Optional<?>> avoided = avoided(group);
     for (R read : group.waiting) {
       if (!avoided.contains(read.coordinator())) {
         return Optional.of(read);
@@ -210,6 +222,13 @@ final class ReadCoalescer<R extends ReadCoalescer.Read<R>> {
     return group.running.size() < MAX_FLIGHTS - 1
         ? group.waiting.stream().findFirst()
         : Optional.empty();
+  }
+
+  /** The coordinators of the running queries, and that of a connection that is not ready. */
+  private List<Optional<?>> avoided(Group<R> group) {
+    List<Optional<?>> avoided = new ArrayList<>(List.of(Optional.empty()));
+    group.running.forEach(flight -> avoided.add(flight.leader.coordinator()));
+    return avoided;
   }
 
   private static long average(long usual, long latest) {

@@ -63,7 +63,6 @@ class ReadCoalescerTest {
       pass(20);
     }
     read("healthy");
-    pass(20);
 
     assertThat(complete(3, true)).hasSize(7);
   }
@@ -71,11 +70,12 @@ class ReadCoalescerTest {
   @Test
   void readsOfAStuckQuery_getASuccessorWithoutANewRead() {
     read("healthy");
-    List<FakeRead> stuck = List.of(read("frozen"), read("healthy"));
+    List<FakeRead> stuck = List.of(read("frozen"), read("also frozen"), read("healthy"));
     complete(0, true);
     pass(20);
+    pass(20);
 
-    assertThat(complete(1, true)).containsExactlyInAnyOrderElementsOf(stuck);
+    assertThat(complete(2, true)).containsExactlyInAnyOrderElementsOf(stuck);
   }
 
   @Test
