@@ -117,6 +117,7 @@ class CqlConnectionIT {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       driver.query("USE link");
+      weir.listSpare();
       weir.relay.hold();
       driver.send(1, new Query("SELECT v FROM t WHERE k = 1"));
       driver.send(2, WRITE);
@@ -153,6 +154,7 @@ class CqlConnectionIT {
   void frozenDatabaseNode_isReplaced() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
+      weir.listSpare();
       weir.relay.hold();
       driver.send(1, READ);
       weir.relay.awaitHeldAnswer();
@@ -190,6 +192,7 @@ class CqlConnectionIT {
   void withoutADatabase_connectionsClose() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
+      weir.listSpare();
       weir.spare.close();
       weir.relay.close();
 

@@ -3,10 +3,12 @@ package dev.weir.node.cql;
 import static dev.weir.node.cql.RawDriver.rows;
 import static dev.weir.node.cql.TestEndpoint.direct;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.EventType;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.Register;
 import com.datastax.oss.protocol.internal.request.Startup;
@@ -18,6 +20,7 @@ import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.topology.NodeId;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -107,15 +110,18 @@ class CqlDiscoveryIT {
 
   @Test
   void schemaChange_arrivesAsAnEvent_andAllRowsAgree() throws IOException {
-    driver.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
-
+    RawDriver control = weir.connect();
+    control.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
     ByteBuffer before = first("SELECT schema_version FROM system.peers");
-    direct(TestEndpoint.schema("events")[0]);
+    direct(TestEndpoint.schema("cql_events")[0]);
 
-    assertThat(RawDriver.text(driver.receive())).contains("SCHEMA_CHANGE", "events");
-    assertThat(first("SELECT schema_version FROM system.peers"))
-        .isNotEqualTo(before)
-        .isEqualTo(first("SELECT schema_version FROM system.local"));
+    // Other tests change the shared database's schema at the same time.
+    Frame event = control.receiveUntil(frame -> RawDriver.text(frame).contains("cql_events"));
+    assertThat(RawDriver.text(event)).contains("SCHEMA_CHANGE", "CREATED");
+    TestEndpoint.eventually(() -> {
+      ByteBuffer peer = first("SELECT schema_version FROM system.peers");
+      return !peer.equals(before) && peer.equals(first("SELECT schema_version FROM system.local"));
+    });
   }
 
   @Test
@@ -123,7 +129,8 @@ class CqlDiscoveryIT {
     driver.call(new Register(List.of(EventType.SCHEMA_CHANGE)));
     weir.relay.cut();
 
-    driver.awaitClosed();
+    assertThatThrownBy(() -> driver.receiveUntil(frame -> frame.opcode() != Opcode.EVENT))
+        .isInstanceOf(EOFException.class);
   }
 
   @Test

@@ -100,13 +100,11 @@ class CqlSecurityIT {
           List.of(as(weir, "cassandra"), as(weir, "cassandra"), as(weir, "cassandra"));
       RawDriver guest = as(weir, "guest");
       weir.relay.hold();
-      weir.spare.hold();
       for (RawDriver driver : Stream.concat(admins.stream(), Stream.of(guest)).toList()) {
         driver.send(1, READ);
         driver.sync();
       }
       weir.relay.release();
-      weir.spare.release();
 
       assertThat(guest.receive().errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
       for (RawDriver admin : admins) {

@@ -160,6 +160,7 @@ class CqlSharingIT {
   void readOnAFrozenDatabaseNode_isServedByASuccessorOnAnother() throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver stuck = weir.connect();
+      weir.listSpare();
       weir.relay.hold();
       RawDriver onSpare = weir.connect();
       send(stuck, 1, READ);

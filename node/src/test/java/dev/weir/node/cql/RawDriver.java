@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** A blocking CQL client that sends exactly the frames that a test gives it. */
 final class RawDriver implements AutoCloseable {
@@ -106,6 +107,15 @@ final class RawDriver implements AutoCloseable {
       assertThat(answers.put(answer.stream(), answer)).isNull();
     }
     return answers;
+  }
+
+  /** Skips frames until one matches. */
+  Frame receiveUntil(Predicate<Frame> wanted) throws IOException {
+    Frame frame = receive();
+    while (!wanted.test(frame)) {
+      frame = receive();
+    }
+    return frame;
   }
 
   Frame call(Message message) throws IOException {

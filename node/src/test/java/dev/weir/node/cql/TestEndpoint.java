@@ -41,7 +41,7 @@ import javax.net.SocketFactory;
 final class TestEndpoint implements AutoCloseable {
   final DatabaseRelay relay;
 
-  /** Listed as down, so it is used only if {@code relay} fails. */
+  /** Unknown to the endpoint until {@link #listSpare}. */
   final DatabaseRelay spare;
 
   final List<CqlMember> others = new CopyOnWriteArrayList<>();
@@ -52,6 +52,7 @@ final class TestEndpoint implements AutoCloseable {
   final NodeAddress address;
   private final EventLoops loops = EventLoops.start("cql-test", 2);
   private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final List<Database.Node> nodes = new CopyOnWriteArrayList<>();
   private final List<RawDriver> drivers = new ArrayList<>();
 
   TestEndpoint(Map<String, String> settings) throws IOException {
@@ -64,10 +65,7 @@ final class TestEndpoint implements AutoCloseable {
     Map<String, String> flags = new HashMap<>(settings);
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
-    List<Database.Node> nodes =
-        List.of(
-            new Database.Node(new UUID(0, 1), relay.address(), true, true),
-            new Database.Node(new UUID(0, 2), spare.address(), true, false));
+    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), true, true));
     endpoint =
         new CqlEndpoint(
             config.cql().orElseThrow(),
@@ -110,6 +108,13 @@ final class TestEndpoint implements AutoCloseable {
 
   static void eventually(Callable<Boolean> condition) {
     await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10)).until(condition);
+  }
+
+  /**
+   * Lists the spare as a database node that is down, so that it is used only if the relay fails.
+   */
+  void listSpare() {
+    nodes.add(new Database.Node(new UUID(0, 2), spare.address(), true, false));
   }
 
   /** Opens a connection without a handshake. */
