@@ -32,7 +32,11 @@ class FollowersMissNothingIT {
 
   private static final ChannelId CHANNEL = new ChannelId(7_100_000);
   private static final int MESSAGES = 1_000;
+  private static final int FOLLOWERS = 6;
   private static final long EACH_MILLIS = 4;
+
+  /** Several long rescans, of 30 s each. */
+  private static final Duration WAIT_LIMIT = Duration.ofMinutes(2);
 
   /** Polls for new messages. */
   private static final class Follower {
@@ -57,9 +61,16 @@ class FollowersMissNothingIT {
     }
   }
 
-  /** The delay between generating an id and appending: up to 40 ms, or 700 ms for one in ten. */
+  /**
+   * The delay between generating an id and appending: up to 40 ms, 700 ms for one in ten, and 8 s
+   * for one in a hundred. Only the long rescan finds the last kind.
+   */
   private static long delayMillis(SplittableRandom random) {
-    return random.nextInt(10) == 0 ? 700 : random.nextInt(40);
+    int percentile = random.nextInt(100);
+    if (percentile == 0) {
+      return 8_000;
+    }
+    return percentile <= 10 ? 700 : random.nextInt(40);
   }
 
   /** Generates ids in order, and appends each message after a delay. */
@@ -81,9 +92,7 @@ class FollowersMissNothingIT {
               i * EACH_MILLIS,
               TimeUnit.MILLISECONDS);
     }
-    await()
-        .atMost(Duration.ofSeconds(40))
-        .untilAsserted(() -> assertThat(acknowledged).hasSize(MESSAGES));
+    await().atMost(WAIT_LIMIT).untilAsserted(() -> assertThat(acknowledged).hasSize(MESSAGES));
     return acknowledged;
   }
 
@@ -110,21 +119,23 @@ class FollowersMissNothingIT {
     try (Node node = SharedDatabaseNode.start("followers_it");
         WeirClient writer = WeirClient.connect(ClientConfig.of(node.address().toString()));
         WeirClient reader = WeirClient.connect(ClientConfig.of(node.address().toString()));
-        ScheduledExecutorService timer = Executors.newScheduledThreadPool(4)) {
+        ScheduledExecutorService timer = Executors.newScheduledThreadPool(FOLLOWERS + 2)) {
       writer.channel(CHANNEL).append(7, "first");
       List<Follower> followers = new ArrayList<>();
-      for (int i = 0; i < 6; i++) {
+      for (int i = 0; i < FOLLOWERS; i++) {
         Follower follower = new Follower((i % 2 == 0 ? reader : writer).session().channel(CHANNEL));
         followers.add(follower);
-        follower.poll();
+        await()
+            .until(() -> {
+              follower.poll();
+              return !follower.had.isEmpty();
+            });
         var unused =
             timer.scheduleWithFixedDelay(follower::poll, 0, 50 + i * 30L, TimeUnit.MILLISECONDS);
       }
       Set<MessageId> acknowledged = write(writer, timer);
       for (Follower follower : followers) {
-        await()
-            .atMost(Duration.ofSeconds(15))
-            .untilAsserted(() -> assertThat(follower.had).hasSizeGreaterThan(MESSAGES));
+        await().atMost(WAIT_LIMIT).until(follower.had::size, size -> size > MESSAGES);
         assertThat(new TreeSet<>(follower.had)).containsAll(acknowledged);
         assertThat(follower.had).doesNotHaveDuplicates();
       }

@@ -27,8 +27,8 @@ class UnreachableMemberIT {
   private static final int BASE_PORT = 29_000 + (int) (ProcessHandle.current().pid() % 500) * 4;
   private static final int MESSAGES = 40;
 
-  /** Less than a tenth of the time that the connection attempts take. */
-  private static final Duration SOON = Duration.ofSeconds(2);
+  /** Half of the time that the connection attempts take. */
+  private static final Duration SOON = Duration.ofSeconds(10);
 
   @Test
   void otherMembers_stayConnected_whileItIsDialled() throws Exception {

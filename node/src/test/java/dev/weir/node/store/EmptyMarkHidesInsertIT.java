@@ -241,7 +241,6 @@ final class EmptyMarkHidesInsertIT {
 
   private static void awaitMarks(int count) {
     await()
-        .atMost(Duration.ofSeconds(20))
         .untilAsserted(
             () -> assertThat(EVENTS.count(StoreEvent.BUCKET_MARKED_EMPTY)).isEqualTo(count));
   }

@@ -127,7 +127,6 @@ final class OrphanEditScrubIT {
 
   private static void awaitScrubs(int count) {
     await()
-        .atMost(Duration.ofSeconds(20))
         .untilAsserted(
             () -> assertThat(EVENTS.count(StoreEvent.HALF_ROW_SCRUBBED)).isEqualTo(count));
   }

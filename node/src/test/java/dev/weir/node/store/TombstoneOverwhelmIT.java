@@ -1,6 +1,7 @@
 package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
@@ -204,9 +205,7 @@ final class TombstoneOverwhelmIT {
             new Append(channel, id, 1, Body.of("x")),
             new Delete(channel, id, id.unixMicros() + 1))) {
       // a request in flight while the connection breaks gets a different error
-      org.awaitility.Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
-          .untilAsserted(() -> subject.refuses(ErrorCode.UNAVAILABLE, request));
+      await().untilAsserted(() -> subject.refuses(ErrorCode.UNAVAILABLE, request));
       long before = System.nanoTime();
       subject.refuses(ErrorCode.UNAVAILABLE, request);
       assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(1));
