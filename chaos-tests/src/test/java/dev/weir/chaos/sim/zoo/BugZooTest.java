@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -72,7 +71,8 @@ class BugZooTest {
         .as("detected by no seed")
         .isSubsetOf(RARE);
     if (SEARCHED == 0) {
-      assertThat(noticed.parallelStream().filter(row -> !isNoticed(row)).map(Row::bug))
+      // AssertJ would consume a stream on one thread.
+      assertThat(noticed.parallelStream().filter(row -> !isNoticed(row)).map(Row::bug).toList())
           .as("undetected at their recorded seeds")
           .isSubsetOf(RARE);
       assertSoundWithout(noticed);
@@ -88,8 +88,15 @@ class BugZooTest {
     MutantRunner runner = MutantRunner.with(bug);
     long first = row.seed().orElseThrow();
     long chances = RARE.contains(row.bug()) ? CHANCES : Math.max(CHANCES, AGAIN * row.tried());
-    return LongStream.range(first, first + chances)
-        .anyMatch(seed -> runner.run(seed, row.length()).breaksOneOf(bug.expected()));
+    for (long seed = first; seed < first + chances; seed++) {
+      MutantRunner.SeedResult seen = runner.run(seed, row.length());
+      if (seen.breaksOneOf(bug.expected())) {
+        System.out.printf(
+            "%s: seed %d breaks %s; recorded: %d%n", bug.name(), seed, seen.broken(), first);
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void assertSoundWithout(List<Row> noticed) {
@@ -99,7 +106,8 @@ class BugZooTest {
                 .distinct()
                 .parallel()
                 .map(tried -> MutantRunner.sound().run(tried.seed, tried.length))
-                .filter(seen -> !seen.broken().isEmpty()))
+                .filter(seen -> !seen.broken().isEmpty())
+                .toList())
         .as("seeds that fail without a planted bug")
         .isEmpty();
   }
