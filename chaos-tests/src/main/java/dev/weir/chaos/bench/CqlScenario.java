@@ -133,12 +133,26 @@ final class CqlScenario implements BenchScenario {
           .judge("unshared_p50", "p50", percentile(50), atMost(1.3));
     }
 
-    /** Many concurrent readers of one partition's newest page. */
+    /**
+     * Many concurrent readers of one partition's newest page. Decoding values saturates the
+     * driver's I/O thread, so a second load compares bytes.
+     */
     void hot() {
       setup.fill(1);
-      Comparison hot = new Comparison(hotReads(READERS, HOT), setup.bare(), weir);
-      hot.judge("hot_throughput", "reads/s", RoundResult::perSecond, atLeast(15));
-      hot.judge("hot_p99", "p99", percentile(99), atMost(0.15));
+      judgeHot("hot", hotReads(READERS, HOT));
+      judgeHot(
+          "hot_bytes",
+          new Load(
+              READERS + " hot readers of bytes",
+              HOT,
+              new ClosedLoopLoad(READERS),
+              (application, _) -> application.readBytes(0)));
+    }
+
+    private void judgeHot(String id, Load load) {
+      Comparison hot = new Comparison(load, setup.bare(), weir);
+      hot.judge(id + "_throughput", "reads/s", RoundResult::perSecond, atLeast(15));
+      hot.judge(id + "_p99", "p99", percentile(99), atMost(0.15));
       hot.countQueries();
     }
 

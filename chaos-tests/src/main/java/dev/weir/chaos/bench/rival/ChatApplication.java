@@ -11,14 +11,17 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An application with its own message table and one driver session. Only its contact point decides
- * whether it uses the database or a CQL endpoint. It decodes and checks each row that it reads.
+ * whether it uses the database or a CQL endpoint. It checks each row that it reads.
  */
 public final class ChatApplication implements AutoCloseable {
 
@@ -38,6 +41,14 @@ public final class ChatApplication implements AutoCloseable {
           .mapToObj(
               n -> "message " + n + " lorem ipsum dolor sit amet, consectetur adipiscing elit")
           .toList();
+
+  private static final List<ByteBuffer> ENCODED_CONTENTS =
+      CONTENTS.stream().map(StandardCharsets.UTF_8::encode).toList();
+
+  /** Tells whether a row is a channel's message with this number. */
+  private interface RowCheck {
+    boolean matches(Row row, long channel, int message);
+  }
 
   private final CqlSession session;
   private final PreparedStatement insert;
@@ -122,12 +133,37 @@ public final class ChatApplication implements AutoCloseable {
 
   /** Reads a channel's newest 50 messages. Fails if any differs from the stored one. */
   public CompletionStage<Void> read(long channel) {
-    return session
-        .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
-        .thenAccept(page -> check(channel, page));
+    return read(channel, ChatApplication::valuesMatch);
   }
 
-  private static void check(long channel, AsyncResultSet page) {
+  private CompletionStage<Void> read(long channel, RowCheck rows) {
+    return session
+        .executeAsync(newest.bind(channel, READ_BUCKET, PAGE))
+        .thenAccept(page -> check(channel, page, rows));
+  }
+
+  /** As {@link #read(long)}, but compares each cell's bytes without the driver's codecs. */
+  public CompletionStage<Void> readBytes(long channel) {
+    return read(channel, ChatApplication::bytesMatch);
+  }
+
+  private static boolean valuesMatch(Row row, long channel, int message) {
+    return row.getLong(0) == id(channel, message)
+        && row.getLong(1) == AUTHOR
+        && CONTENTS.get(message).equals(row.getString(2));
+  }
+
+  private static boolean bytesMatch(Row row, long channel, int message) {
+    return holds(row.getBytesUnsafe(0), id(channel, message))
+        && holds(row.getBytesUnsafe(1), AUTHOR)
+        && ENCODED_CONTENTS.get(message).equals(row.getBytesUnsafe(2));
+  }
+
+  private static boolean holds(@Nullable ByteBuffer cell, long value) {
+    return cell != null && cell.remaining() == Long.BYTES && cell.getLong(cell.position()) == value;
+  }
+
+  private static void check(long channel, AsyncResultSet page, RowCheck rows) {
     if (page.remaining() != PAGE) {
       throw new IllegalStateException(
           "channel %d returned %d rows instead of %d".formatted(channel, page.remaining(), PAGE));
@@ -135,9 +171,7 @@ public final class ChatApplication implements AutoCloseable {
     int n = MESSAGES;
     for (Row row : page.currentPage()) {
       n--;
-      if (row.getLong(0) != id(channel, n)
-          || row.getLong(1) != AUTHOR
-          || !CONTENTS.get(n).equals(row.getString(2))) {
+      if (!rows.matches(row, channel, n)) {
         throw new IllegalStateException(
             "channel %d returned %s as message %d"
                 .formatted(channel, row.getFormattedContents(), n));
