@@ -30,11 +30,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +92,16 @@ public final class Node implements AutoCloseable {
    * @throws WeirException {@code DATABASE_UNREACHABLE}, {@code PORT_TAKEN}; nothing is left running
    */
   public static Node start(NodeConfig config) {
-    return start(config, () -> () -> {});
+    return startCancellable(config, () -> false);
+  }
+
+  /**
+   * Like {@link #start(NodeConfig)}, but stops waiting for the database once {@code cancelled}.
+   *
+   * @throws CancellationException in that case; nothing is left running
+   */
+  public static Node startCancellable(NodeConfig config, BooleanSupplier cancelled) {
+    return start(config, () -> () -> {}, cancelled);
   }
 
   /**
@@ -99,17 +110,22 @@ public final class Node implements AutoCloseable {
    * @param database starts the database; blocks
    */
   static Node start(NodeConfig config, Supplier<AutoCloseable> database) {
+    return start(config, database, () -> false);
+  }
+
+  private static Node start(
+      NodeConfig config, Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
     Node node = new Node(config);
     try {
-      node.start(database);
+      node.start(database, cancelled);
       return node;
-    } catch (WeirException e) {
+    } catch (WeirException | CancellationException e) {
       node.close();
       throw e;
     }
   }
 
-  private void start(Supplier<AutoCloseable> database) {
+  private void start(Supplier<AutoCloseable> database, BooleanSupplier cancelled) {
     closeOnStop(ExportedMetrics.registerJvm(registry));
     // The admin port comes first, so that liveness probes succeed during a long start.
     AdminServer admin =
@@ -120,7 +136,7 @@ public final class Node implements AutoCloseable {
     admin.starting("waiting for the database");
     closeOnStop(database.get());
     EventLoops loops = closeOnStop(EventLoops.start("weir-server"));
-    CqlStore store = closeOnStop(openStore(loops));
+    CqlStore store = closeOnStop(openStore(loops, cancelled));
     admin.starting("joining the region's nodes");
     NodeCore core = closeOnStop(NodeCore.start(config, platform(store)));
     closeOnStop(() -> endLease(core));
@@ -279,10 +295,10 @@ public final class Node implements AutoCloseable {
   }
 
   /** Opens the store. Retries transient errors for up to {@code database.wait}. */
-  private CqlStore openStore(EventLoops loops) {
+  private CqlStore openStore(EventLoops loops, BooleanSupplier cancelled) {
     Ticker ticker = ground.ticker();
     long deadlineNanos = ticker.nanos() + config.databaseWait().toNanos();
-    while (true) {
+    while (!cancelled.getAsBoolean()) {
       try {
         return CqlStore.open(
             config.store(),
@@ -298,6 +314,7 @@ public final class Node implements AutoCloseable {
         LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
       }
     }
+    throw new CancellationException();
   }
 
   private <T extends AutoCloseable> T closeOnStop(T part) {

@@ -175,6 +175,16 @@ public record NodeConfig(
     return config;
   }
 
+  /** How long a start may wait: for the database, then for a worker lease, then for the warm-up. */
+  public Duration longestStartWait() {
+    return databaseWait.multipliedBy(2).plus(warmUp);
+  }
+
+  /** How long a stop may wait for requests: at the CQL endpoint, then at the client port. */
+  public Duration longestDrain() {
+    return drainTimeout.multipliedBy(cql.isPresent() ? 2 : 1);
+  }
+
   /** Whether clients and operators must use TLS. */
   public boolean isEncrypted() {
     return security.tls().isPresent();

@@ -106,6 +106,7 @@ class ArchitectureTest {
     "export",
     "config",
     "metrics",
+    "systemd",
     "logging"
   })
   void components_doNotDependOnEachOther(String component) {

@@ -6,6 +6,7 @@ import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.config.ConfigFile;
 import dev.weir.node.logging.LogSetup;
+import dev.weir.node.systemd.SystemdNotifier;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,8 +42,8 @@ import picocli.CommandLine.Option;
     })
 final class NodeCommand implements CliCommand {
 
-  /** Exceeds the maximum of {@code drain.timeout}, 10 minutes. */
-  private static final Duration LONGEST_STOP = Duration.ofMinutes(15);
+  /** Exceeds the maximum of {@link NodeConfig#longestDrain}, 20 minutes. */
+  private static final Duration LONGEST_STOP = Duration.ofMinutes(25);
 
   private static final Logger log = LoggerFactory.getLogger(NodeCommand.class);
   private static final String DNS_CACHE_SECONDS = "1";
@@ -77,7 +79,7 @@ final class NodeCommand implements CliCommand {
             : NodeConfig.read(file, context.environment(), flags);
     LogSetup.configure(config.logFormat(), config.logLevel());
     CountDownLatch stop = new CountDownLatch(1);
-    try (var _ = context.onInterrupt(stop::countDown, LONGEST_STOP)) {
+    try (var _ = context.onInterrupt(stop::countDown, LONGEST_STOP).keepingStatus()) {
       if (untilInputEnds) {
         Thread.ofVirtual().start(() -> awaitEndOfInput(context, stop));
       }
@@ -98,17 +100,29 @@ final class NodeCommand implements CliCommand {
 
   private void serve(CommandContext context, NodeConfig config, CountDownLatch stop)
       throws InterruptedException {
+    SystemdNotifier systemd = new SystemdNotifier(context.environment());
+    systemd.starting(config.longestStartWait());
     if (data != null) {
       try (EmbeddedNode both = EmbeddedNode.start(config, data)) {
         announce(context.output(), config, both.node());
-        stop.await();
+        awaitStop(systemd, config, both.node(), stop);
       }
     } else {
-      try (Node node = Node.start(config)) {
+      try (Node node = Node.startCancellable(config, () -> stop.getCount() == 0)) {
         announce(context.output(), config, node);
-        stop.await();
+        awaitStop(systemd, config, node, stop);
+      } catch (CancellationException _) {
+        log.info("stopped while waiting for the database");
       }
     }
+  }
+
+  private static void awaitStop(
+      SystemdNotifier systemd, NodeConfig config, Node node, CountDownLatch stop)
+      throws InterruptedException {
+    systemd.ready("serving clients at " + node.address());
+    stop.await();
+    systemd.stopping(config.longestDrain());
   }
 
   /**
