@@ -21,6 +21,7 @@
     <module>topology</module>
     <module>client</module>
     <module>node</module>
+    <module>node/distribution/chart</module>
     <module>chaos-tests</module>
   </modules>
 

@@ -1,0 +1,32 @@
+{{/* The rules that span several values, or need advice. values.schema.json has the others. */}}
+{{- define "weir.check" }}
+  {{- $name := include "weir.name" . }}
+  {{- /* Kubernetes appends 11 characters to the name, in a label of at most 63. */}}
+  {{- if not (regexMatch "^[a-z]([a-z0-9-]{0,50}[a-z0-9])?$" $name) }}
+    {{- fail (printf "the name %s is not a DNS label of at most 52 characters: set fullnameOverride" $name) }}
+  {{- end }}
+  {{- with .Values.database }}
+    {{- if not .contactPoints }}
+      {{- fail "database.contactPoints is empty: list HOST:PORT of some database nodes" }}
+    {{- end }}
+    {{- if ne (empty .username) (empty .password.secretName) }}
+      {{- fail "set database.username and database.password.secretName together" }}
+    {{- end }}
+    {{- if and .tls.clientCertificate (not .tls.secretName) }}
+      {{- fail "database.tls.clientCertificate needs database.tls.secretName" }}
+    {{- end }}
+  {{- end }}
+  {{- if and .Values.auth.revocations (not .Values.auth.secretName) }}
+    {{- fail "auth.revocations needs auth.secretName" }}
+  {{- end }}
+  {{- if and .Values.insecure (or .Values.tls.secretName .Values.tls.issuerRef .Values.auth.secretName) }}
+    {{- fail "insecure turns tls and auth off: remove either insecure or their values" }}
+  {{- end }}
+  {{- $taken := list }}
+  {{- range prepend .Values.remoteRegions .Values.region }}
+    {{- if or (has .name $taken) (has (int .number) $taken) }}
+      {{- fail (printf "remoteRegions has %s/%d: give each region its own name and number" .name (int .number)) }}
+    {{- end }}
+    {{- $taken = concat $taken (list .name (int .number)) }}
+  {{- end }}
+{{- end }}

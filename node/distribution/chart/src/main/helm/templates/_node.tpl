@@ -1,0 +1,101 @@
+{{/* node.yaml. The keys that differ between pods are variables in statefulset.yaml. */}}
+{{- define "weir.nodeYaml" -}}
+{{ mustMergeOverwrite (deepCopy .Values.config) (include "weir.derivedKeys" . | fromYaml) | toYaml }}
+{{- end }}
+
+{{- define "weir.derivedKeys" -}}
+region: {{ .Values.region.name | quote }}
+ids:
+  region: {{ .Values.region.number }}
+listen: 0.0.0.0:7400
+admin:
+  listen: 0.0.0.0:7480
+drain:
+  timeout: {{ .Values.drainSeconds }}s
+cluster:
+  discovery: dns
+  dns-name: {{ include "weir.service" . }}
+
+{{- if .Values.cql.enabled }}
+cql:
+  listen: 0.0.0.0:9142
+{{- end }}
+
+{{- if .Values.insecure }}
+insecure: true
+{{- else }}
+server:
+  tls:
+    certificate: /etc/weir/tls/tls.crt
+    key: /etc/weir/tls/tls.key
+    authorities: /etc/weir/tls/ca.crt
+{{- end }}
+
+{{- if .Values.auth.secretName }}
+auth:
+  keys: /etc/weir/auth/issuers.pem
+  {{- if .Values.auth.revocations }}
+  revoked: /etc/weir/auth/revoked.txt
+  {{- end }}
+{{- end }}
+
+{{- if .Values.remoteRegions }}
+{{- $peers := list }}
+{{- range .Values.remoteRegions }}
+{{- $peers = append $peers (printf "%s/%d = dns:%s" .name (int .number) .domain) }}
+{{- end }}
+regions:
+  peers: {{ join "; " $peers }}
+bridge:
+  members: {{ .Values.region.name }}/{{ .Values.region.number }} = dns:{{ include "weir.service" . }}; {{ join "; " $peers }}
+{{- end }}
+
+{{- with .Values.database }}
+database:
+  contact-points: {{ toJson .contactPoints }}
+  local-datacenter: {{ .localDatacenter | default $.Values.region.name | quote }}
+  keyspace: {{ .keyspace | quote }}
+  {{- with .createReplication }}
+  create-replication:
+    {{- range $datacenter, $replicas := . }}
+    - "{{ $datacenter }}={{ $replicas }}"
+    {{- end }}
+  {{- end }}
+  {{- if .username }}
+  username: {{ .username | quote }}
+  password-file: /etc/weir/database/{{ .password.key }}
+  {{- end }}
+  {{- if .tls.secretName }}
+  tls:
+    authorities: /etc/weir/database-tls/ca.crt
+    {{- if .tls.clientCertificate }}
+    certificate: /etc/weir/database-tls/tls.crt
+    key: /etc/weir/database-tls/tls.key
+    {{- end }}
+  {{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The Secrets behind those files, by directory. Only the listed keys reach the pod. */}}
+{{- define "weir.secrets" -}}
+{{- if not .Values.insecure }}
+tls:
+  name: {{ include "weir.tlsSecret" . | quote }}
+  keys: [tls.crt, tls.key, ca.crt]
+{{- end }}
+{{- with .Values.auth.secretName }}
+auth:
+  name: {{ quote . }}
+  keys: [issuers.pem{{ if $.Values.auth.revocations }}, revoked.txt{{ end }}]
+{{- end }}
+{{- with .Values.database.password.secretName }}
+database:
+  name: {{ quote . }}
+  keys: [{{ quote $.Values.database.password.key }}]
+{{- end }}
+{{- with .Values.database.tls.secretName }}
+database-tls:
+  name: {{ quote . }}
+  keys: [ca.crt{{ if $.Values.database.tls.clientCertificate }}, tls.crt, tls.key{{ end }}]
+{{- end }}
+{{- end }}

@@ -1,0 +1,17 @@
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "weir.metadata" . | nindent 2 }}
+spec:
+  # Headless, because clients choose the node for each channel.
+  clusterIP: None
+  # Nodes must find each other before they are ready.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "weir.selector" . | nindent 4 }}
+  ports:
+    - {name: client, port: 7400}
+    - {name: admin, port: 7480}
+    {{- if .Values.cql.enabled }}
+    - {name: cql, port: 9142}
+    {{- end }}

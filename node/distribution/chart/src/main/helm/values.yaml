@@ -1,0 +1,108 @@
+# One release is one region. database.contactPoints has no default.
+# No value holds a secret: the chart mounts existing Secrets as files.
+
+image:
+  repository: weir
+  # If empty, the chart's version.
+  tag: ""
+  # sha256:... Replaces the tag.
+  digest: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+replicas: 3
+
+# NAME, the name of all objects. If empty, RELEASE-REGION.
+# Pod names are node ids, so NAME must differ between regions.
+fullnameOverride: ""
+
+region:
+  name: eu
+  # The number in message ids, 0 to 7. Each region needs a different one.
+  number: 0
+
+# The other regions in failover order, such as {name: us, number: 1, domain: weir-us.chat.svc.us.example}.
+remoteRegions: []
+
+clusterDomain: cluster.local
+# Clients and other nodes reach a node at POD.DOMAIN, and DOMAIN resolves to all nodes.
+# If empty, the Service's name: NAME.NAMESPACE.svc.CLUSTER_DOMAIN.
+domain: ""
+
+database:
+  # HOST:PORT of some nodes of the region's ScyllaDB or Cassandra.
+  contactPoints: []
+  # If empty, the region's name.
+  localDatacenter: ""
+  keyspace: weir
+  # Replicas per data centre for a missing keyspace, such as {eu-west-1: 3}. If empty, the keyspace must exist.
+  createReplication: {}
+  # Set both the user and its password, or neither.
+  username: ""
+  password:
+    secretName: ""
+    key: password
+  tls:
+    # A Secret with ca.crt. If empty, database connections are not encrypted.
+    secretName: ""
+    # Whether the nodes present that Secret's tls.crt and tls.key.
+    clientCertificate: false
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt. If empty, NAME-tls.
+  secretName: ""
+  # A cert-manager issuer that creates this Secret, such as {name: weir-ca}.
+  # Use it for Weir alone, because each of its certificates has all permissions.
+  issuerRef: {}
+
+auth:
+  # A Secret with issuers.pem, the public keys for access tokens. If empty, callers need a certificate.
+  secretName: ""
+  # Whether that Secret also has revoked.txt, with revoked tokens and certificates.
+  revocations: false
+
+# Turns TLS and authentication off. For closed test networks only.
+insecure: false
+
+cql:
+  # Serves CQL drivers on port 9142.
+  enabled: false
+
+# How long a stopping node waits for requests. The pod's grace period follows from it.
+drainSeconds: 10
+
+# Further keys of node.yaml, such as {log: {format: json}}.
+config: {}
+
+heap: 512m
+# Added to the image's conf/jvm.options.
+javaOptions: []
+# Leave room for network buffers, which can grow as large as the heap.
+resources:
+  requests: {cpu: "1", memory: 1Gi}
+  limits: {memory: 1536Mi}
+
+disruptionBudget:
+  enabled: true
+  maxUnavailable: 1
+
+# What the scheduler does if it cannot spread the pods evenly: ScheduleAnyway or DoNotSchedule.
+spread:
+  zones: ScheduleAnyway
+  hosts: ScheduleAnyway
+
+# The remaining values pass to the pod unchanged.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  seccompProfile: {type: RuntimeDefault}
+podLabels: {}
+podAnnotations: {}
+serviceAccountName: ""
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}

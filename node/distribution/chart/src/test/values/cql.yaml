@@ -1,0 +1,6 @@
+cql: {enabled: true}
+drainSeconds: 45
+config:
+  cql: {share: "off", tables: [chat.messages, chat.users]}
+database:
+  contactPoints: [scylla:9042]

@@ -1,0 +1,6 @@
+replicas: 1
+insecure: true
+disruptionBudget: {enabled: false}
+database:
+  contactPoints: [scylla:9042]
+  createReplication: {eu: 1}

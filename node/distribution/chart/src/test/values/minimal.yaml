@@ -1,0 +1,2 @@
+database:
+  contactPoints: [scylla:9042]
