@@ -10,12 +10,14 @@ import java.util.stream.Stream;
 /**
  * Locates Cassandra's jars, and the directory for the launcher jar and the start-up cache.
  *
- * @param jars the directory that the build fills with Cassandra and its libraries
+ * @param jars the directory with Cassandra and its libraries
  * @param cache shared between processes; may be deleted unless a database is starting
  */
 public record CassandraInstallation(Path jars, Path cache) {
-  /** The system property that names Weir's home: the project's root directory. */
+  /** The system property that names Weir's home: the checkout or the unpacked archive. */
   public static final String HOME_PROPERTY = "weir.home";
+
+  private static final String CACHE = "cassandra-launcher";
 
   public CassandraInstallation {
     jars = jars.toAbsolutePath().normalize();
@@ -31,12 +33,18 @@ public record CassandraInstallation(Path jars, Path cache) {
       throw new DatabaseException(
           Reason.JARS_MISSING,
           "the system property weir.home is not set, so Cassandra's jars cannot be found; start"
-              + " with ./weir, or give -Dweir.home=<project root>");
+              + " with the weir command, or give -Dweir.home=<installation>");
     }
-    Path target = Path.of(home).resolve("node/target");
-    return new CassandraInstallation(
-        target.resolve("cassandra"),
-        WorkDirectories.writable(target.resolve("cassandra-launcher")));
+    return under(Path.of(home));
+  }
+
+  /** Only a checkout holds its own cache, because an installed directory belongs to its package. */
+  static CassandraInstallation under(Path home) {
+    Path installed = home.resolve("cassandra");
+    Path built = home.resolve("node/target/cassandra");
+    return Files.isDirectory(installed) || !Files.isDirectory(built)
+        ? new CassandraInstallation(installed, WorkDirectories.ofUser(CACHE))
+        : new CassandraInstallation(built, WorkDirectories.writable(built.resolveSibling(CACHE)));
   }
 
   /** Returns Cassandra's jars, sorted, because the start-up cache depends on their order. */
@@ -53,8 +61,10 @@ public record CassandraInstallation(Path jars, Path cache) {
     }
     throw new DatabaseException(
         Reason.JARS_MISSING,
-        "no Cassandra in %s; build it with: mvn -q -pl node -am -DskipTests package"
-            .formatted(jars));
+        "no Cassandra in %s; unpack weir-VERSION-cassandra.tar.gz"
+                .formatted(jars)
+            + " or install the package weir-cassandra."
+            + " In a checkout, run: mvn -q -pl node -am -DskipTests package");
   }
 
   private static boolean isCassandra(Path jar) {

@@ -13,7 +13,7 @@ public final class DatabaseException extends WeirException implements MultilineE
     PORT_TAKEN,
     /** Another process uses a member's directory. */
     DIRECTORY_TAKEN,
-    /** Cassandra's jars are not where the build puts them. Build first. */
+    /** Cassandra's jars are neither installed nor built. */
     JARS_MISSING,
     /** A member exited before the cluster was ready. Its log has the cause. */
     DIED_AT_START,

@@ -60,7 +60,8 @@ record LauncherJar(Path path, String key) {
   static LauncherJar provide(CassandraInstallation installation) {
     List<Path> jars = installation.sortedJars();
     try {
-      Manifest manifest = manifest(installation.cache(), jars);
+      // The JVM resolves the class path against the real directory of the jar.
+      Manifest manifest = manifest(installation.cache().toRealPath(), jars);
       Map<String, byte[]> classes = classes();
       String key = key(jars, manifest, classes);
       Path path = installation.cache().resolve("cassandra-" + key + ".jar");

@@ -25,11 +25,15 @@ public final class WorkDirectories {
    * @param preferred a directory in the checkout, which may be read-only or another user's
    */
   public static Path writable(Path preferred) {
-    String name = preferred.getFileName().toString();
+    return first(List.of(preferred.toAbsolutePath().normalize()), Files::isWritable)
+        .orElseGet(() -> ofUser(preferred.getFileName().toString()));
+  }
+
+  /** A directory in the user's cache directory, or else below the temporary directory. */
+  public static Path ofUser(String name) {
     String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
     return first(
             List.of(
-                preferred.toAbsolutePath().normalize(),
                 Path.of(xdg, "weir", name),
                 Path.of(System.getProperty("user.home"), ".cache", "weir", name)),
             Files::isWritable)

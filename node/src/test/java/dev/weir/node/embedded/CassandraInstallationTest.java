@@ -1,5 +1,6 @@
 package dev.weir.node.embedded;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.weir.node.embedded.DatabaseException.Reason;
@@ -8,15 +9,27 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the error for missing jars. */
+/** Tests the search for the jars. */
 final class CassandraInstallationTest {
   @Test
-  void noJars_saysWhereItLookedAndHowToBuild(@TempDir Path home) {
-    var installation = new CassandraInstallation(home.resolve("jars"), home.resolve("cache"));
+  void installedJars_winOverBuiltOnes_andKeepTheirCacheElsewhere(@TempDir Path home)
+      throws Exception {
+    Path built = Files.createDirectories(home.resolve("node/target/cassandra"));
+    assertThat(CassandraInstallation.under(home).jars()).isEqualTo(built);
+
+    Path installed = Files.createDirectory(home.resolve("cassandra"));
+    assertThat(CassandraInstallation.under(home).jars()).isEqualTo(installed);
+    assertThat(CassandraInstallation.under(home).cache().startsWith(home)).isFalse();
+  }
+
+  @Test
+  void noJars_saysWhereItLookedAndWhatToInstall(@TempDir Path home) {
+    var installation = CassandraInstallation.under(home);
 
     assertThatExceptionOfType(DatabaseException.class)
         .isThrownBy(installation::sortedJars)
-        .withMessageContaining(home.resolve("jars").toString())
+        .withMessageContaining(home.resolve("cassandra").toString())
+        .withMessageContaining("package weir-cassandra")
         .withMessageContaining("mvn -q -pl node -am")
         .matches(e -> e.reason() == Reason.JARS_MISSING);
   }
