@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -78,6 +77,9 @@ public final class Node implements AutoCloseable {
   private NodeAddress address;
   private NodeAddress adminAddress;
   private volatile Optional<NodeAddress> cqlAddress = Optional.empty();
+  private Optional<Serving> serving = Optional.empty();
+
+  private record Serving(NodeCore core, WeirServer server) {}
 
   private Node(NodeConfig config) {
     this.config = config;
@@ -146,6 +148,7 @@ public final class Node implements AutoCloseable {
     admin.starting("waiting for a worker number");
     awaitLease(core);
     address = server.start();
+    serving = Optional.of(new Serving(core, server));
     closeOnStop(() -> server.drain(config.drainTimeout()));
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, checks);
@@ -211,9 +214,7 @@ public final class Node implements AutoCloseable {
   private NodePlatform platform(CqlStore store) {
     return new NodePlatform(
         ground,
-        name ->
-            Executors.newSingleThreadScheduledExecutor(
-                Thread.ofPlatform().daemon().name(name).factory()),
+        NodePlatform::daemonThread,
         store,
         store.leases(config.workerRegion()),
         store.regionOrders(),
@@ -335,6 +336,17 @@ public final class Node implements AutoCloseable {
   /** Returns the address that CQL drivers connect to; empty without {@code cql.listen}. */
   public Optional<NodeAddress> cqlAddress() {
     return cqlAddress;
+  }
+
+  /** Returns the node's logic, which reports its state. */
+  public NodeCore core() {
+    return serving.orElseThrow().core();
+  }
+
+  /** Breaks the clients' connections as a crash does, then stops. */
+  public void kill() {
+    serving.orElseThrow().server().abort();
+    close();
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.ownership.MemberRecord;
 import dev.weir.node.ownership.OwnershipEvent;
 import dev.weir.node.ownership.SharedMap;
+import dev.weir.node.store.InMemoryLeases;
 import dev.weir.node.store.LeaseOutcome;
 import dev.weir.node.store.LeaseRow;
 import dev.weir.node.store.LeaseTable;
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
  */
 final class VirtualRegion implements LeaseTable, OverrideStore {
 
-  private final Map<Integer, LeaseRow> leases = new TreeMap<>();
+  private final LeaseTable leases = new InMemoryLeases();
   private final Map<NodeId, MemberRecord> cards = new TreeMap<>();
   private final List<UUID> members = new ArrayList<>();
   private final List<Consumer<OwnershipEvent.ViewSeen>> listeners = new ArrayList<>();
@@ -119,34 +120,22 @@ final class VirtualRegion implements LeaseTable, OverrideStore {
 
   @Override
   public CompletionStage<LeaseOutcome> insert(int worker, LeaseRow wanted, Call call) {
-    return broken.orElseGet(() -> outcome(Optional.ofNullable(leases.putIfAbsent(worker, wanted))));
+    return broken.orElseGet(() -> leases.insert(worker, wanted, call));
   }
 
   @Override
   public CompletionStage<LeaseOutcome> take(int worker, LeaseRow last, LeaseRow wanted, Call call) {
-    return broken.orElseGet(() ->
-        outcome(
-            leases.replace(worker, last, wanted)
-                ? Optional.empty()
-                : Optional.ofNullable(leases.get(worker))));
+    return broken.orElseGet(() -> leases.take(worker, last, wanted, call));
   }
 
   @Override
   public CompletionStage<LeaseOutcome> renew(int worker, LeaseRow wanted, Call call) {
-    LeaseRow row = leases.get(worker);
-    return row != null && row.holder().equals(wanted.holder())
-        ? take(
-            worker, row, new LeaseRow(row.holder(), row.sinceMicros(), wanted.untilMicros()), call)
-        : CompletableFuture.completedStage(new LeaseOutcome(false, Optional.ofNullable(row)));
-  }
-
-  private static CompletionStage<LeaseOutcome> outcome(Optional<LeaseRow> standing) {
-    return CompletableFuture.completedStage(new LeaseOutcome(standing.isEmpty(), standing));
+    return broken.orElseGet(() -> leases.renew(worker, wanted, call));
   }
 
   @Override
   public CompletionStage<Map<Integer, LeaseRow>> read(Call call) {
-    return CompletableFuture.completedStage(Map.copyOf(leases));
+    return leases.read(call);
   }
 
   @Override

@@ -61,8 +61,7 @@ public record CassandraInstallation(Path jars, Path cache) {
     }
     throw new DatabaseException(
         Reason.JARS_MISSING,
-        "no Cassandra in %s; unpack weir-VERSION-cassandra.tar.gz"
-                .formatted(jars)
+        "no Cassandra in %s; unpack weir-VERSION-cassandra.tar.gz".formatted(jars)
             + " or install the package weir-cassandra."
             + " In a checkout, run: mvn -q -pl node -am -DskipTests package");
   }

@@ -34,6 +34,11 @@ record CassandraLauncher(Path jar, Optional<Path> startupCache) {
     command.add("-Dcassandra.storagedir=" + directory.data());
     command.add("-Dcassandra-foreground=yes");
     command.addAll(quickGossip());
+    if (!tuning.durable()) {
+      command.add("-Dcassandra.unsafesystem=true");
+      command.add("-Dcassandra.skip_sync=true");
+      command.add("-Dcassandra.test.flush_local_schema_changes=false");
+    }
     command.add("-jar");
     command.add(jar.toString());
     command.add(directory.lock().toString());

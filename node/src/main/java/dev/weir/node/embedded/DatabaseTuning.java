@@ -14,16 +14,18 @@ import java.util.Map;
  * @param stopLimit a member is killed if its graceful stop takes longer
  * @param yaml overrides for cassandra.yaml, with values in YAML syntax; an empty value removes the
  *     entry
+ * @param durable whether data and schema survive a crash of the member
  */
 public record DatabaseTuning(
     int heapMegabytes,
     boolean fullCompiler,
     Duration startLimit,
     Duration stopLimit,
-    Map<String, String> yaml) {
+    Map<String, String> yaml,
+    boolean durable) {
   /** Small and quick to start, for the demo, the drills and the tests. */
   public static final DatabaseTuning DEFAULT =
-      new DatabaseTuning(384, false, Duration.ofMinutes(3), Duration.ofSeconds(20), Map.of());
+      new DatabaseTuning(384, false, Duration.ofMinutes(3), Duration.ofSeconds(20), Map.of(), true);
 
   public DatabaseTuning {
     if (heapMegabytes < 256 || heapMegabytes > 31_000) {
@@ -36,18 +38,25 @@ public record DatabaseTuning(
 
   /** Returns a copy with the optimising compiler and this heap. */
   public DatabaseTuning forBenchmarks(int heapMegabytes) {
-    return new DatabaseTuning(heapMegabytes, true, startLimit, stopLimit, yaml);
+    return new DatabaseTuning(heapMegabytes, true, startLimit, stopLimit, yaml, durable);
+  }
+
+  /** Returns a copy with this heap whose writes and schema changes never wait for the disk. */
+  public DatabaseTuning disposable(int heapMegabytes) {
+    return new DatabaseTuning(heapMegabytes, fullCompiler, startLimit, stopLimit, yaml, false)
+        .withYaml("commitlog_sync", "periodic")
+        .withYaml("commitlog_sync_period", "10s");
   }
 
   /** Returns a copy with one more override for cassandra.yaml. */
   public DatabaseTuning withYaml(String key, String value) {
     var more = new LinkedHashMap<>(yaml);
     more.put(key, value);
-    return new DatabaseTuning(heapMegabytes, fullCompiler, startLimit, stopLimit, more);
+    return new DatabaseTuning(heapMegabytes, fullCompiler, startLimit, stopLimit, more, durable);
   }
 
   public DatabaseTuning withStartLimit(Duration limit) {
-    return new DatabaseTuning(heapMegabytes, fullCompiler, limit, stopLimit, yaml);
+    return new DatabaseTuning(heapMegabytes, fullCompiler, limit, stopLimit, yaml, durable);
   }
 
   private static void requirePositive(String what, Duration duration) {

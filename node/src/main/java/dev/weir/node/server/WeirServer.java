@@ -113,12 +113,22 @@ public final class WeirServer implements AutoCloseable {
    * closes all connections.
    */
   public void drain(Duration limit) {
+    stopListening();
+    acceptor.drain();
+    acceptor.group().newCloseFuture().awaitUninterruptibly(limit.toMillis(), TimeUnit.MILLISECONDS);
+    abort();
+  }
+
+  /** Closes the port and all connections without telling the clients, as a crash does. */
+  public void abort() {
+    stopListening();
+    acceptor.group().close().awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void stopListening() {
     if (listener != null) {
       listener.close().awaitUninterruptibly();
     }
-    acceptor.drain();
-    acceptor.group().newCloseFuture().awaitUninterruptibly(limit.toMillis(), TimeUnit.MILLISECONDS);
-    acceptor.group().close().awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

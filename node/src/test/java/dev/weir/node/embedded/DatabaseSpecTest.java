@@ -80,6 +80,6 @@ final class DatabaseSpecTest {
     assertThat(DatabaseTuning.DEFAULT)
         .isEqualTo(
             new DatabaseTuning(
-                384, false, Duration.ofMinutes(3), Duration.ofSeconds(20), Map.of()));
+                384, false, Duration.ofMinutes(3), Duration.ofSeconds(20), Map.of(), true));
   }
 }

@@ -10,16 +10,13 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
+import dev.weir.node.InMemoryNode;
 import dev.weir.node.NodeConfig;
-import dev.weir.node.NodeCore;
 import dev.weir.node.NodePlatform;
-import dev.weir.node.ownership.SharedMap;
-import dev.weir.node.server.WeirServer;
+import dev.weir.node.store.InMemoryLeases;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.node.store.Store;
 import dev.weir.topology.ChannelId;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -29,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -65,23 +61,9 @@ public final class InMemoryNodeServer {
           .toCompletableFuture()
           .join();
     }
-    EmptyLeaseAndOverrideStore none = new EmptyLeaseAndOverrideStore();
-    try (NodeCore core =
-            NodeCore.start(
-                config,
-                new NodePlatform(
-                    ground,
-                    InMemoryNodeServer::thread,
-                    answeringLater(store, thread("store")),
-                    none,
-                    none,
-                    SharedMap.join(
-                        config.cluster(), config.identity().region(), config.identity().node()),
-                    new PrometheusMeterRegistry(PrometheusConfig.DEFAULT)));
-        WeirServer server = new WeirServer(core.acceptor())) {
-      var address = server.start();
-      core.announce(address, config.adminListen());
-      ServerBootstraps.serve(address.port());
+    Store slow = answeringLater(store, NodePlatform.daemonThread("store"));
+    try (InMemoryNode node = new InMemoryNode(config, slow, new InMemoryLeases())) {
+      ServerBootstraps.serve(node.address().port());
     }
   }
 
@@ -93,11 +75,6 @@ public final class InMemoryNodeServer {
             Message.created(
                 MessageId.of(nowMillis - 1_000 + i, 0, MessageId.IMPORT_WORKER, 0), i, body))
         .toList();
-  }
-
-  private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        Thread.ofPlatform().daemon().name(name).factory());
   }
 
   /** Caches each page, so that the store's work does not count as the node's CPU time. */
