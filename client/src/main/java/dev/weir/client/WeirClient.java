@@ -86,6 +86,7 @@ public final class WeirClient implements Room, AutoCloseable {
   private final RequestDispatcher dispatcher;
   private final HistoryReader historyReader;
   private final Session defaultSession;
+  private final RequestListeners listeners;
 
   private WeirClient(ClientConfig config, Ground platform) {
     RandomGenerator random = platform.random();
@@ -111,9 +112,11 @@ public final class WeirClient implements Room, AutoCloseable {
     LeaseKeeper keeper =
         new LeaseKeeper(
             holder, idGenerator, this::lease, loop.timers()::afterPersistently, ticker, random);
+    this.listeners = new RequestListeners(ticker);
+    RequestDispatcher.Sender naming = listeners.observing(dispatcher::submit);
     this.ids =
         new MessageIdSource(
-            idGenerator, seen, dispatcher::submit, () -> loop.execute(() -> startLeasing(keeper)));
+            idGenerator, seen, naming, () -> loop.execute(() -> startLeasing(keeper)));
     this.defaultSession = session(TimedTokens.NONE, 0);
   }
 
@@ -231,6 +234,16 @@ public final class WeirClient implements Room, AutoCloseable {
     return dispatcher.router().states();
   }
 
+  /** Returns the number of requests that count against {@link ClientConfig.Limits#inFlight}. */
+  public int inFlight() {
+    return dispatcher.inFlight();
+  }
+
+  /** Reports each later request of this client and its sessions to the listener. */
+  public void addListener(RequestListener listener) {
+    listeners.add(listener);
+  }
+
   /**
    * Fails pending requests with CLIENT_CLOSED, closes all connections and waits for the I/O thread.
    * Releases the worker lease without waiting for the response. Idempotent.
@@ -286,10 +299,6 @@ public final class WeirClient implements Room, AutoCloseable {
     return idGenerator.lease();
   }
 
-  int inFlight() {
-    return dispatcher.inFlight();
-  }
-
   void awaitFirstWelcome() {
     Duration timeout = config.connecting().timeout();
     try {
@@ -309,9 +318,12 @@ public final class WeirClient implements Room, AutoCloseable {
 
   private CompletableFuture<Reply> submit(
       Request<?> request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
-    return request instanceof History history
-        ? historyReader.readPage(history, call, callbacks, receipts)
-        : dispatcher.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
+    return listeners.observe(
+        request.getClass(),
+        () ->
+            request instanceof History history
+                ? historyReader.readPage(history, call, callbacks, receipts)
+                : dispatcher.submit(Query.Ask.of(request, call), call.deadline(), callbacks));
   }
 
   /** Requests a worker lease, exempt from the application's in-flight limit. */

@@ -50,7 +50,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, bulk import",
               1050,
-              "83186f306c1e646d01ee25bc801342511c93de1e3b57d11ea7569bf9d777b0d7"));
+              "83186f306c1e646d01ee25bc801342511c93de1e3b57d11ea7569bf9d777b0d7"),
+          new Seal(
+              "2026-12-25, request listener",
+              1054,
+              "6ccc8891d7976ac2613c3732013590ff1daef20728d6e30f80ec6557ef38f079"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {
