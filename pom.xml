@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" child.project.url.inherit.append.path="false" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.weir</groupId>
@@ -9,6 +9,7 @@
 
   <name>Weir</name>
   <description>A multi-region, peer-to-peer data-service layer for chat messages kept in ScyllaDB or Cassandra</description>
+  <url>${release.url}</url>
 
   <licenses>
     <license>
@@ -17,13 +18,27 @@
     </license>
   </licenses>
 
+  <developers>
+    <developer>
+      <name>${release.developer}</name>
+      <email>${release.email}</email>
+    </developer>
+  </developers>
+
   <modules>
     <module>topology</module>
     <module>client</module>
+    <module>client/bom</module>
     <module>node</module>
     <module>node/distribution/chart</module>
     <module>chaos-tests</module>
   </modules>
+
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${release.scm}</connection>
+    <developerConnection>scm:git:${release.scm}</developerConnection>
+    <url>${release.url}</url>
+  </scm>
 
   <properties>
     <!-- javac's own warnings fail the build; modules whose libraries ship broken class files relax it. -->
@@ -35,6 +50,15 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <!-- A release gives these four on the command line; see CONTRIBUTING.md. -->
+    <release.developer/>
+    <release.email/>
+    <release.scm/>
+    <release.url/>
+    <!-- The directory that a release is deployed to. -->
+    <release.repository>${maven.multiModuleProjectDirectory}/target/repository</release.repository>
+    <!-- True in modules that are not published as Maven artifacts. -->
+    <release.skip>false</release.skip>
     <!-- No agent; the profile coverage sets it. -->
     <argLine/>
     <!-- Integration tests run unless tests are skipped as a whole. -->
@@ -387,6 +411,26 @@
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
+        <plugin>
+          <!-- A published pom stands alone: it has no parent, properties or test dependencies. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.8.0</version>
+          <configuration>
+            <flattenMode>ossrh</flattenMode>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+          </configuration>
+          <executions>
+            <execution>
+              <id>flatten</id>
+              <goals>
+                <goal>flatten</goal>
+              </goals>
+              <phase>process-resources</phase>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -722,6 +766,168 @@
                         </not>
                       </condition>
                     </fail>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Deploys to a directory and packs it for Maven Central. Uploads nothing. -->
+      <id>release</id>
+      <properties>
+        <gpg.skip>${release.skip}</gpg.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>require-release-values</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>release.url</property>
+                      <regex>[a-z]+://.+</regex>
+                      <regexMessage>Set -Drelease.url to the URL of the project's page.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.scm</property>
+                      <regex>[a-z]+://.+</regex>
+                      <regexMessage>Set -Drelease.scm to the URL of the Git repository.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.developer</property>
+                      <regex>.+</regex>
+                      <regexMessage>Set -Drelease.developer to the maintainer's name.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>release.email</property>
+                      <regex>.+@.+</regex>
+                      <regexMessage>Set -Drelease.email to the maintainer's mail address.</regexMessage>
+                    </requireProperty>
+                    <requireReleaseVersion>
+                      <message>Set the release's version first: mvn versions:set -DremoveSnapshot</message>
+                    </requireReleaseVersion>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>attach-sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <skipSource>${release.skip}</skipSource>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <id>attach-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <additionalJOptions>
+                    <option>-J-XX:TieredStopAtLevel=1</option>
+                  </additionalJOptions>
+                  <!-- The fonts would add 4 MB to each jar. -->
+                  <additionalOptions>
+                    <option>--no-fonts</option>
+                  </additionalOptions>
+                  <detectJavaApiLink>false</detectJavaApiLink>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <doclint>all,-missing</doclint>
+                  <quiet>true</quiet>
+                  <skip>${release.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <id>attach-sbom</id>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <skip>${release.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>sign</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <bestPractices>true</bestPractices>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
+            <version>3.1.4</version>
+            <configuration>
+              <altDeploymentRepository>release::file://${release.repository}</altDeploymentRepository>
+              <skip>${release.skip}</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <!-- Each module packs all that is deployed so far, so the last one leaves the whole bundle. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>pack-central-bundle</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <phase>deploy</phase>
+                <configuration>
+                  <skip>${release.skip}</skip>
+                  <target>
+                    <property name="bundle" value="${maven.multiModuleProjectDirectory}/target/central-bundle.zip"/>
+                    <delete file="${bundle}"/>
+                    <zip basedir="${release.repository}" destfile="${bundle}" excludes="**/*-tests.jar*" includes="dev/weir/*/${project.version}/*"/>
                   </target>
                 </configuration>
               </execution>

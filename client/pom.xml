@@ -7,6 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>weir-client</artifactId>
+  <name>Weir client</name>
+  <description>The Java client of Weir. Needs Java 17 and one more jar at run time, weir-topology.</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <test.java17.skip>${java17.missing}</test.java17.skip>

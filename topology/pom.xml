@@ -7,6 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>weir-topology</artifactId>
+  <name>Weir topology</name>
+  <description>The second jar of the Weir client: channel ids, node addresses and the placement of channels on nodes</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <test.java17.skip>${java17.missing}</test.java17.skip>
