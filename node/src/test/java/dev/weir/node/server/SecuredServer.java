@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A TLS server that requires access tokens or certificates, and its clients. */
-final class SecuredServer implements AutoCloseable {
+public final class SecuredServer implements AutoCloseable {
 
   static final Duration LONG = Duration.ofSeconds(60);
 
@@ -39,16 +39,16 @@ final class SecuredServer implements AutoCloseable {
   final Path directory;
   final Path authorities;
   final Path revoked;
-  final TestCertificateAuthority authority;
+  public final TestCertificateAuthority authority;
   final PrivateKey issuer;
   final ClientAuthenticator authenticator;
   final Tls tls;
   final WeirServer server;
-  final NodeAddress address;
+  public final NodeAddress address;
   private final List<WeirClient> clients = new ArrayList<>();
 
   /** Starts a server with these HELLO and idle timeouts. */
-  SecuredServer(Path directory, Duration hello, Duration idle) throws IOException {
+  public SecuredServer(Path directory, Duration hello, Duration idle) throws IOException {
     this.directory = directory;
     this.authority = new TestCertificateAuthority(directory, "ca");
     this.authorities = Files.copy(authority.certificate(), directory.resolve("authorities.pem"));
@@ -101,7 +101,7 @@ final class SecuredServer implements AutoCloseable {
   }
 
   /** A token for channels 0 to 99, valid since a minute ago. */
-  Payload token(String id, Duration left, Role... roles) {
+  public Payload token(String id, Duration left, Role... roles) {
     Instant now = Instant.now();
     String text =
         new TokenIssuer(issuer)
