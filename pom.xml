@@ -32,6 +32,7 @@
     <module>node</module>
     <module>node/distribution/chart</module>
     <module>chaos-tests</module>
+    <module>node/distribution</module>
   </modules>
 
   <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">

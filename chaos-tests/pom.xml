@@ -7,11 +7,14 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>weir-chaos-tests</artifactId>
+  <name>Weir tools and chaos tests</name>
+  <description>The demo, drills, benchmarks and simulator, and the tests that run whole clusters</description>
   <properties>
     <!-- JMH, gRPC and their dependencies: only weir bench has them on its class path. -->
     <bench.libraries>jmh-core,jopt-simple,commons-math3,grpc-api,grpc-context,grpc-core,grpc-netty-shaded,grpc-stub,grpc-util,perfmark-api,gson,guava,failureaccess,listenablefuture,j2objc-annotations,animal-sniffer-annotations,annotations</bench.libraries>
     <compiler.werror>-Xlint:-options</compiler.werror>
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+    <release.skip>true</release.skip>
     <test.jvm.arguments>-XX:+EnableDynamicAgentLoading ${test.jvm.startup} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dweir.home=${project.basedir}/..</test.jvm.arguments>
     <version.apache-driver>4.19.3</version.apache-driver>
     <version.apache-driver-protocol>1.5.2</version.apache-driver-protocol>

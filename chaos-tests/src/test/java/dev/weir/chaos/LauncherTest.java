@@ -25,6 +25,8 @@ class LauncherTest {
   private static final List<String> NAMED_BY_USERS =
       List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "WEIR_JAVA_OPTS");
 
+  private static final String OPTIONS = "node/distribution/src/main/conf/jvm.options";
+
   @TempDir private Path directory;
   private Path checkout;
   private Path jdk;
@@ -45,12 +47,14 @@ class LauncherTest {
     for (String kind : List.of("-sources", "-tests", "")) {
       Files.writeString(target.resolve("weir-chaos-tests-1%s.jar".formatted(kind)), "");
     }
-    Path script = Path.of(System.getProperty("weir.home"), "weir");
-    program(checkout.resolve("weir"), Files.readString(script));
+    for (String file : List.of("weir", "node/distribution/src/main/bin/weir", OPTIONS)) {
+      Files.createDirectories(checkout.resolve(file).getParent());
+      Files.copy(Path.of(System.getProperty("weir.home"), file), checkout.resolve(file));
+    }
   }
 
   private static void program(Path file, String script) throws IOException {
-    Files.writeString(file, script.startsWith("#!") ? script : "#!/bin/sh\n" + script + "\n");
+    Files.writeString(file, "#!/bin/sh\n" + script + "\n");
     assertThat(file.toFile().setExecutable(true, false)).isTrue();
   }
 
@@ -103,6 +107,25 @@ class LauncherTest {
           .doesNotContain("-XX:+UseG1GC")
           .contains("-XX:+UseCompactObjectHeaders");
     }
+  }
+
+  @Test
+  void node_loadsNoTools() throws Exception {
+    assertThat(run(Map.of(), "node")).noneMatch(word -> word.contains("weir-chaos-tests"));
+  }
+
+  @Test
+  void optionsFile_isReadByLine_andTheEnvironmentWins() throws Exception {
+    Files.writeString(checkout.resolve(OPTIONS), "# a comment\r\n\r\n  -Da=b * \n-Xmx1g\r\n-Dlast");
+    assertThat(run(Map.of("WEIR_HEAP", "2g", "WEIR_JAVA_OPTS", "-Xmx3g -Xlog:gc*"), "node"))
+        .containsSequence("-Da=b *", "-Xmx1g", "-Dlast", "-Xmx2g", "-Xmx3g", "-Xlog:gc*");
+  }
+
+  @Test
+  void lineThatIsNoOption_isRefused() throws Exception {
+    Files.writeString(checkout.resolve(OPTIONS), "Xmx1g\n");
+    assertThat(output(start(Map.of(), "node"), 69).getFirst())
+        .endsWith("jvm.options: 'Xmx1g' is not a JVM option");
   }
 
   @Test

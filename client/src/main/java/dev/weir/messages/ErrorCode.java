@@ -128,7 +128,7 @@ public enum ErrorCode {
       401,
       true,
       "No contact point could be reached.",
-      "Check the addresses, and that a node listens there. ./weir demo starts local nodes."),
+      "Check the addresses, and that a node listens there. For local nodes, run weir demo."),
   CLIENT_CLOSED(402, false, "The client was closed.", "Keep the client open while it is used."),
   TOO_MANY_REQUESTS(
       403,

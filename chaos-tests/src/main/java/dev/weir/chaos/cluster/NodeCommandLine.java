@@ -2,8 +2,8 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.WeirHome;
 import dev.weir.node.embedded.StartupCacheFile;
-import dev.weir.node.embedded.WorkDirectories;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -97,9 +97,7 @@ final class NodeCommandLine {
 
   /** Returns the cache's path for these jars, flags and JDK. The file may not exist. */
   Path cache() {
-    return WorkDirectories.writable(
-            Path.of(System.getProperty("weir.home", "."), "chaos-tests", "target", "start-up"))
-        .resolve("node-" + key() + ".aot");
+    return WeirHome.ofProcess().workDirectory("start-up").resolve("node-" + key() + ".aot");
   }
 
   private String key() {

@@ -7,7 +7,7 @@ import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.ProgressLine;
-import dev.weir.node.embedded.WorkDirectories;
+import dev.weir.node.cli.WeirHome;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.logging.LogSetup;
@@ -62,7 +62,8 @@ public final class DemoCommand implements CliCommand {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Directory for databases, configurations and logs (default: in the build directory).")
+          "Directory for databases, configurations and logs (default: in the build or cache"
+              + " directory).")
   private @Nullable Path data;
 
   @Option(
@@ -132,7 +133,7 @@ public final class DemoCommand implements CliCommand {
 
   /** Where the demo keeps its data without {@code --data}. */
   public static Path defaultDirectory(CommandContext context) {
-    return WorkDirectories.writable(context.home().resolve("chaos-tests/target/demo"));
+    return new WeirHome(context.home()).workDirectory("demo");
   }
 
   private DemoTopology topology(Ticker ticker) {
@@ -171,8 +172,8 @@ public final class DemoCommand implements CliCommand {
     output.line("");
     output.line("  data and logs: " + demo.directory());
     output.line(
-        "  up after %.1f s; in a second terminal: ./weir history announcements --limit 5"
-            .formatted(demo.startedMillis() / 1_000.0));
+        "  up after %.1f s; in a second terminal: %s history announcements --limit 5"
+            .formatted(demo.startedMillis() / 1_000.0, WeirHome.ofProcess().command()));
     output.line("");
     output.flush();
   }

@@ -2,6 +2,7 @@ package dev.weir.chaos.demo;
 
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.node.cli.WeirHome;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -79,8 +80,12 @@ final class DemoEndpoints {
               .map(NodeAddress::toString)
               .collect(Collectors.joining(", "));
       lines.add(
-          "  data centre %s at %s; then ./weir cql report --admin %s"
-              .formatted(region.region(), contacts, region.nodes().getFirst().admin()));
+          "  data centre %s at %s; then %s cql report --admin %s"
+              .formatted(
+                  region.region(),
+                  contacts,
+                  WeirHome.ofProcess().command(),
+                  region.nodes().getFirst().admin()));
     }
     return lines;
   }

@@ -9,6 +9,7 @@ import dev.weir.chaos.drill.spec.ShippedDrills;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.SecurityOptions;
+import dev.weir.node.cli.WeirHome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -94,7 +95,8 @@ final class DrillOptions {
 
   /** Returns the command line that repeats this run. */
   String command(Path report, boolean force) {
-    StringBuilder command = new StringBuilder("./weir drill run " + quoted(drill));
+    StringBuilder command =
+        new StringBuilder(WeirHome.ofProcess().command() + " drill run " + quoted(drill));
     set.forEach((key, value) -> command.append(" --set ").append(quoted(key + "=" + value)));
     if (demo != null) {
       command.append(" --demo ").append(quoted(demo.toString()));

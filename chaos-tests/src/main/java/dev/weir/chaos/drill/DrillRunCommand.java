@@ -60,7 +60,7 @@ final class DrillRunCommand implements CliCommand {
       paramLabel = "DIR",
       description =
           "Directory for report.json, junit.xml and report.html (default: in the build"
-              + " directory).")
+              + " or cache directory).")
   private @Nullable Path report;
 
   @Option(names = "--force", description = "Proceed even if the other regions lack the capacity.")

@@ -3,7 +3,7 @@ package dev.weir.chaos.drill;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
-import dev.weir.node.embedded.WorkDirectories;
+import dev.weir.node.cli.WeirHome;
 import dev.weir.node.text.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,7 +36,7 @@ record RunningDrill(long pid, String drill, String phase) {
 
   /** Returns the state directory below Weir's home. */
   static Path directory(Path home) {
-    return WorkDirectories.writable(home.resolve("chaos-tests/target/drill"));
+    return new WeirHome(home).workDirectory("drill");
   }
 
   /** Returns the file whose existence stops the drill. */

@@ -1,6 +1,7 @@
 package dev.weir.chaos.sim;
 
 import dev.weir.chaos.fault.Fault;
+import dev.weir.node.cli.WeirHome;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -43,7 +44,8 @@ record ReplayCommand(
   /** Returns the command line. */
   String of(long seed) {
     StringBuilder command =
-        new StringBuilder("./weir sim --seeds 1 --seed %d".formatted(seed))
+        new StringBuilder(
+                WeirHome.ofProcess().command() + " sim --seeds 1 --seed %d".formatted(seed))
             .append(" --minutes ")
             .append(minutes(length));
     if (!faults.equals(Fault.simulated())) {

@@ -18,8 +18,6 @@ import java.util.Map;
 /** A command's access to its process: streams, environment, clocks and signals. */
 public final class CommandContext {
 
-  private static final String HOME = "weir.home";
-
   private final ProcessEnvironment process;
   private final Output output;
 
@@ -58,7 +56,7 @@ public final class CommandContext {
 
   /** Returns the root of Weir's checkout or installation. */
   public Path home() {
-    return Path.of(System.getProperty(HOME, ".")).toAbsolutePath().normalize();
+    return WeirHome.ofProcess().root();
   }
 
   /** Runs {@code stop} on Ctrl-C or SIGTERM. The process then waits for the command to return. */

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
+import java.util.Set;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -20,6 +21,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Weir {
 
   private static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
+
+  /** The commands that an installation has only with its directory {@code tools}. */
+  private static final Set<String> TOOLS = Set.of("bench", "demo", "drill", "sim");
 
   private final ProcessEnvironment process;
   private final Collection<CliCommand> commands;
@@ -144,14 +148,30 @@ public final class Weir {
   }
 
   private static int usageError(ParameterException misuse, Output output) {
+    ErrorCode code = ErrorCode.INVALID_ARGUMENT;
+    if (misuse instanceof UnmatchedArgumentException unknown && isMissingTool(unknown)) {
+      output.failure(
+          code.name(),
+          code.number(),
+          "the command '%s' is not installed".formatted(unknown.getUnmatched().getFirst()),
+          "Install the package weir-tools, or use the archive with its directory tools.");
+      return ExitStatus.USAGE;
+    }
     String message =
         misuse instanceof UnmatchedArgumentException unknown
             ? unknown(unknown)
             : NegativeArguments.unmark(String.valueOf(misuse.getMessage()));
-    ErrorCode code = ErrorCode.INVALID_ARGUMENT;
     String names = misuse.getCommandLine().getCommandSpec().qualifiedName(" ");
     output.failure(code.name(), code.number(), message, "See " + names + " --help.");
     return ExitStatus.USAGE;
+  }
+
+  private static boolean isMissingTool(UnmatchedArgumentException unknown) {
+    CommandLine command = unknown.getCommandLine();
+    String word = unknown.getUnmatched().getFirst();
+    return command.getParent() == null
+        && TOOLS.contains(word)
+        && !command.getSubcommands().containsKey(word);
   }
 
   private static String unknown(UnmatchedArgumentException unknown) {

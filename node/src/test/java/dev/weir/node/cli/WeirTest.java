@@ -43,6 +43,8 @@ class WeirTest {
           ranges                 | missing subcommand: use one of owner, ls
           delete 42              | give either a message ID or --before T
           errors NONSENSE        | unknown error 'NONSENSE'
+          demo --for 5s          | the command 'demo' is not installed
+          help drill             | the command 'drill' is not installed
           help histor            | unknown command 'histor'; did you mean history?
           """)
   void errors_areReportedWithWhatToDo(String command, String message) {
