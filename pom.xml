@@ -31,6 +31,8 @@
     <module>client/bom</module>
     <module>node</module>
     <module>node/distribution/chart</module>
+    <module>node/cassandra-test</module>
+    <module>node/test-kit</module>
     <module>chaos-tests</module>
     <module>node/distribution</module>
   </modules>
@@ -204,6 +206,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${version.archunit}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.weir</groupId>
+        <artifactId>weir-cassandra-test</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.weir</groupId>

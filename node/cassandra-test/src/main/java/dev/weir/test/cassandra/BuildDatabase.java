@@ -1,0 +1,99 @@
+package dev.weir.test.cassandra;
+
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.weir.test.launcher.CacheDirectory;
+import dev.weir.test.launcher.ChildJvm;
+import dev.weir.test.launcher.ReservedPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Lets all test JVMs of a build meet at one Cassandra.
+ *
+ * <p>Each database has a directory in the cache, named after the process that owns it. Its
+ * supervisor locks {@link #ALIVE} there, and writes {@link #PORT} once Cassandra serves. A
+ * directory without a held lock is the rest of a killed build.
+ */
+final class BuildDatabase {
+  static final String ALIVE = "alive";
+  static final String PORT = "port";
+  private static final String SCOPE = "weir.test.scope";
+
+  /** A name, because the class can be loaded only in the child. */
+  private static final String SUPERVISOR = "dev.weir.test.cassandra.CassandraSupervisor";
+
+  private BuildDatabase() {}
+
+  static InetSocketAddress findOrStart() {
+    ProcessHandle owner = owner(System.getProperty(SCOPE, "build"));
+    CacheDirectory cache = CacheDirectory.located();
+    Path jars = cache.unpacked("cassandra");
+    // The start time tells apart the processes that get the same id.
+    String prefix =
+        jars.getFileName()
+            + "-"
+            + owner.pid()
+            + "-"
+            + owner.info().startInstant().orElse(Instant.EPOCH).toEpochMilli()
+            + "-";
+    return cache.locked(
+        "databases",
+        databases -> {
+          for (Path directory : CacheDirectory.list(databases)) {
+            if (!isAlive(directory)) {
+              CacheDirectory.delete(directory);
+            } else if (directory.getFileName().toString().startsWith(prefix)
+                && Files.exists(directory.resolve(PORT))) {
+              return address(directory);
+            }
+          }
+          Path directory = Files.createTempDirectory(databases, prefix);
+          ChildJvm.launch(cache.unpacked("supervisor"), SUPERVISOR)
+              .request(List.of(Long.toString(owner.pid()), jars.toString(), directory.toString()));
+          return address(directory);
+        });
+  }
+
+  static ProcessHandle owner(String scope) {
+    ProcessHandle self = ProcessHandle.current();
+    return switch (scope) {
+      case "jvm" -> self;
+      case "build" -> maven(self).orElse(self);
+      default ->
+          throw new IllegalArgumentException(
+              "%s is '%s'; use build or jvm".formatted(SCOPE, scope));
+    };
+  }
+
+  /**
+   * Finds the nearest Maven above a process. A build daemon owns nothing: it outlives its builds.
+   */
+  private static Optional<ProcessHandle> maven(ProcessHandle process) {
+    String command = process.info().commandLine().orElse("");
+    if (command.contains("-Dmvnd.home=")) {
+      return Optional.empty();
+    }
+    return command.contains("-Dclassworlds.conf=") || command.contains(".MavenWrapperMain")
+        ? Optional.of(process)
+        : process.parent().flatMap(BuildDatabase::maven);
+  }
+
+  private static boolean isAlive(Path directory) {
+    try (FileChannel file = FileChannel.open(directory.resolve(ALIVE), WRITE)) {
+      return file.tryLock() == null;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static InetSocketAddress address(Path directory) throws IOException {
+    return ReservedPort.socketAddress(Integer.parseInt(Files.readString(directory.resolve(PORT))));
+  }
+}
