@@ -29,6 +29,7 @@
     <module>topology</module>
     <module>client</module>
     <module>client/bom</module>
+    <module>client/spring-boot-starter</module>
     <module>node</module>
     <module>node/distribution/chart</module>
     <module>node/cassandra-test</module>
@@ -353,6 +354,7 @@
         <directory>${maven.multiModuleProjectDirectory}</directory>
         <includes>
           <include>LICENSE</include>
+          <include>NOTICE</include>
         </includes>
       </resource>
     </resources>
@@ -918,6 +920,16 @@
               <altDeploymentRepository>release::file://${release.repository}</altDeploymentRepository>
               <skip>${release.skip}</skip>
             </configuration>
+            <executions>
+              <execution>
+                <!-- No published pom refers to this parent. -->
+                <id>default-deploy</id>
+                <inherited>false</inherited>
+                <configuration>
+                  <skip>true</skip>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
           <plugin>
             <!-- Each module packs all that is deployed so far, so the last one leaves the whole bundle. -->
@@ -935,6 +947,7 @@
                   <target>
                     <property name="bundle" value="${maven.multiModuleProjectDirectory}/target/central-bundle.zip"/>
                     <delete file="${bundle}"/>
+                    <mkdir dir="${release.repository}"/>
                     <zip basedir="${release.repository}" destfile="${bundle}" excludes="**/*-tests.jar*" includes="dev/weir/*/${project.version}/*"/>
                   </target>
                 </configuration>
