@@ -14,7 +14,7 @@ public interface RequestListener {
    * uncaught-exception handler and do not affect the request.
    *
    * @param operation the request's type in snake case, such as {@code append} or {@code history};
-   *     {@code name_message} when a node generates a message id
+   *     {@code generate_id} when a node generates a message id
    * @param elapsed the time since submission, including retries
    * @param error empty if the request succeeded
    */

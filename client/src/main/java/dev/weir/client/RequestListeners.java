@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
@@ -7,6 +8,7 @@ import dev.weir.messages.WeirException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,7 +23,10 @@ final class RequestListeners {
       new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
-          return type.getSimpleName().replaceAll("\\B(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+          // The other types are requests, whose class names are part of the API.
+          return type == Query.NameMessage.class
+              ? "generate_id"
+              : type.getSimpleName().replaceAll("\\B(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
         }
       };
 
@@ -33,7 +38,7 @@ final class RequestListeners {
   }
 
   void add(RequestListener listener) {
-    listeners.add(listener);
+    listeners.add(Objects.requireNonNull(listener, "listener"));
   }
 
   /** Returns a sender that reports each of its queries. */

@@ -37,7 +37,7 @@ class RequestListenerTest extends ClientFixture {
         client.channel(CHANNEL).appendAsync(1, "hello").toCompletableFuture(),
         ErrorCode.CLIENT_CLOSED);
 
-    assertThat(heard).containsExactly("history CLIENT_CLOSED", "name_message CLIENT_CLOSED");
+    assertThat(heard).containsExactly("history CLIENT_CLOSED", "generate_id CLIENT_CLOSED");
   }
 
   @Test

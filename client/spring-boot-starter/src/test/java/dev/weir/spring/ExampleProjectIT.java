@@ -52,6 +52,15 @@ class ExampleProjectIT {
   }
 
   @Test
+  void eachArtifact_hasTheNameAndDescriptionThatCentralRequires() {
+    assertThat(MODULES.values())
+        .allSatisfy(module ->
+            assertThat(CHECKOUT.resolve(module).resolve("pom.xml"))
+                .content()
+                .contains("\n  <name>", "\n  <description>"));
+  }
+
+  @Test
   @Tag("long")
   void example_passesItsTest(@TempDir Path directory) throws Exception {
     Path example = CHECKOUT.resolve("docs/examples/spring-boot");
@@ -68,11 +77,7 @@ class ExampleProjectIT {
             "-Dmaven.repo.local=" + repositoryWithThisBuild(directory.resolve("repository")),
             "-Dversion.weir=" + VERSION,
             "-Dweir.test.cache=" + System.getProperty("weir.test.cache"),
-            "-Dweir.test.scope=jvm",
-            "-Dweir.timeout=60s",
-            "-Dweir.connecting.timeout=60s",
-            "-Dweir.connecting.attempt-timeout=60s",
-            "-Dweir.connecting.suspect-after=60s");
+            "-Dweir.test.scope=jvm");
     command.environment().put("JAVA_HOME", System.getProperty("java.home"));
 
     Process maven =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.client.Channel;
+import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
@@ -36,14 +37,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.testcontainers.containers.Container;
 
 /** Runs applications against a {@link WeirServer}. */
-@SpringBootTest(
-    classes = Contexts.Application.class,
-    properties = {
-      "weir.timeout=60s",
-      "weir.connecting.timeout=60s",
-      "weir.connecting.attempt-timeout=60s",
-      "weir.connecting.suspect-after=60s"
-    })
+@SpringBootTest(classes = Contexts.Application.class, properties = "weir.timeout=59s")
 @DirtiesContext
 class ServiceConnectionIT {
 
@@ -92,6 +86,12 @@ class ServiceConnectionIT {
 
     weir.kill("us");
     await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.DOWN));
+  }
+
+  @Test
+  void timeouts_areTheServers_unlessTheApplicationChangesThem(@Autowired ClientConfig config) {
+    assertThat(config.connecting()).isEqualTo(weir.clientConfig("eu").connecting());
+    assertThat(config.timeout()).hasSeconds(59);
   }
 
   @Test

@@ -146,6 +146,18 @@ class WeirAutoConfigurationTest {
   }
 
   @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void misspeltToken_isReportedWithoutItsValue(CapturedOutput output) {
+    var application =
+        new SpringApplicationBuilder(Contexts.Application.class)
+            .properties("weir.access-token=s3cret");
+
+    assertThatThrownBy(application::run).hasStackTraceContaining("unbound");
+
+    assertThat(output.getAll()).contains("weir.access-token").doesNotContain("s3cret");
+  }
+
+  @Test
   void noNode_withoutFailFast_isDown() {
     contexts.run(context ->
         assertThat(context.getBean(WeirHealthIndicator.class).health().getStatus())
