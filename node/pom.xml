@@ -7,6 +7,8 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>weir-node</artifactId>
+  <name>Weir node</name>
+  <description>The Weir server and its commands</description>
   <properties>
     <!-- The driver's class files refer to annotations that are not on the class path. -->
     <compiler.werror>-Xlint:-options</compiler.werror>
