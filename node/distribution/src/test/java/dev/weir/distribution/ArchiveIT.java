@@ -98,7 +98,7 @@ class ArchiveIT {
       node.assertServes(nobody);
       node.assertStopsCleanly();
     }
-    nobody.with("sim", "--seeds", 1, "--minutes", 1).run();
+    nobody.with("sim", "--seeds", 1, "--minutes", 1, "--faults", "none").run();
     assertThat(nobody.with("bench", "ls").run()).contains("storm");
     assertThat(nobody.with("drill", "ls").run()).contains("region-loss");
     assertThat(nobody.with("demo", "--prompt", "--base-port", 17400, "--network", "127.0.42").run())
