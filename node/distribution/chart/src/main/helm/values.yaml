@@ -72,7 +72,7 @@ cql:
 # How long a stopping node waits for requests. The pod's grace period follows from it.
 drainSeconds: 10
 
-# Further keys of node.yaml, such as {log: {format: json}}.
+# Further keys of node.yaml, such as {log: {format: json}}. Quote "on" and "off", which YAML reads as booleans.
 config: {}
 
 heap: 512m

@@ -2,8 +2,10 @@
 groups:
   - name: weir
     rules:
+      # A pod without an address leaves DNS, so its series vanishes instead of becoming 0.
+      # These two rules therefore also fire for a while after you remove a node or a region.
       - alert: WeirNodeDown
-        expr: up{job="weir"} == 0
+        expr: max_over_time(up{job="weir"}[30m]) unless (up{job="weir"} == 1)
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -11,7 +13,9 @@ groups:
           runbook: docs/operations/runbooks.md
 
       - alert: WeirRegionDown
-        expr: max by (home_region) (up{job="weir"}) == 0
+        expr: >-
+          max by (home_region) (max_over_time(up{job="weir"}[1d]))
+          unless max by (home_region) (up{job="weir"} == 1)
         for: 1m
         labels: {severity: critical}
         annotations:

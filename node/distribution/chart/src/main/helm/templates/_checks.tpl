@@ -22,6 +22,12 @@
   {{- if and .Values.insecure (or .Values.tls.secretName .Values.tls.issuerRef .Values.auth.secretName) }}
     {{- fail "insecure turns tls and auth off: remove either insecure or their values" }}
   {{- end }}
+  {{- $limit := dig "limits" "memory" "" (.Values.resources | default dict) | toString }}
+  {{- if regexMatch "^[0-9]+[MG]i?$" $limit }}
+    {{- if ge (include "weir.megabytes" .Values.heap | int) (include "weir.megabytes" $limit | int) }}
+      {{- fail (printf "heap %s does not fit into %s: raise resources.limits.memory" .Values.heap $limit) }}
+    {{- end }}
+  {{- end }}
   {{- $taken := list }}
   {{- range prepend .Values.remoteRegions .Values.region }}
     {{- if or (has .name $taken) (has (int .number) $taken) }}
@@ -29,4 +35,8 @@
     {{- end }}
     {{- $taken = concat $taken (list .name (int .number)) }}
   {{- end }}
+{{- end }}
+
+{{- define "weir.megabytes" -}}
+{{ mul (regexFind "^[0-9]+" .) (ternary 1024 1 (contains "g" (lower .))) }}
 {{- end }}

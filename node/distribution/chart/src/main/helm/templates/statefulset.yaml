@@ -10,6 +10,8 @@ spec:
   replicas: {{ .Values.replicas }}
   # Nodes start in any order. An update still replaces one at a time.
   podManagementPolicy: Parallel
+  # Time for clients to return to a restarted node, and for cluster.hold-down.
+  minReadySeconds: 15
   selector:
     matchLabels:
       {{- include "weir.selector" . | nindent 6 }}

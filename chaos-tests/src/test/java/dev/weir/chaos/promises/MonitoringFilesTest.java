@@ -26,8 +26,9 @@ class MonitoringFilesTest {
   private static final Path RELEASED =
       HOME.resolve("chaos-tests/src/test/resources/dev/weir/chaos/promises/metrics.txt");
 
-  /** Strings, ranges, aggregations and functions. The remaining words are metrics and labels. */
-  private static final Pattern SYNTAX = Pattern.compile("\"[^\"]*\"|\\[.*?]|\\w+ by |\\w+\\(");
+  /** Strings, ranges, operators and functions. The remaining words are metrics and labels. */
+  private static final Pattern SYNTAX =
+      Pattern.compile("\"[^\"]*\"|\\[.*?]|\\w+ by | unless |\\w+\\(");
 
   private static final Pattern WORD = Pattern.compile("[a-z]\\w*");
   private static final Set<String> FROM_PROMETHEUS = Set.of("up", "job", "instance", "home_region");

@@ -152,6 +152,8 @@ class ValuesIT {
           config: {drain: {timeout: 5m}}                    | drain
           config: {cql: {share: off}}                       | share
           heap: 512Mi                                       | heap
+          heap: 2g                                          | raise resources.limits.memory
+          config: {log: {level: warning}}                   | level
           region: {number: 8}                               | number
           fullnameOverride: weir.eu                         | is not a DNS label
           database: {contactPoints: []}                     | database.contactPoints is empty
