@@ -1,0 +1,64 @@
+package dev.weir.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Upgrades a region from an earlier archive under load, node by node, and takes it back.
+ * docs/operations/upgrading.md#test-an-upgrade has the commands.
+ */
+@Tag("long")
+@Tag("longest")
+@EnabledIfSystemProperty(named = "weir.previous", matches = ".+")
+@ExtendWith(SharedDatabase.class)
+class RollingUpgradeIT {
+
+  @TempDir private Path directory;
+
+  /** An operator may drain each node first. The package and the chart send only SIGTERM. */
+  @ParameterizedTest(name = "drain first: {0}")
+  @ValueSource(booleans = {false, true})
+  void upgradeAndRollback_failNoCall_andLoseNoMessage(boolean drain) throws Exception {
+    Path previous = unpack(Path.of(System.getProperty("weir.previous")), "previous");
+    Path current = unpack(BuiltFiles.ARCHIVE, "current");
+    try (InstalledRegion region = new InstalledRegion(drain ? "upgrade_drained" : "upgrade")) {
+      for (int node : InstalledRegion.NODES) {
+        region.start(node, previous);
+      }
+      region.awaitServing();
+      try (CheckedLoad load = new CheckedLoad(region.clientConfig())) {
+        load.awaitProgress();
+        for (Path home : List.of(current, previous)) {
+          for (int node : InstalledRegion.NODES) {
+            if (drain) {
+              region.drain(node, home);
+            }
+            region.stop(node);
+            region.start(node, home);
+            region.awaitServing();
+            assertThat(region.commandLine(node)).contains("-cp " + home);
+            load.awaitProgress();
+          }
+        }
+        load.assertNothingFailedOrLost();
+        System.out.printf("drain first: %s; %s%n", drain, load);
+      }
+    }
+  }
+
+  private Path unpack(Path archive, String name) throws IOException {
+    Path home = Files.createDirectory(directory.resolve(name)).toRealPath();
+    Command.of("tar", "-xf", archive, "-C", home, "--strip-components=1").run();
+    return home;
+  }
+}
