@@ -15,15 +15,15 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The first seed that detects each bug. The table is stored because a search is slow and a replay
- * takes a second.
+ * A seed that detects each bug. The table is stored because a search is slow and a replay takes a
+ * second.
  */
 record DetectingSeeds(Map<String, Row> rows) {
 
   private static final String FILE = "first-seeds.txt";
   private static final String HEADING =
       """
-      # Columns: planted bug, first detecting seed, simulated seconds, seeds tried, invariants.
+      # Columns: planted bug, detecting seed, simulated seconds, seeds tried, invariants.
       # Written by: mvn -pl chaos-tests -am test -Dtest=BugZooTest -Dweir.zoo.search=1000
       # Seed 0 means that no seed detected the bug.
       """;
