@@ -30,7 +30,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public class WeirServer extends ServerExtension {
 
-  /** Lets a framework wrap each new server. Implementations are found by {@link ServiceLoader}. */
+  /**
+   * Lets Weir's Spring Boot starter wrap each new server, through {@link ServiceLoader}. Not an
+   * API.
+   */
   public interface Decorator {
     /** Returns the server, or a proxy that delegates to it. */
     WeirServer decorate(WeirServer server);
@@ -89,6 +92,9 @@ public class WeirServer extends ServerExtension {
   private synchronized RunningNodes nodes() {
     if (nodes == null) {
       nodes = RunningNodes.start(plan);
+      if (plan.hasCassandra()) {
+        userKeyspace.start();
+      }
     }
     return nodes;
   }

@@ -1,7 +1,5 @@
 package dev.weir.test.cassandra;
 
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import dev.weir.test.launcher.CacheDirectory;
 import dev.weir.test.launcher.ChildJvm;
 import dev.weir.test.launcher.ReservedPort;
@@ -18,12 +16,13 @@ import java.util.Optional;
  * Lets all test JVMs of a build meet at one Cassandra.
  *
  * <p>Each database has a directory in the cache, named after the process that owns it. Its
- * supervisor locks {@link #ALIVE} there, and writes {@link #PORT} once Cassandra serves. A
- * directory without a held lock is the rest of a killed build.
+ * supervisor locks {@link #ALIVE} there, and names an entry of {@link #PORT} after its port once
+ * Cassandra serves. A directory without a held lock is left from a killed build.
  */
 final class BuildDatabase {
   static final String ALIVE = "alive";
   static final String PORT = "port";
+  private static final String DATABASES = "databases";
   private static final String SCOPE = "weir.test.scope";
 
   /** A name, because the class can be loaded only in the child. */
@@ -31,7 +30,7 @@ final class BuildDatabase {
 
   private BuildDatabase() {}
 
-  static InetSocketAddress findOrStart() {
+  static synchronized InetSocketAddress findOrStart() {
     ProcessHandle owner = owner(System.getProperty(SCOPE, "build"));
     CacheDirectory cache = CacheDirectory.located();
     Path jars = cache.unpacked("cassandra");
@@ -43,22 +42,36 @@ final class BuildDatabase {
             + "-"
             + owner.info().startInstant().orElse(Instant.EPOCH).toEpochMilli()
             + "-";
-    return cache.locked(
-        "databases",
-        databases -> {
-          for (Path directory : CacheDirectory.list(databases)) {
-            if (!isAlive(directory)) {
-              CacheDirectory.delete(directory);
-            } else if (directory.getFileName().toString().startsWith(prefix)
-                && Files.exists(directory.resolve(PORT))) {
-              return address(directory);
-            }
-          }
-          Path directory = Files.createTempDirectory(databases, prefix);
-          ChildJvm.launch(cache.unpacked("supervisor"), SUPERVISOR)
-              .request(List.of(Long.toString(owner.pid()), jars.toString(), directory.toString()));
-          return address(directory);
-        });
+    // Finding takes no lock, because another build may hold it for a whole start.
+    return find(cache, prefix)
+        .orElseGet(() ->
+            cache.locked(
+                DATABASES,
+                databases -> {
+                  if (find(cache, prefix).isEmpty()) {
+                    CacheDirectory.list(databases).stream()
+                        .filter(each -> !isAlive(each))
+                        .forEach(CacheDirectory::delete);
+                    Path directory = Files.createTempDirectory(databases, prefix);
+                    ChildJvm.launch(cache.unpacked("supervisor"), SUPERVISOR)
+                        .request(
+                            List.of(
+                                Long.toString(owner.pid()),
+                                jars.toString(),
+                                directory.toString(),
+                                cache.root().resolve("last-failure").toString()));
+                  }
+                  return find(cache, prefix)
+                      .orElseThrow(() -> new IOException("Cassandra has exited"));
+                }));
+  }
+
+  private static Optional<InetSocketAddress> find(CacheDirectory cache, String prefix) {
+    return CacheDirectory.list(cache.root().resolve(DATABASES)).stream()
+        .filter(each -> each.getFileName().toString().startsWith(prefix) && isAlive(each))
+        .flatMap(each -> CacheDirectory.list(each.resolve(PORT)).stream())
+        .map(port -> ReservedPort.socketAddress(Integer.parseInt(port.getFileName().toString())))
+        .findFirst();
   }
 
   static ProcessHandle owner(String scope) {
@@ -86,14 +99,10 @@ final class BuildDatabase {
   }
 
   private static boolean isAlive(Path directory) {
-    try (FileChannel file = FileChannel.open(directory.resolve(ALIVE), WRITE)) {
-      return file.tryLock() == null;
+    try (FileChannel file = FileChannel.open(directory.resolve(ALIVE))) {
+      return file.tryLock(0, Long.MAX_VALUE, /* shared= */ true) == null;
     } catch (IOException e) {
       return false;
     }
-  }
-
-  private static InetSocketAddress address(Path directory) throws IOException {
-    return ReservedPort.socketAddress(Integer.parseInt(Files.readString(directory.resolve(PORT))));
   }
 }

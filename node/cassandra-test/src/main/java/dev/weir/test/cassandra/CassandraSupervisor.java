@@ -31,7 +31,8 @@ final class CassandraSupervisor {
   private CassandraSupervisor() {}
 
   /**
-   * Serves one request: the owner's process id, the directory of the jars, and that of the data.
+   * Serves one request: the owner's process id, then the directories of the jars, the data, and the
+   * logs of a failure.
    */
   public static void main(String[] arguments) throws IOException {
     ParentPipe parent = new ParentPipe();
@@ -47,8 +48,36 @@ final class CassandraSupervisor {
       parent.done();
       sleepWhile(() -> database.isRunning(MEMBER));
     } catch (IOException | RuntimeException e) {
-      parent.failed(e);
+      parent.failed(new IllegalStateException(e + "\nThe logs are kept in " + request.get(3)));
     }
+    if (!main.isInterrupted()) {
+      Path kept = Path.of(request.get(3));
+      CacheDirectory.delete(kept);
+      directory.resolve(MEMBER).resolve("logs").toFile().renameTo(kept.toFile());
+    }
+  }
+
+  private static DatabaseTuning tuning() {
+    DatabaseTuning tuning =
+        DatabaseTuning.DEFAULT
+            .disposable(HEAP_MEGABYTES)
+            .withYaml("materialized_views_enabled", "true")
+            // Cassandra's default, which sets the largest write to 16 MiB.
+            .withYaml("commitlog_segment_size", "32MiB")
+            .withYaml("commitlog_total_space", "256MiB");
+    // A stalled build machine must not fail a statement.
+    for (String kind :
+        List.of(
+            "request",
+            "read_request",
+            "range_request",
+            "write_request",
+            "counter_write_request",
+            "cas_contention",
+            "native_transport")) {
+      tuning = tuning.withYaml(kind + "_timeout", "30s");
+    }
+    return tuning;
   }
 
   private static EmbeddedCassandra start(Path jars, Path directory) throws IOException {
@@ -62,18 +91,11 @@ final class CassandraSupervisor {
               storage.number(),
               CassandraServer.DATACENTER,
               "rack1");
-      DatabaseTuning tuning =
-          DatabaseTuning.DEFAULT
-              .disposable(HEAP_MEGABYTES)
-              .withYaml("materialized_views_enabled", "true")
-              // Cassandra's default, which sets the largest write to 16 MiB.
-              .withYaml("commitlog_segment_size", "32MiB")
-              .withYaml("commitlog_total_space", "256MiB");
       EmbeddedCassandra database =
           EmbeddedCassandra.start(
-              new DatabaseSpec("test", List.of(member), directory, tuning),
+              new DatabaseSpec("test", List.of(member), directory, tuning()),
               new CassandraInstallation(jars, jars.resolve("launcher")));
-      Files.writeString(directory.resolve(BuildDatabase.PORT), Integer.toString(cql.number()));
+      Files.createDirectories(directory.resolve(BuildDatabase.PORT + "/" + cql.number()));
       return database;
     }
   }

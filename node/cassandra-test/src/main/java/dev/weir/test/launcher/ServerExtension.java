@@ -9,8 +9,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A server that runs while any test class or test uses it. A static field so serves a class with
- * its nested classes, and an instance field serves one test.
+ * A server that runs while any test class or test uses it. A static field serves a class with its
+ * nested classes. An instance field serves the tests of that instance.
  */
 public abstract class ServerExtension
     implements BeforeAllCallback,

@@ -1,6 +1,6 @@
 /**
  * Runs the servers of both test kits in child JVMs, from jars that are nested in the kits. Not an
- * API: its types are public only for the kits.
+ * API, except for the methods that the servers inherit from {@code ServerExtension}.
  *
  * <p>Start at {@link dev.weir.test.launcher.ChildJvm}. A child process keeps the servers'
  * libraries, logging and Java version apart from the user's.
