@@ -387,8 +387,6 @@
             <configuration>
               <attach>false</attach>
               <changesEnabled>false</changesEnabled>
-              <!-- Jars are compressed already. -->
-              <compression>none</compression>
               <skipPOMs>false</skipPOMs>
             </configuration>
             <executions>
@@ -446,7 +444,6 @@
                 <configuration>
                   <deb>${project.build.directory}/weir-runtime_[[version]]_${dist.architecture}.deb</deb>
                   <controlDir>${project.basedir}/src/main/deb/weir-runtime</controlDir>
-                  <compression>gzip</compression>
                   <dataSet>
                     <data>
                       <type>directory</type>
