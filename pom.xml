@@ -51,6 +51,8 @@
     <errorprone.warnings>-Xep:StronglyTypeTime:OFF</errorprone.warnings>
     <!-- Set to false, with java17.home, by the profiles that find a Java 17. -->
     <java17.missing>true</java17.missing>
+    <!-- Javadoc uses the class path, because Infinispan is not a valid module. False with a module-info. -->
+    <javadoc.classpath>true</javadoc.classpath>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -872,6 +874,7 @@
                   <detectJavaApiLink>false</detectJavaApiLink>
                   <detectOfflineLinks>false</detectOfflineLinks>
                   <doclint>all,-missing</doclint>
+                  <legacyMode>${javadoc.classpath}</legacyMode>
                   <quiet>true</quiet>
                   <skip>${release.skip}</skip>
                 </configuration>

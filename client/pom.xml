@@ -10,6 +10,7 @@
   <name>Weir client</name>
   <description>The Java client of Weir. Needs Java 17 and one more jar at run time, weir-topology.</description>
   <properties>
+    <javadoc.classpath>false</javadoc.classpath>
     <maven.compiler.release>17</maven.compiler.release>
     <test.java17.skip>${java17.missing}</test.java17.skip>
     <!-- Tests read what a thread allocated; the module itself needs java.base only. -->

@@ -10,6 +10,7 @@
   <name>Weir topology</name>
   <description>The second jar of the Weir client: channel ids, node addresses and the placement of channels on nodes</description>
   <properties>
+    <javadoc.classpath>false</javadoc.classpath>
     <maven.compiler.release>17</maven.compiler.release>
     <test.java17.skip>${java17.missing}</test.java17.skip>
     <!-- These tests compute placements often enough to need the optimising JIT compiler. -->
