@@ -162,6 +162,10 @@ public final class Node implements AutoCloseable {
             core.overrides(),
             () -> Optional.of(FailoverViewMapper.of(core.failover())),
             ground.wall());
+    admin.starting("warming up");
+    new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
+    cql.ifPresent(endpoint -> startCql(endpoint, core));
+    // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(
             config.identity(),
@@ -173,8 +177,6 @@ public final class Node implements AutoCloseable {
             () -> cqlView(cql),
             ground.ticker()),
         core.security().authenticator());
-    new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
-    cql.ifPresent(endpoint -> startCql(endpoint, core));
     core.announce(config.advertise().orElse(address), adminAddress);
     closeOnStop(ClockComparisonTask.start(core, store, ground));
     closeOnStop(() -> announceRestart(core));
