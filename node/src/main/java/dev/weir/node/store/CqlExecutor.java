@@ -279,6 +279,10 @@ final class CqlExecutor implements AutoCloseable {
     return sessions.first().getMetadata();
   }
 
+  CoordinatorLatencies latencies() {
+    return sessions.latencies();
+  }
+
   long connectedNodes() {
     return sessions.connectedNodes();
   }

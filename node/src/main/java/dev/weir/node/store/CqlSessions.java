@@ -33,6 +33,7 @@ final class CqlSessions implements AutoCloseable {
   private final EventLoops loops;
   private final ContactPointResolver contacts;
   private final DriverEventLoops sockets;
+  private final CoordinatorLatencies latencies = new CoordinatorLatencies();
   private final List<CqlSession> each = new ArrayList<>();
 
   private CqlSessions(
@@ -65,15 +66,15 @@ final class CqlSessions implements AutoCloseable {
 
   private void openAll(SessionOpener opener) {
     int wanted = Math.min(loops.count(), MAX_SESSIONS);
-    each.add(opener.open(() -> sockets.builder(0)));
+    each.add(opener.open(() -> sockets.builder(0).addRequestTracker(latencies)));
     if (wanted > 1 && wanted * shards() > MAX_CONNECTIONS) {
       each.removeFirst().close();
-      each.add(opener.open(sockets::builder));
+      each.add(opener.open(() -> sockets.builder().addRequestTracker(latencies)));
       return;
     }
     for (int loop = 1; loop < wanted; loop++) {
       int own = loop;
-      each.add(opener.open(() -> sockets.builder(own)));
+      each.add(opener.open(() -> sockets.builder(own).addRequestTracker(latencies)));
     }
   }
 
@@ -101,6 +102,10 @@ final class CqlSessions implements AutoCloseable {
   PreparedStatement prepare(String cql) {
     each.stream().skip(1).forEach(session -> session.prepare(cql));
     return first().prepare(cql);
+  }
+
+  CoordinatorLatencies latencies() {
+    return latencies;
   }
 
   /** The lowest count of connected nodes among the sessions. */

@@ -309,6 +309,16 @@ public final class CqlStore implements Store, AutoCloseable {
         .toList();
   }
 
+  /** Returns the partitions whose reads scanned many tombstones since the last call. */
+  public List<TombstoneScan> takeTombstoneScans() {
+    return messages.tombstones().take();
+  }
+
+  /** Returns each database node's latency since the last call. */
+  public List<CoordinatorLatency> takeLatencies() {
+    return database.latencies().take();
+  }
+
   /** Closes the connections; statements in flight fail. Blocks. */
   @Override
   public void close() {

@@ -45,6 +45,7 @@ final class MessageTable {
 
   private final CqlExecutor database;
   private final StoreEvents events;
+  private final TombstoneScans tombstones;
   private final Selects newestFirst;
   private final Selects oldestFirst;
   private final PreparedStatement selectRow;
@@ -59,6 +60,7 @@ final class MessageTable {
   MessageTable(CqlExecutor database, StoreEvents events) {
     this.database = database;
     this.events = events;
+    tombstones = new TombstoneScans(database::metadata);
     newestFirst = selects(" LIMIT ?");
     oldestFirst = selects(" ORDER BY message_id ASC LIMIT ?");
     selectRow = database.prepare(SELECT + ROW);
@@ -109,6 +111,7 @@ final class MessageTable {
     long reservedNanos = database.leftNanos(call) - nanos;
     return database
         .readWithin(statement, call, nanos)
+        .whenComplete((page, failure) -> tombstones.observe(statement, page, failure))
         .thenCompose(page -> {
           var rows = new ArrayList<StoredRow>(page.remaining());
           page.currentPage().forEach(row -> rows.add(StoredRow.of(row)));
@@ -119,6 +122,10 @@ final class MessageTable {
           return CompletableFuture.completedStage(
               new Rows(rows, rows.size() < statement.getPageSize() && !page.hasMorePages()));
         });
+  }
+
+  TombstoneScans tombstones() {
+    return tombstones;
   }
 
   CompletionStage<Optional<StoredRow>> selectOne(ChannelId channel, MessageId id, Call call) {

@@ -1,0 +1,24 @@
+package dev.weir.node.store;
+
+import dev.weir.topology.ChannelId;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The reads of one partition of {@code messages} that scanned many tombstones.
+ *
+ * @param warned the reads that Cassandra answered with a warning
+ * @param tombstones the most that one of those reads scanned
+ * @param aborted the reads that the database ended at its tombstone limit, without a message
+ */
+public record TombstoneScan(
+    ChannelId channel, int bucket, long warned, long tombstones, long aborted, Location location) {
+
+  /**
+   * Where the partition is stored.
+   *
+   * @param token empty if it is unknown, or if the database cannot compact a token range
+   * @param replicas the addresses of the connected replicas
+   */
+  public record Location(String keyspace, OptionalLong token, List<String> replicas) {}
+}
