@@ -1,6 +1,7 @@
 package dev.weir.node.cli;
 
 import dev.weir.node.admin.MemberView;
+import dev.weir.node.text.ShellQuoting;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,15 @@ public final class AdminOptions {
 
   /** Returns the given options for use in a suggested command, each with a leading space. */
   String asGiven() {
-    return (admin == null ? "" : " --admin " + admin) + securityOptions.asGiven();
+    return (admin == null ? "" : " --admin " + ShellQuoting.quoted(admin)) + securityOptions.asGiven();
+  }
+
+  /** Adds the given options to a suggested {@code weir} command, which may name its own node. */
+  String addedTo(String command) {
+    if (!command.startsWith("weir ")) {
+      return command;
+    }
+    return command + (command.contains(" --admin ") ? securityOptions.asGiven() : asGiven());
   }
 
   /** Connects to the members' client ports with the operator's credentials. Blocking. */

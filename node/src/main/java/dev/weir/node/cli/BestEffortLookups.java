@@ -15,6 +15,7 @@ import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.importer.Await;
 import dev.weir.node.importer.NumberOrName;
+import dev.weir.node.text.ShellQuoting;
 import dev.weir.node.text.SpellingSuggestions;
 import dev.weir.topology.ChannelId;
 import java.util.List;

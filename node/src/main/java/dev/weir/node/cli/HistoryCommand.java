@@ -7,6 +7,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
 import dev.weir.node.importer.NumberOrName;
+import dev.weir.node.text.ShellQuoting;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

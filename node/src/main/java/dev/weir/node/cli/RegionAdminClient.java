@@ -9,6 +9,7 @@ import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.RegionsView;
+import dev.weir.node.advice.AdviceReport;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,15 @@ final class RegionAdminClient implements AutoCloseable {
    */
   RegionsView regions() {
     return getFromAny("/regions", RegionsView.class);
+  }
+
+  /**
+   * Returns one node's advice for the whole deployment.
+   *
+   * @throws WeirException {@code UNKNOWN_OPERATION} if that node is of an older version
+   */
+  AdviceReport advice() {
+    return getFromAny("/advice", AdviceReport.class);
   }
 
   /** Posts a region override to the first contact that answers. */

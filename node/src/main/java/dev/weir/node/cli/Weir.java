@@ -73,6 +73,7 @@ public final class Weir {
                 new ExportCommand(),
                 new NodeCommand(),
                 new StatusCommand(),
+                new AdviseCommand(),
                 new TopCommand(),
                 new CqlCommand(),
                 new RangesCommand(),

@@ -1,4 +1,4 @@
-package dev.weir.node.cli;
+package dev.weir.node.text;
 
 import java.util.regex.Pattern;
 
