@@ -6,9 +6,11 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.auth.AuthenticatedClient;
 import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,14 +30,14 @@ final class AdminAuthFilter {
   }
 
   /**
-   * Returns normally if the request is allowed.
+   * Returns a permit if the request is allowed.
    *
    * @param changes whether the request changes the node
    * @throws WeirException {@code UNAUTHENTICATED}, {@code FORBIDDEN}
    */
-  void authorize(HttpCall call, boolean changes) {
+  AdminRoute.Permit authorize(HttpCall call, boolean changes) {
     if (authenticator.isOpen()) {
-      return;
+      return () -> Permissions.ALL;
     }
     try {
       AuthenticatedClient client = authenticator.authenticate(token(call), call.certificate());
@@ -49,10 +51,26 @@ final class AdminAuthFilter {
       if (changes) {
         audit.info("{} by '{}', {}", what(call), client.subject(), call.caller());
       }
+      return permit(call, client);
     } catch (WeirException e) {
       audit.info("{} refused to {}: {}", what(call), call.caller(), e.getMessage());
       throw e;
     }
+  }
+
+  private AdminRoute.Permit permit(HttpCall call, AuthenticatedClient client) {
+    Payload token = token(call);
+    // Keeps the newest result, so that a change of keys costs one signature check.
+    AtomicReference<AuthenticatedClient> checked = new AtomicReference<>(client);
+    return () -> {
+      try {
+        checked.set(authenticator.revalidate(checked.get(), token, call.certificate()));
+        return checked.get().permissions();
+      } catch (WeirException e) {
+        audit.info("{} ended for {}: {}", what(call), call.caller(), e.getMessage());
+        throw e;
+      }
+    };
   }
 
   private static String what(HttpCall call) {

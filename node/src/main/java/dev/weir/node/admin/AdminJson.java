@@ -18,7 +18,8 @@ public final class AdminJson {
 
   private AdminJson() {}
 
-  static byte[] write(Object document) {
+  /** Returns the document as one line of JSON. */
+  public static byte[] write(Object document) {
     return ControlCharacters.escapeJson(MAPPER.writeValueAsString(document)).getBytes(UTF_8);
   }
 

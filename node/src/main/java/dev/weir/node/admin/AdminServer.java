@@ -16,6 +16,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,12 +48,15 @@ public final class AdminServer implements AutoCloseable {
   private static final String JSON = "application/json";
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String PATHS =
-      "try /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20, /cql, /regions,"
+      "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
+          + " /cql, /regions, /advice,"
           + " or POST to /drain, /drain?undo,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
 
   private final PrometheusMeterRegistry registry;
   private final HttpListener http;
+  private final Map<String, AdminRoute> routes = new ConcurrentHashMap<>();
+  private final Map<String, HttpAnswer> files = new ConcurrentHashMap<>();
 
   /** The current start-up step. */
   private volatile String step = "starting";
@@ -92,11 +97,26 @@ public final class AdminServer implements AutoCloseable {
     step = now;
   }
 
+  /** Adds a GET route that needs the role {@code observe}. */
+  public void add(String path, AdminRoute route) {
+    routes.put(path, route);
+  }
+
+  /** Like {@link #add}, for a route that returns one JSON document. */
+  public void addJson(String path, Supplier<?> document) {
+    add(path, _ -> json(document.get()));
+  }
+
+  /** Adds a file that needs no credentials, so it must say nothing about the deployment. */
+  public void addPublicFile(String path, HttpAnswer file) {
+    files.put(path, file);
+  }
+
   /**
    * Enables all routes.
    *
    * @param operations called on this server's threads
-   * @param authenticator protects all routes except {@code /livez} and {@code /readyz}
+   * @param authenticator protects all routes except {@code /livez}, {@code /readyz} and files
    */
   public void serve(AdminOperations operations, ClientAuthenticator authenticator) {
     startedNode = Optional.of(new StartedNode(operations, new AdminAuthFilter(authenticator)));
@@ -165,6 +185,14 @@ public final class AdminServer implements AutoCloseable {
     String method = changesNode(path) ? "POST" : "GET";
     if (!hasMethod(call, method)) {
       return otherMethod(method);
+    }
+    HttpAnswer file = files.get(path);
+    if (file != null) {
+      return file;
+    }
+    AdminRoute added = routes.get(path);
+    if (added != null) {
+      return added.answer(open.gate().authorize(call, false));
     }
     if (!path.equals("/livez") && !path.equals("/readyz")) {
       open.gate().authorize(call, method.equals("POST"));

@@ -5,9 +5,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -46,6 +48,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
   private final Deque<HttpCall> waiting = new ArrayDeque<>();
 
   private boolean isAnswering;
+  private boolean isStreaming;
 
   HttpConnection(
       HttpConnectionLimiter limiter,
@@ -66,6 +69,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   @Override
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
+    if (isStreaming) {
+      // A request behind a stream would never get its turn.
+      var _ = context.close();
+      return;
+    }
     if (request.decoderResult().isFailure() || waiting.size() == MAX_WAITING) {
       refuse(context);
       return;
@@ -101,7 +109,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       threads.execute(() -> {
         HttpAnswer answer = handler.apply(call);
         try {
-          context.executor().execute(() -> send(context, answer, false));
+          context.executor().execute(() -> respond(context, call, answer));
         } catch (RejectedExecutionException _) {
           // The listener has been closed, and the connection with it.
         }
@@ -109,6 +117,36 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     } catch (RejectedExecutionException e) {
       var _ = context.close();
     }
+  }
+
+  private void respond(ChannelHandlerContext context, HttpCall call, HttpAnswer answer) {
+    if (answer.stream().isEmpty()) {
+      send(context, answer, false);
+      return;
+    }
+    HttpResponse head =
+        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
+    setHeaders(head, answer);
+    HttpUtil.setTransferEncodingChunked(head, true);
+    HttpUtil.setKeepAlive(head, false);
+    var _ = context.writeAndFlush(head);
+    // No timeout runs and isAnswering stays set: the stream has the connection until it ends.
+    isStreaming = true;
+    HttpStream stream = new HttpStream(context.channel(), limiter);
+    if (call.method().equals("HEAD")) {
+      stream.end();
+    }
+    answer.stream().get().accept(stream);
+  }
+
+  private void setHeaders(HttpResponse response, HttpAnswer answer) {
+    response
+        .headers()
+        .set(HttpHeaderNames.DATE, DateFormatter.format(new Date(wall.millis())))
+        .set(HttpHeaderNames.CONTENT_TYPE, answer.type())
+        // Bodies quote users' text, which a browser must never take for HTML.
+        .set("x-content-type-options", "nosniff");
+    answer.headers().forEach((name, value) -> response.headers().set(name, value));
   }
 
   /** Also closes the connection, because the bytes after a malformed request cannot be parsed. */
@@ -122,12 +160,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             HttpVersion.HTTP_1_1,
             HttpResponseStatus.valueOf(answer.status()),
             Unpooled.wrappedBuffer(answer.body()));
-    response
-        .headers()
-        .set(HttpHeaderNames.DATE, DateFormatter.format(new Date(wall.millis())))
-        .set(HttpHeaderNames.CONTENT_TYPE, answer.type())
-        .setInt(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);
-    answer.headers().forEach((name, value) -> response.headers().set(name, value));
+    setHeaders(response, answer);
+    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);
     if (last) {
       HttpUtil.setKeepAlive(response, false);
     }
