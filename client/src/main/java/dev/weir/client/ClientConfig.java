@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's contact points, timeouts and limits. Immutable: start with {@link #of} and use the
@@ -303,8 +304,24 @@ public record ClientConfig(
 
   /** Returns a copy with another callback executor. */
   public ClientConfig withCallbacks(Executor callbacks) {
+    return withExecutor(TraceSource.withCallbacks(this.callbacks, callbacks));
+  }
+
+  /**
+   * Returns a copy that sends the application's trace context with each sampled request. {@link
+   * #callbacks} then returns a wrapper of the configured executor.
+   *
+   * @param traceparent returns the current W3C {@code traceparent} header, or null. It runs once
+   *     per call, on the calling thread, and must be fast. If it throws, or the header is malformed
+   *     or not sampled, the request goes without a context
+   */
+  public ClientConfig withTrace(Supplier<? extends @Nullable String> traceparent) {
+    return withExecutor(TraceSource.withSource(callbacks, traceparent));
+  }
+
+  private ClientConfig withExecutor(Executor executor) {
     return new ClientConfig(
-        contacts, elsewhere, name, security, timeout, connecting, limits, callbacks);
+        contacts, elsewhere, name, security, timeout, connecting, limits, executor);
   }
 
   /** Omits the credentials, so the result is safe to log. */

@@ -76,7 +76,7 @@ final class HistoryReader {
     long now = ticker.nanos();
     Optional<CursorState> known = progress(request);
     CompletableFuture<Reply> page =
-        pages.submit(Query.Ask.of(request, call), call.deadline(), callbacks);
+        pages.submit(Query.of(request, call), call.deadline(), callbacks);
     List<Rescan> due = known.map(state -> state.due(now)).orElse(List.of());
     CompletableFuture<Reply> outcome = new CompletableFuture<>();
     if (due.isEmpty()) {
@@ -134,7 +134,7 @@ final class HistoryReader {
     History again =
         new History(channel, new Slice.After(new MessageId(rescan.from())), History.MAX_LIMIT);
     return rescans
-        .submit(Query.Ask.of(again, call.within(deadline)), deadline, callbacks)
+        .submit(Query.of(again, call.within(deadline)), deadline, callbacks)
         .handle((reply, failure) ->
             failure == null
                     && reply instanceof Reply.Answered answered

@@ -71,7 +71,7 @@ public final class Peers implements AutoCloseable {
    */
   public <A extends Answer> CompletionStage<Served<A>> ask(
       NodeId node, Request<A> request, Call call) {
-    Query query = Query.Ask.of(request, call.forward());
+    Query query = Query.of(request, call.forward());
     return WeirClient.mapped(
         dispatcher.submitTo(Optional.of(node), query, call.deadline(), config.callbacks()),
         reply -> WeirClient.servedOf(request, reply));

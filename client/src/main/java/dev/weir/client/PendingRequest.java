@@ -63,7 +63,7 @@ final class PendingRequest {
       Executor callbacks,
       Executor fallback) {
     this.id = id;
-    this.query = query;
+    this.query = query.untraced();
     this.deadline = deadline;
     this.pinnedNode = pinnedNode;
     this.callbacks = callbacks;

@@ -100,7 +100,7 @@ public final class RegionLink implements Room, AutoCloseable {
    */
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
-    Query query = Query.Ask.of(request, call.stay());
+    Query query = Query.of(request, call.stay());
     return WeirClient.mapped(
         dispatcher.submit(query, call.deadline(), callbacks),
         reply -> WeirClient.servedOf(request, reply));

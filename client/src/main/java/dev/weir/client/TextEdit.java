@@ -31,7 +31,7 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
   void run() {
     Found found;
     try {
-      found = session.execute(get(), Call.by(write.deadline()));
+      found = session.execute(get(), readBy(write.deadline()));
       if (found.message().isEmpty()) {
         found = searchAllReplicas();
       }
@@ -44,7 +44,7 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
   /** As {@link #run}, without blocking. */
   CompletionStage<Void> start() {
     return session
-        .get(get(), Call.by(write.deadline()))
+        .get(get(), readBy(write.deadline()))
         .thenCompose(found ->
             found.message().isEmpty()
                 ? session.get(get(), strong()).exceptionally(failure -> found)
@@ -68,7 +68,12 @@ record TextEdit(Session session, Edit edit, Call write, Deadline halfway) {
   }
 
   private Call strong() {
-    return Call.by(halfway).at(ReadLevel.STRONG);
+    return readBy(halfway).at(ReadLevel.STRONG);
+  }
+
+  /** The reads belong to the edit's trace. */
+  private Call readBy(Deadline deadline) {
+    return Call.by(deadline).with(write.caller());
   }
 
   /** An access token with the role "write" alone is enough to edit. */

@@ -166,9 +166,9 @@ public final class WeirClient implements Room, AutoCloseable {
     return handle(request, call);
   }
 
-  /** Returns call options whose deadline is the configured timeout from now. */
+  /** Returns call options with the configured timeout from now, and this thread's trace. */
   public Call call() {
-    return Call.by(Deadline.in(config.timeout(), ticker));
+    return TraceSource.attach(config, Call.by(Deadline.in(config.timeout(), ticker)));
   }
 
   /** Creates an empty session. */
@@ -317,13 +317,14 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   private CompletableFuture<Reply> submit(
-      Request<?> request, Call call, Executor callbacks, Consumer<Receipt> receipts) {
+      Request<?> request, Call given, Executor callbacks, Consumer<Receipt> receipts) {
+    Call call = TraceSource.attach(config, given);
     return listeners.observe(
         request.getClass(),
         () ->
             request instanceof History history
                 ? historyReader.readPage(history, call, callbacks, receipts)
-                : dispatcher.submit(Query.Ask.of(request, call), call.deadline(), callbacks));
+                : dispatcher.submit(Query.of(request, call), call.deadline(), callbacks));
   }
 
   /** Requests a worker lease, exempt from the application's in-flight limit. */

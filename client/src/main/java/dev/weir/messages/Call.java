@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * The options of one request: deadline, consistency and routing. They pass through every handler
- * and, except for {@code caller}, over the wire.
+ * and go over the wire. Of {@code caller}, only the trace context does.
  *
  * @param forwarded the receiving node serves the request even if it is not the owner. This limits
  *     forwarding to one hop when range tables differ

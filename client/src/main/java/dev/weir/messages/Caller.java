@@ -1,8 +1,12 @@
 package dev.weir.messages;
 
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The caller of a request: whether it still waits, and on which thread it wants the answer. */
+/**
+ * The caller of a request: whether it still waits, on which thread it wants the answer, and which
+ * trace it belongs to.
+ */
 @FunctionalInterface
 public interface Caller {
 
@@ -23,5 +27,10 @@ public interface Caller {
    */
   default Executor thread() {
     return ANY_THREAD;
+  }
+
+  /** The span that causes the request; empty unless its trace is sampled. */
+  default Optional<TraceContext> trace() {
+    return Optional.empty();
   }
 }

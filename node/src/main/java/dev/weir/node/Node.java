@@ -142,6 +142,8 @@ public final class Node implements AutoCloseable {
     admin.starting("joining the region's nodes");
     NodeCore core = closeOnStop(NodeCore.start(config, platform(store)));
     closeOnStop(() -> endLease(core));
+    RequestDiagnostics diagnostics =
+        closeOnStop(new RequestDiagnostics(config, core.observers(), ground.wall()));
     WeirServer server =
         closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);

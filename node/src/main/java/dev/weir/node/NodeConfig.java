@@ -18,6 +18,7 @@ import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.logging.LogSetup;
 import dev.weir.node.ownership.OwnershipSettings;
+import dev.weir.node.requests.SlowRequests;
 import dev.weir.node.route.HotChannelSettings;
 import dev.weir.node.server.NodeIdentity;
 import dev.weir.node.server.ServerConfig;
@@ -63,7 +64,8 @@ public record NodeConfig(
     boolean insecure,
     SecurityConfig security,
     LogFormat logFormat,
-    LogLevel logLevel) {
+    LogLevel logLevel,
+    Duration slowRequest) {
 
   private static final ConfigSection KEYS = new ConfigSection("Node");
 
@@ -112,6 +114,7 @@ public record NodeConfig(
           AdmissionLimits.KEYS,
           CqlConfig.KEYS,
           LogSetup.KEYS,
+          SlowRequests.KEYS,
           SecurityConfig.KEYS,
           AccessConfig.KEYS,
           ClusterConfig.KEYS,
@@ -169,7 +172,8 @@ public record NodeConfig(
             settings.get(INSECURE),
             security,
             settings.get(LogSetup.FORMAT),
-            settings.get(LogSetup.LEVEL));
+            settings.get(LogSetup.LEVEL),
+            settings.get(SlowRequests.THRESHOLD));
     new NetworkConfigCheck(settings, config).run();
     settings.check();
     return config;

@@ -18,6 +18,8 @@ import dev.weir.node.ids.ServerSideMessageIds;
 import dev.weir.node.ids.WorkerLeaseService;
 import dev.weir.node.overrides.RegionOverrides;
 import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.requests.AnsweredRequest;
+import dev.weir.node.requests.RequestObservers;
 import dev.weir.node.server.ConnectionAcceptor;
 import dev.weir.node.server.ServerServices;
 import dev.weir.node.store.DatabaseTls;
@@ -61,6 +63,7 @@ public final class NodeCore implements AutoCloseable {
   /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
+  private final RequestObservers observers = new RequestObservers();
   private final ClockSkewDetector clocks;
   private final Membership membership;
   private final RegionClients regionClients;
@@ -90,6 +93,7 @@ public final class NodeCore implements AutoCloseable {
           closeOnStop(
               new RequestPipeline(config, platform, membership, regionClients, overrides, clock));
       this.requestMetrics = new RequestMetrics(platform.registry());
+      observers.add(this::count);
       this.serverSecurity = serverSecurity();
       ScheduledExecutorService scheduler = platform.thread("weir-lease");
       closeOnStop(scheduler::shutdownNow);
@@ -112,7 +116,7 @@ public final class NodeCore implements AutoCloseable {
                   clocks.guardLeases(leases),
                   pipeline.hotChannels()::spread,
                   overrides::awayShare,
-                  requestMetrics::add),
+                  observers),
               serverSecurity.authenticator(),
               clock,
               platform.ticker());
@@ -126,6 +130,10 @@ public final class NodeCore implements AutoCloseable {
   /** Starts the core. It serves connections at once, but owns no range until {@link #announce}. */
   public static NodeCore start(NodeConfig config, NodePlatform platform) {
     return new NodeCore(config, platform);
+  }
+
+  private void count(AnsweredRequest answered) {
+    requestMetrics.add(answered.request().getClass(), answered.nanos(), answered.failure());
   }
 
   private ServerSecurity serverSecurity() {
@@ -186,6 +194,11 @@ public final class NodeCore implements AutoCloseable {
   /** Returns the acceptor of client connections. */
   public ConnectionAcceptor acceptor() {
     return acceptor;
+  }
+
+  /** Returns the place to listen to the requests that this node answers. */
+  public RequestObservers observers() {
+    return observers;
   }
 
   /** Returns the first handler of the pipeline. */

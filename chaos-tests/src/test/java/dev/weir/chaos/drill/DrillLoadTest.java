@@ -16,6 +16,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Served;
 import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.requests.RequestObservers;
 import dev.weir.node.server.ConnectionAcceptor;
 import dev.weir.node.server.NodeIdentity;
 import dev.weir.node.server.ServerConfig;
@@ -85,7 +86,7 @@ final class DrillLoadTest {
             (_, _) -> new CompletableFuture<>(),
             _ -> Optional.empty(),
             () -> 0,
-            (_, _, _) -> {});
+            new RequestObservers());
     return new ConnectionAcceptor(
         ServerConfig.at(new NodeAddress("127.0.0.1", 0)),
         new NodeIdentity(new NodeId("eu-1"), new Region("eu")),

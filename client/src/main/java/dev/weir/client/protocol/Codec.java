@@ -325,7 +325,7 @@ public final class Codec {
     if (query instanceof Query.LeaseForNode lease) {
       return new Query.LeaseWorker(lease.holder(), lease.kept());
     }
-    return query instanceof Query.Ask ask ? ask.request() : query;
+    return query.untraced() instanceof Query.Ask ask ? ask.request() : query;
   }
 
   private static Object bodyOf(Reply reply) {

@@ -6,6 +6,7 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Tokens;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerLease;
 import dev.weir.topology.Epoch;
@@ -15,6 +16,18 @@ import java.util.UUID;
 
 /** The body of any frame from a client to a node. */
 public sealed interface Query {
+
+  /** Returns the request with the call's options and, if the call is sampled, its trace context. */
+  static Query of(Request<?> request, Call call) {
+    Ask ask = Ask.of(request, call);
+    Optional<TraceContext> trace = call.caller().trace();
+    return trace.isPresent() ? new Traced(ask, trace.get()) : ask;
+  }
+
+  /** Returns this query without its trace context. */
+  default Query untraced() {
+    return this;
+  }
 
   /**
    * The first frame of every connection.
@@ -138,6 +151,15 @@ public sealed interface Query {
           call.durability(),
           call.tokens(),
           call.explained());
+    }
+  }
+
+  /** A request of a sampled trace. A node that predates traces reads it as a plain {@link Ask}. */
+  record Traced(Ask ask, TraceContext trace) implements Query {
+
+    @Override
+    public Query untraced() {
+      return ask;
     }
   }
 }

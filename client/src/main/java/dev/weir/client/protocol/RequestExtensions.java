@@ -4,12 +4,16 @@ import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
+import dev.weir.messages.TraceContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The extensions of a request header: session tokens and durability. */
+/** The extensions of a request header: trace context, session tokens and durability. */
 final class RequestExtensions implements HeaderExtensions.Reader {
+
+  /** Optional, so a node that predates traces skips it. */
+  private static final int TRACE = 7;
 
   /** Must be understood: skipping it would break the session's guarantees. */
   private static final int TOKENS = HeaderExtensions.FIRST_MUST_UNDERSTAND;
@@ -19,6 +23,12 @@ final class RequestExtensions implements HeaderExtensions.Reader {
 
   static final int TOKEN_BYTES = 1 + 8 + 8;
 
+  /** Trace id, span id and flags. */
+  private static final int TRACE_BYTES = 16 + 8 + 1;
+
+  private static final int SAMPLED = 1;
+
+  private Optional<TraceContext> trace = Optional.empty();
   private Tokens tokens = Tokens.NONE;
   private Optional<Durability> durability = Optional.empty();
 
@@ -26,7 +36,8 @@ final class RequestExtensions implements HeaderExtensions.Reader {
 
   /** The block's size in bytes, excluding its length prefix. */
   static int sizeOf(Query query) {
-    return sizeOf(tokensOf(query))
+    return (query instanceof Query.Traced ? HeaderExtensions.ENTRY_BYTES + TRACE_BYTES : 0)
+        + sizeOf(tokensOf(query))
         + (durabilityOf(query).isPresent() ? HeaderExtensions.ENTRY_BYTES + 1 : 0);
   }
 
@@ -39,6 +50,14 @@ final class RequestExtensions implements HeaderExtensions.Reader {
   /** Writes the block with its length prefix. */
   static void write(FieldSink sink, Query query) {
     sink.u16(sizeOf(query));
+    if (query instanceof Query.Traced traced) {
+      sink.u8(TRACE);
+      sink.u16(TRACE_BYTES);
+      sink.i64(traced.trace().traceIdHigh());
+      sink.i64(traced.trace().traceIdLow());
+      sink.i64(traced.trace().spanId());
+      sink.u8(SAMPLED);
+    }
     Tokens tokens = tokensOf(query);
     if (!tokens.isEmpty()) {
       sink.u8(TOKENS);
@@ -60,6 +79,10 @@ final class RequestExtensions implements HeaderExtensions.Reader {
     return block;
   }
 
+  Optional<TraceContext> trace() {
+    return trace;
+  }
+
   Tokens tokens() {
     return tokens;
   }
@@ -71,6 +94,7 @@ final class RequestExtensions implements HeaderExtensions.Reader {
   @Override
   public boolean readEntry(int tag, int length, FieldSource source) {
     switch (tag) {
+      case TRACE -> trace = readTrace(length, source);
       case TOKENS -> tokens = readTokens(length, source);
       case DURABILITY -> durability = Optional.of(readDurability(length, source));
       default -> {
@@ -78,6 +102,18 @@ final class RequestExtensions implements HeaderExtensions.Reader {
       }
     }
     return true;
+  }
+
+  /** Ignores a context that is short, zero or not sampled, because a trace fails no request. */
+  private static Optional<TraceContext> readTrace(int length, FieldSource source) {
+    if (length < TRACE_BYTES) {
+      source.skip(length);
+      return Optional.empty();
+    }
+    Optional<TraceContext> context = TraceContext.of(source.i64(), source.i64(), source.i64());
+    boolean isSampled = (source.u8() & SAMPLED) != 0;
+    source.skip(length - TRACE_BYTES);
+    return isSampled ? context : Optional.empty();
   }
 
   private static Tokens readTokens(int length, FieldSource source) {
@@ -115,10 +151,10 @@ final class RequestExtensions implements HeaderExtensions.Reader {
   }
 
   private static Tokens tokensOf(Query query) {
-    return query instanceof Query.Ask ask ? ask.tokens() : Tokens.NONE;
+    return query.untraced() instanceof Query.Ask ask ? ask.tokens() : Tokens.NONE;
   }
 
   private static Optional<Durability> durabilityOf(Query query) {
-    return query instanceof Query.Ask ask ? ask.durability() : Optional.empty();
+    return query.untraced() instanceof Query.Ask ask ? ask.durability() : Optional.empty();
   }
 }

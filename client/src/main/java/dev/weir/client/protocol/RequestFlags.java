@@ -21,7 +21,7 @@ final class RequestFlags {
     if (query instanceof Query.LeaseForNode) {
       return REGIONAL;
     }
-    if (!(query instanceof Query.Ask ask)) {
+    if (!(query.untraced() instanceof Query.Ask ask)) {
       return 0;
     }
     int level =
@@ -44,14 +44,16 @@ final class RequestFlags {
   static Query queryOf(Object body, int flags, RequestExtensions extensions, FieldSource source) {
     boolean regional = (flags & REGIONAL) != 0;
     if (body instanceof Request<?> request) {
-      return new Query.Ask(
-          request,
-          levelOf(flags, source),
-          (flags & FORWARDED) != 0,
-          regional,
-          extensions.durability(),
-          extensions.tokens(),
-          (flags & EXPLAINED) != 0);
+      Query.Ask ask =
+          new Query.Ask(
+              request,
+              levelOf(flags, source),
+              (flags & FORWARDED) != 0,
+              regional,
+              extensions.durability(),
+              extensions.tokens(),
+              (flags & EXPLAINED) != 0);
+      return extensions.trace().isPresent() ? new Query.Traced(ask, extensions.trace().get()) : ask;
     }
     return regional && body instanceof Query.LeaseWorker lease
         ? new Query.LeaseForNode(lease.holder(), lease.kept())

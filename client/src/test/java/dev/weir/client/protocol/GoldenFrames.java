@@ -37,6 +37,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WorkerLease;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
@@ -203,6 +204,11 @@ final class GoldenFrames {
             List.of(new AppendAll(CHANNEL, messages), new AppendAll(other, messages))),
         ReadLevel.SESSION);
     ask("find-used-channels", new FindUsedChannels(List.of(CHANNEL, other)), ReadLevel.SESSION);
+    request(
+        "history-traced",
+        new Query.Traced(
+            new Query.Ask(new History(CHANNEL, Slice.newest(), 50), ReadLevel.SESSION),
+            new TraceContext(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L, 0x00f067aa0ba902b7L)));
   }
 
   private void imports() {

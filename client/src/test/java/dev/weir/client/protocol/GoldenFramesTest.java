@@ -42,7 +42,9 @@ class GoldenFramesTest {
               55,
               "70ed106022b014470bab90e18da8f9f53ddb3d6cc677ec47e65d47ee22288155",
               57,
-              "654cae23da816cdbd6bd52e6298a01d82ac76e96e5b766feb6c2026c5aaac672"));
+              "654cae23da816cdbd6bd52e6298a01d82ac76e96e5b766feb6c2026c5aaac672",
+              58,
+              "400050d0f21af6751c0afd1147e79078f7265b13e40776045ea7d1e2d993b901"));
 
   private final List<String> lines;
 

@@ -37,6 +37,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.Tokens;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WorkerLease;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
@@ -282,6 +283,14 @@ final class RandomFrames {
   }
 
   private Query ask(Request<?> request) {
+    Query.Ask ask = untraced(request);
+    return below(4) == 0
+        ? new Query.Traced(
+            ask, new TraceContext(random.nextLong(), random.nextLong() | 1, random.nextLong() | 1))
+        : ask;
+  }
+
+  private Query.Ask untraced(Request<?> request) {
     return new Query.Ask(
         request,
         oneOf(List.of(ReadLevel.values())),

@@ -13,7 +13,14 @@ public interface QueuedCaller extends Caller {
   Object client();
 
   /** When the last waiter gives up; no later than {@code deadlineNanos}. */
-  long expiresAtNanos(long deadlineNanos);
+  default long expiresAtNanos(long deadlineNanos) {
+    return deadlineNanos;
+  }
+
+  /** The request or flight that this caller stands for. */
+  default Caller origin() {
+    return this;
+  }
 
   /**
    * Whether a peer forwarded the request and will retry it on failure. On a flight's call, the

@@ -9,6 +9,7 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.importer.Await;
+import dev.weir.node.text.ExplanationText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,7 +56,7 @@ final class ExplainingReader {
     if (output.isJson()) {
       return;
     }
-    steps.forEach(step -> output.note(ExplanationFormatter.line(step)));
+    steps.forEach(step -> output.note(ExplanationText.line(step)));
     if (explain && steps.isEmpty()) {
       output.note("the node returned no explanation");
     }
@@ -65,7 +66,7 @@ final class ExplainingReader {
   /** Adds the collected notes to a JSON result. */
   void addTo(Map<String, Object> json) {
     if (explain) {
-      json.put("explain", steps.stream().map(ExplanationFormatter::json).toList());
+      json.put("explain", steps.stream().map(ExplanationText::json).toList());
     }
     if (!degradedByRegion.isEmpty()) {
       json.put("degraded", degradedByRegion.values().stream().map(ExplainingReader::json).toList());

@@ -254,6 +254,7 @@ final class ChannelFlights {
             ? Tokens.NONE
             : observed.claims(slow.claims, slow.crossRegion);
     Flight<A> hedge = new Flight<>(slow.request, slow.level, claims, context);
+    hedge.traceLike(slow);
     register(hedge);
     events.hedged();
     return hedge;
@@ -271,6 +272,7 @@ final class ChannelFlights {
         new Flight<>(request, call.level(), observed.claims(call, context.crossRegion()), context);
     register(flight);
     admit(waiter, flight, Role.LED, context);
+    flight.startWith(waiter);
     return flight;
   }
 

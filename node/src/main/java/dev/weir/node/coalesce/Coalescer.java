@@ -19,6 +19,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.coalesce.Flight.JoinContext;
 import dev.weir.node.coalesce.FlightTable.JoinResult;
+import dev.weir.node.requests.RequestProgress;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,7 +116,12 @@ public final class Coalescer implements RequestHandler {
     if (call.level() == ReadLevel.STRONG) {
       return readAlone(request, channel.get(), call);
     }
-    return coalesce(new Waiter<>(call), request, call, joinContext(channel.get(), call, true));
+    Waiter<A> waiter = new Waiter<>(call);
+    RequestProgress progress = RequestProgress.of(call.caller());
+    if (progress != null) {
+      progress.onCoalesced(waiter);
+    }
+    return coalesce(waiter, request, call, joinContext(channel.get(), call, true));
   }
 
   /** Flights that have waiters. */
@@ -226,9 +232,11 @@ public final class Coalescer implements RequestHandler {
             flight.claims,
             true,
             flight);
+    flight.beforeQuery();
     var _ =
         next.handle(flight.request, call)
             .whenComplete((served, failure) -> {
+              flight.afterQuery(ticker.nanos(), served == null ? WeirException.of(failure) : null);
               if (served != null) {
                 succeeded(flight, served);
               } else {
@@ -246,8 +254,8 @@ public final class Coalescer implements RequestHandler {
       return;
     }
     count(completed);
-    List<Waiter<A>> unserved =
-        new FlightCompletion<>(flight, served, ownership, completed.size()).distribute(completed);
+    flight.completion = new FlightCompletion<>(flight, served, ownership, completed.size());
+    List<Waiter<A>> unserved = flight.completion.distribute(completed);
     if (!unserved.isEmpty()) {
       rejoin(unserved, flight, served);
     }
@@ -275,6 +283,7 @@ public final class Coalescer implements RequestHandler {
       table.markTooFarBack(channel, page.messages().getLast().id());
     }
     for (Waiter<A> waiter : unserved) {
+      waiter.flight = null;
       Request<A> request = Objects.requireNonNull(waiter.request);
       Call call = Objects.requireNonNull(waiter.call);
       JoinContext context = joinContext(channel, call, !tooFarBack);

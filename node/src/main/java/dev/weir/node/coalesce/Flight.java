@@ -5,7 +5,10 @@ import dev.weir.messages.Call;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Tokens;
+import dev.weir.messages.WeirException;
 import dev.weir.node.budget.QueuedCaller;
+import dev.weir.node.requests.RequestProgress;
+import dev.weir.node.requests.RequestSpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Later stages see the flight as their caller, which is gone once no waiter is left. The caller
  * methods are thread-safe; everything else is guarded by the stripe's lock.
+ *
+ * <p>The flight's span belongs to the trace of the first sampled read among those that it starts
+ * with. Without one it has no span, because a later read has missed the query's start.
  */
-final class Flight<A extends Answer> implements QueuedCaller {
+final class Flight<A extends Answer> extends RequestProgress {
 
   final Request<A> request;
   final ReadLevel level;
@@ -68,7 +74,14 @@ final class Flight<A extends Answer> implements QueuedCaller {
 
   private @Nullable Flight<A> newer;
 
+  /** The span of the read in whose trace the flight runs. */
+  private @Nullable RequestSpan leaderSpan;
+
+  /** Set on success, before a waiter completes. */
+  @Nullable FlightCompletion<A> completion;
+
   Flight(Request<A> request, ReadLevel level, Tokens claims, JoinContext context) {
+    super(context.nanos());
     this.request = request;
     this.level = level;
     this.claims = claims;
@@ -134,6 +147,7 @@ final class Flight<A extends Answer> implements QueuedCaller {
     if (joined == 0) {
       client = QueuedCaller.clientOf(waiter.caller);
     }
+    waiter.flight = this;
     extendDeadline(waiter.deadlineNanos);
     if (!waiter.forwarded) {
       forwarded = false;
@@ -143,12 +157,51 @@ final class Flight<A extends Answer> implements QueuedCaller {
   }
 
   void add(List<Waiter<A>> batch) {
-    batch.forEach(this::add);
+    for (Waiter<A> waiter : batch) {
+      add(waiter);
+      startWith(waiter);
+    }
+  }
+
+  /** Notes a read that is present at the flight's start. */
+  void startWith(Waiter<A> waiter) {
+    if (leaderSpan == null) {
+      leaderSpan = RequestProgress.spanOf(waiter.caller);
+    }
+  }
+
+  /** Puts this hedge into the trace of the flight that it races. */
+  void traceLike(Flight<A> slow) {
+    leaderSpan = slow.leaderSpan;
+  }
+
+  /** Called before the query starts, outside the lock. */
+  void beforeQuery() {
+    if (leaderSpan != null) {
+      traceAs(leaderSpan.startFlight());
+    }
+  }
+
+  /** Called when the query ends, outside the lock and before the waiters complete. */
+  void afterQuery(long nowNanos, @Nullable WeirException failure) {
+    onEnded(nowNanos);
+    RequestSpan span = span();
+    if (span != null) {
+      span.endFlight(this, failure);
+    }
+  }
+
+  int answeredOrJoined() {
+    FlightCompletion<A> known = completion;
+    return known == null ? joined : known.waiterCount();
   }
 
   /** Takes over the waiters of a failed flight. */
   void adopt(List<Waiter<A>> orphans) {
-    orphans.forEach(waiter -> extendDeadline(waiter.deadlineNanos));
+    for (Waiter<A> orphan : orphans) {
+      extendDeadline(orphan.deadlineNanos);
+      orphan.flight = this;
+    }
     waiters.addAll(orphans);
   }
 
@@ -246,11 +299,13 @@ final class Flight<A extends Answer> implements QueuedCaller {
 
   @Override
   public void onQueued() {
+    super.onQueued();
     queued = true;
   }
 
   @Override
   public void onStarted(long nowNanos) {
+    super.onStarted(nowNanos);
     begunNanos = nowNanos;
     queued = false;
   }

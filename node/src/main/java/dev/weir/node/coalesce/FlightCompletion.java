@@ -38,6 +38,10 @@ final class FlightCompletion<A extends Answer> {
     this.waiterCount = waiterCount;
   }
 
+  int waiterCount() {
+    return waiterCount;
+  }
+
   /**
    * Completes each waiter on its own thread. Returns the waiters whose part is not in the answer.
    */
@@ -46,6 +50,7 @@ final class FlightCompletion<A extends Answer> {
     Map<Executor, Delivery> deliveries = new LinkedHashMap<>();
     for (Waiter<A> waiter : recipients) {
       try {
+        waiter.flight = flight;
         if (isServed(waiter)) {
           deliveries.computeIfAbsent(waiter.caller.thread(), Delivery::new).add(waiter);
         } else {
@@ -75,7 +80,7 @@ final class FlightCompletion<A extends Answer> {
   }
 
   /** This node's step, followed by the step of the node that the flight was sent to, if any. */
-  private Explanation explanation(Waiter<A> waiter) {
+  Explanation explanation(Waiter<A> waiter) {
     List<Step> steps = new ArrayList<>();
     List<Step> behind = served.receipt().explanation().map(Explanation::steps).orElse(List.of());
     boolean asked = !behind.isEmpty() && behind.getFirst().node().equals(ownership.self());

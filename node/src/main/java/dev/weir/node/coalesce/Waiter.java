@@ -3,9 +3,12 @@ package dev.weir.node.coalesce;
 import dev.weir.messages.Answer;
 import dev.weir.messages.Call;
 import dev.weir.messages.Caller;
+import dev.weir.messages.Explanation;
 import dev.weir.messages.Explanation.Role;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
+import dev.weir.node.requests.FlightWaiter;
+import dev.weir.node.requests.RequestProgress;
 import dev.weir.node.sharedanswers.SharedAnswer.PagePart;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A read that waits for a flight, and the future of its response. It is kept small, because a
  * flight may have ten thousand.
  */
-final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
+final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implements FlightWaiter {
 
   final long deadlineNanos;
   final Caller caller;
@@ -37,6 +40,9 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
   /** Its part of the answer; empty for the whole answer. */
   Optional<PagePart> part = Optional.empty();
 
+  /** The flight that answers it, or that it waits for. */
+  @Nullable Flight<A> flight;
+
   Waiter(Call call) {
     this.deadlineNanos = call.deadline().atNanos();
     this.caller = call.caller();
@@ -47,5 +53,28 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> {
   /** Whether the deadline has passed or the caller is gone. */
   boolean isExpired(long nowNanos) {
     return deadlineNanos - nowNanos <= 0 || caller.isGone();
+  }
+
+  @Override
+  public @Nullable RequestProgress flight() {
+    return flight;
+  }
+
+  @Override
+  public Role role() {
+    return role;
+  }
+
+  @Override
+  public int waiters() {
+    Flight<A> known = flight;
+    return known == null ? 0 : known.answeredOrJoined();
+  }
+
+  @Override
+  public Optional<Explanation> explanation() {
+    Flight<A> known = flight;
+    return Optional.ofNullable(known == null ? null : known.completion)
+        .map(completion -> completion.explanation(this));
   }
 }

@@ -2,9 +2,12 @@ package dev.weir.node.failover;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Caller;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.QueuedCaller;
 import dev.weir.node.failover.GuardedRegion.AttemptOutcome;
+import dev.weir.node.requests.RequestProgress;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +55,9 @@ final class RegionAttempt implements QueuedCaller {
     this.beganNanos = beganNanos;
     this.hedge = hedge;
     this.lastResort = lastResort;
+    if (!isLocal() && origin() instanceof RequestProgress progress) {
+      progress.onSentToRegion(target.region(), beganNanos);
+    }
   }
 
   /** Another region's success cancels only a queued attempt, so no write is left half done. */
@@ -63,6 +69,16 @@ final class RegionAttempt implements QueuedCaller {
   @Override
   public Executor thread() {
     return caller.thread();
+  }
+
+  @Override
+  public Optional<TraceContext> trace() {
+    return caller.trace();
+  }
+
+  @Override
+  public Caller origin() {
+    return caller;
   }
 
   @Override

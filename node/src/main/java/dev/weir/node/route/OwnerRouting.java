@@ -9,6 +9,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.WeirException;
 import dev.weir.node.budget.QueuedCaller;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.requests.RequestProgress;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeId;
@@ -129,8 +130,7 @@ public final class OwnerRouting implements RequestHandler {
       Request<A> request,
       Call call,
       Supplier<CompletionStage<Served<A>>> otherwise) {
-    return peers
-        .forward(node, request, call.forward())
+    return send(node, request, call)
         .handle((answer, failure) -> {
           if (failure == null) {
             outcomes.accept(outcome);
@@ -145,6 +145,14 @@ public final class OwnerRouting implements RequestHandler {
               : afterUnknown(otherwise.get());
         })
         .thenCompose(stage -> stage);
+  }
+
+  private <A extends Answer> CompletionStage<Served<A>> send(
+      NodeId node, Request<A> request, Call call) {
+    if (call.caller() instanceof RequestProgress progress) {
+      progress.onSentToPeer(node);
+    }
+    return peers.forward(node, request, call.forward());
   }
 
   /** Adjusts a retry's error, because the unreachable node may have stored the write. */
@@ -181,7 +189,7 @@ public final class OwnerRouting implements RequestHandler {
     CompletionStage<Served<A>> retry =
         standby.get().equals(self)
             ? route(request, call.forward())
-            : peers.forward(standby.get(), request, call.forward());
+            : send(standby.get(), request, call);
     return retry.exceptionallyCompose(second ->
         CompletableFuture.failedStage(
             request.isWrite() && !WeirException.of(second).code().isUndone()

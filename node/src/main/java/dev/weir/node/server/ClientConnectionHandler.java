@@ -153,10 +153,14 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
     }
     switch (request.query()) {
       case Query.Hello hello -> welcome(request.id(), hello);
-      case Query.Ping _, Query.Authenticate _ -> answer(request.id(), new Reply.Pong());
+      case Query.Ping _ -> answer(request.id(), new Reply.Pong());
+      case Query.Authenticate _ -> {
+        requests.identify(requests.caller().name(), authorization.subject());
+        answer(request.id(), new Reply.Pong());
+      }
       case Query.NameMessage name -> name(request.id(), name.seenMicros());
       case Query.FollowTable follow -> writer.follow(follow.known());
-      case Query.AboutWorker _, Query.Ask _ -> submitUnlessDraining(request);
+      case Query.AboutWorker _, Query.Ask _, Query.Traced _ -> submitUnlessDraining(request);
     }
   }
 
@@ -216,6 +220,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
     }
     cancel(helloCutOff);
     state = State.OPEN;
+    requests.identify(hello.client(), authorization.subject());
     reader.allowLargeFrames();
     NodeIdentity identity = serverContext.identity();
     writer.welcome(

@@ -5,16 +5,19 @@ import static java.util.Objects.requireNonNull;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Call;
-import dev.weir.messages.Caller;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
-import dev.weir.messages.Get;
-import dev.weir.messages.History;
 import dev.weir.messages.Request;
 import dev.weir.messages.Served;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
+import dev.weir.node.requests.AnsweredRequest;
+import dev.weir.node.requests.CallerIdentity;
+import dev.weir.node.requests.RequestProgress;
 import dev.weir.topology.ChannelId;
 import io.netty.channel.Channel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,11 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits one connection's requests to the pipeline and tracks them until they are answered. It is
- * their {@link Caller}: gone when the connection closes, and completed on its event loop. Event
- * loop only.
+ * Submits one connection's requests to the pipeline and tracks them until they are answered.
+ * Event loop only.
  */
-final class ConnectionRequests implements Caller {
+final class ConnectionRequests {
 
   private static final Logger log = LoggerFactory.getLogger(ConnectionRequests.class);
 
@@ -43,6 +45,7 @@ final class ConnectionRequests implements Caller {
   private final Channel channel;
   private final ResponseWriter writer;
   private final Runnable changed;
+  private CallerIdentity caller = new CallerIdentity("", "", "");
   private int count;
 
   /** True during {@link #submit}, so that synchronous responses are deferred. */
@@ -61,14 +64,18 @@ final class ConnectionRequests implements Caller {
     return count;
   }
 
-  @Override
-  public boolean isGone() {
-    return !channel.isActive();
+  CallerIdentity caller() {
+    return caller;
   }
 
-  @Override
-  public Executor thread() {
-    return channel.eventLoop();
+  /** Names the caller, after HELLO and after new credentials. */
+  void identify(String name, String subject) {
+    SocketAddress remote = channel.remoteAddress();
+    String host =
+        remote instanceof InetSocketAddress address
+            ? address.getHostString()
+            : String.valueOf(remote);
+    caller = new CallerIdentity(name, subject, host);
   }
 
   /**
@@ -80,7 +87,7 @@ final class ConnectionRequests implements Caller {
     changed.run();
     submitting = true;
     try {
-      if (frame.query() instanceof Query.Ask ask) {
+      if (frame.query().untraced() instanceof Query.Ask ask) {
         submit(frame, ask);
       } else if (frame.query() instanceof Query.AboutWorker query) {
         submitLeaseQuery(frame, query);
@@ -108,6 +115,10 @@ final class ConnectionRequests implements Caller {
 
   private void submit(RequestFrame frame, Query.Ask ask) {
     long nowNanos = serverContext.ticker().nanos();
+    PendingResponse response = new PendingResponse(frame.id(), ask, nowNanos);
+    if (frame.query() instanceof Query.Traced traced) {
+      response.startSpan(traced.trace());
+    }
     Call call =
         new Call(
             Deadline.after(frame.left(), nowNanos),
@@ -117,45 +128,108 @@ final class ConnectionRequests implements Caller {
             ask.durability(),
             ask.tokens(),
             ask.explained(),
-            this);
+            response);
     Request<?> request = ask.request();
     (frame.left().isZero() ? LATE : serverContext.services().messages().handle(request, call))
-        .whenComplete(new PendingResponse(frame.id(), request, nowNanos));
+        .whenComplete(response);
   }
 
   /**
-   * The callback of a submitted request. Many may wait, so it retains neither frame nor request.
+   * A submitted request. One object is the pipeline's caller, its callback and the listeners' view,
+   * because a node allocates it a million times a second. The caller is gone when the connection
+   * closes, and is completed on its event loop.
    */
-  private final class PendingResponse implements BiConsumer<Served<?>, Throwable> {
+  private final class PendingResponse extends RequestProgress
+      implements BiConsumer<Served<?>, Throwable>, AnsweredRequest {
 
     private final long id;
-    private final Class<?> kind;
-    private final long begunNanos;
-    private final long channel;
+    private final Request<?> request;
+    private final boolean forwarded;
+    private final boolean regional;
+    private @Nullable WeirException failure;
 
-    PendingResponse(long id, Request<?> request, long begunNanos) {
+    PendingResponse(long id, Query.Ask ask, long nowNanos) {
+      super(nowNanos);
       this.id = id;
-      this.kind = request.getClass();
-      this.begunNanos = begunNanos;
-      this.channel = request.routingKey().map(ChannelId::value).orElse(0L);
+      this.request = ask.request();
+      this.forwarded = ask.forwarded();
+      this.regional = ask.regional();
+    }
+
+    void startSpan(TraceContext parent) {
+      traceAs(serverContext.services().observers().startSpan(parent));
     }
 
     @Override
-    public void accept(@Nullable Served<?> served, @Nullable Throwable failure) {
+    public void accept(@Nullable Served<?> served, @Nullable Throwable thrown) {
       finish(() -> {
-        serverContext
-            .services()
-            .timer()
-            .took(kind, serverContext.ticker().nanos() - begunNanos, failure);
-        finished(id, read(), () -> writer.respond(id, read(), requireNonNull(served)), failure);
+        onEnded(serverContext.ticker().nanos());
+        failure = thrown == null ? null : WeirException.of(thrown);
+        serverContext.services().observers().answered(this);
+        finished(id, read(), () -> writer.respond(id, read(), requireNonNull(served)), thrown);
       });
     }
 
     /** The channel, if it was a read. */
     private Optional<ChannelId> read() {
-      return kind == History.class || kind == Get.class
-          ? Optional.of(new ChannelId(channel))
-          : Optional.empty();
+      return request.isRead() ? request.routingKey() : Optional.empty();
+    }
+
+    @Override
+    public boolean isGone() {
+      return !channel.isActive();
+    }
+
+    @Override
+    public Executor thread() {
+      return channel.eventLoop();
+    }
+
+    /** Admission control lets connections take turns. */
+    @Override
+    public Object client() {
+      return ConnectionRequests.this;
+    }
+
+    @Override
+    public Request<?> request() {
+      return request;
+    }
+
+    @Override
+    public CallerIdentity caller() {
+      return caller;
+    }
+
+    @Override
+    public long nanos() {
+      return endNanos() - arrivedNanos();
+    }
+
+    @Override
+    public @Nullable WeirException failure() {
+      return failure;
+    }
+
+    @Override
+    public boolean forwarded() {
+      return forwarded;
+    }
+
+    @Override
+    public boolean regional() {
+      return regional;
+    }
+
+    /** A client needs the range table to spread reads. A peer has its own, and follows none. */
+    @Override
+    public boolean fromNode() {
+      return regional || (forwarded && !writer.isFollowing());
+    }
+
+    @Override
+    public RequestProgress progress() {
+      return this;
     }
   }
 

@@ -54,6 +54,7 @@ final class RequestAuthorization {
       }
       case Query.Authenticate renewed -> authenticate(renewed.credentials());
       case Query.Ask ask -> require(ask, permissions -> permissions.missingFor(ask.request()));
+      case Query.Traced traced -> require(traced.ask());
       case Query.NameMessage _, Query.LeaseWorker _, Query.ReturnWorker _ ->
           require(query, permissions -> permissions.missingFor(Role.WRITE));
       // Nodes have every role. Applications must not lease the worker numbers reserved for nodes.
@@ -61,6 +62,11 @@ final class RequestAuthorization {
           require(query, permissions -> permissions.missingFor(Role.ADMIN));
       case Query.Ping _, Query.FollowTable _ -> require(query, permissions -> Optional.empty());
     }
+  }
+
+  /** The authenticated subject; empty if there is none. */
+  String subject() {
+    return principal.map(AuthenticatedClient::subject).orElse("");
   }
 
   private void require(Query query, Function<Permissions, Optional<String>> missing) {
@@ -102,8 +108,7 @@ final class RequestAuthorization {
   }
 
   private WeirException forbidden(Query query, String missing) {
-    String subject = principal.map(AuthenticatedClient::subject).orElse("");
-    String message = "'%s' lacks %s".formatted(subject, missing);
+    String message = "'%s' lacks %s".formatted(subject(), missing);
     // Read-only clients also request a worker lease automatically.
     if (!audited && !(query instanceof Query.LeaseWorker)) {
       audited = true;

@@ -97,6 +97,10 @@ final class ResponseWriter {
     sendTable();
   }
 
+  boolean isFollowing() {
+    return following;
+  }
+
   /** Sends the range table to a subscribed client that lacks it. */
   void sendTable() {
     Optional<EncodedTable> table = serverContext.table();

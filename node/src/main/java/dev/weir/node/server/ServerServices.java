@@ -6,13 +6,13 @@ import dev.weir.client.protocol.Spread;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
+import dev.weir.node.requests.RequestObservers;
 import dev.weir.topology.ChannelId;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The services that a server calls to answer its clients.
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param spreading advice for hot channels; called for each response, so it must be fast
  * @param away percentage of channels that multi-region clients should send to other regions; called
  *     for each response, so it must be fast
- * @param timer records the latency of each pipeline request
+ * @param observers hear of each pipeline request
  */
 public record ServerServices(
     RequestHandler messages,
@@ -31,10 +31,10 @@ public record ServerServices(
     LeaseHandler leaseHandler,
     Function<ChannelId, Optional<Spread>> spreading,
     IntSupplier away,
-    RequestTimer timer) {
+    RequestObservers observers) {
 
   public ServerServices withAway(IntSupplier share) {
-    return new ServerServices(messages, naming, leaseHandler, spreading, share, timer);
+    return new ServerServices(messages, naming, leaseHandler, spreading, share, observers);
   }
 
   /** Leases worker numbers to clients and to nodes of remote regions. */
@@ -46,18 +46,5 @@ public record ServerServices(
      * dev.weir.messages.WeirException}.
      */
     CompletionStage<Reply> answer(Query.AboutWorker query, Deadline deadline);
-  }
-
-  /** Records request latencies. Called on any thread; must be fast. */
-  @FunctionalInterface
-  public interface RequestTimer {
-
-    /**
-     * Records an answered request.
-     *
-     * @param nanos time since the request was read
-     * @param failure null on success
-     */
-    void took(Class<?> request, long nanos, @Nullable Throwable failure);
   }
 }

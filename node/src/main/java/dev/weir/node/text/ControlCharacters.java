@@ -19,6 +19,16 @@ public final class ControlCharacters {
     return escape(text, ControlCharacters::isControl);
   }
 
+  /** The text as one line of at most {@code maxLength} characters. A cut line ends with "…". */
+  public static String escape(String text, int maxLength) {
+    String line = escape(text.length() > maxLength ? text.substring(0, maxLength + 1) : text);
+    if (line.length() <= maxLength) {
+      return line;
+    }
+    int end = maxLength - 1;
+    return line.substring(0, Character.isHighSurrogate(line.charAt(end - 1)) ? end - 1 : end) + "…";
+  }
+
   /** The same JSON value, with escapes for the control characters that JSON allows in strings. */
   public static String escapeJson(String json) {
     return escape(json, c -> c >= ' ' && isControl(c));

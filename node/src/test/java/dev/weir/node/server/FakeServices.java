@@ -4,6 +4,7 @@ import dev.weir.client.protocol.Reply;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.WorkerLease;
+import dev.weir.node.requests.RequestObservers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,6 @@ final class FakeServices {
         (query, deadline) -> CompletableFuture.completedFuture(LEASED),
         channel -> Optional.empty(),
         () -> 0,
-        (request, nanos, failure) -> {});
+        new RequestObservers());
   }
 }

@@ -35,8 +35,8 @@ class WaitingCostTest {
   /** Allows for other allocations in the process. */
   private static final int NOISE = 10;
 
-  /** Includes the start time for latency metrics. */
-  private static final int MOST_BYTES = 116;
+  /** Includes the request and its times, which the listeners read at its end. */
+  private static final int MOST_BYTES = 200;
 
   private static final int TRIES = 3;
 

@@ -1,16 +1,16 @@
-package dev.weir.node.cli;
+package dev.weir.node.text;
 
 import dev.weir.messages.Explanation;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Formats the steps of {@code --explain} as text and as JSON. */
-final class ExplanationFormatter {
+/** Formats the steps of {@code --explain} as text and as JSON, for the commands and the node. */
+public final class ExplanationText {
 
-  private ExplanationFormatter() {}
+  private ExplanationText() {}
 
-  static String line(Explanation.Step step) {
+  public static String line(Explanation.Step step) {
     StringBuilder line = new StringBuilder(step.node().toString());
     step.owner().ifPresent(owner -> line.append(" (owner ").append(owner));
     step.epoch()
@@ -22,7 +22,7 @@ final class ExplanationFormatter {
     return line.append(": ").append(action(step)).toString();
   }
 
-  static Map<String, Object> json(Explanation.Step step) {
+  public static Map<String, Object> json(Explanation.Step step) {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("node", step.node().toString());
     step.owner().ifPresent(owner -> json.put("owner", owner.toString()));
@@ -36,11 +36,21 @@ final class ExplanationFormatter {
     return json;
   }
 
+  /** A read's part in a flight that failed, or that had not ended when the read did. */
+  public static String withoutAnswer(Explanation.Role role, int waiters) {
+    return String.format(
+        Locale.ROOT,
+        "%s a flight with %,d %s, which gave no answer",
+        role == Explanation.Role.LED ? "led" : "coalesced into",
+        waiters,
+        waiters == 1 ? "waiter" : "waiters");
+  }
+
   private static String action(Explanation.Step step) {
     String source =
         step.consistency().isEmpty()
             ? "forwarded by owner routing or failover"
-            : "queried the database, " + TerminalEscaping.text(step.consistency());
+            : "queried the database, " + ControlCharacters.escape(step.consistency());
     return switch (step.role()) {
       case ALONE -> source;
       case LED ->
@@ -66,6 +76,6 @@ final class ExplanationFormatter {
             step.waiters());
     return step.consistency().isEmpty()
         ? flight
-        : "%s: %s".formatted(flight, TerminalEscaping.text(step.consistency()));
+        : "%s: %s".formatted(flight, ControlCharacters.escape(step.consistency()));
   }
 }
