@@ -1,5 +1,5 @@
 # Scrapes one node on this machine: prometheus --config.file=prometheus.yml
-# The alerts and the dashboard rely on the job's name and on the label home_region.
+# The alerts and the dashboards rely on the job's name and on the label home_region.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -7,12 +7,18 @@ import dev.weir.node.bridge.BridgeMetrics;
 import dev.weir.node.coalesce.FlightMetrics;
 import dev.weir.node.cql.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
+import dev.weir.node.ids.FreeWorkerNumbers;
 import dev.weir.node.ids.LeaseMetrics;
+import dev.weir.node.metrics.CommonLabels;
+import dev.weir.node.metrics.LatencyBuckets;
 import dev.weir.node.metrics.MetricGroup;
 import dev.weir.node.ownership.OwnershipMetrics;
+import dev.weir.node.route.HotChannelMetrics;
 import dev.weir.node.route.RoutingMetrics;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.store.StoreMetrics;
+import dev.weir.topology.NodeId;
+import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -22,9 +28,13 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
-/** Lists the components' metrics, and registers those of the JVM and the process. */
+/** Lists the components' metrics, and registers those that only a real process has. */
 final class ExportedMetrics {
 
   /** Every component's metrics, in the order of the reference page. */
@@ -35,6 +45,7 @@ final class ExportedMetrics {
           FlightMetrics.METRICS,
           CqlMetrics.METRICS,
           RoutingMetrics.METRICS,
+          HotChannelMetrics.METRICS,
           FailoverMetrics.METRICS,
           AdmissionMetrics.METRICS,
           StoreMetrics.METRICS,
@@ -44,6 +55,24 @@ final class ExportedMetrics {
           TlsMetrics.METRICS);
 
   private ExportedMetrics() {}
+
+  /** Creates a node's registry, which adds the common labels and fixes the timers' buckets. */
+  static PrometheusMeterRegistry newRegistry(NodeId node, Region region) {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    registry.config().meterFilter(CommonLabels.of(node, region)).meterFilter(new LatencyBuckets());
+    return registry;
+  }
+
+  /** Exports the free worker numbers and the hot channels. Close the result to end its thread. */
+  static AutoCloseable registerSampled(NodePlatform platform, HotChannelTracker channels) {
+    MeterRegistry registry = platform.registry();
+    FreeWorkerNumbers.register(registry, platform.leases(), platform.wall(), platform.ticker());
+    HotChannelMetrics metrics =
+        new HotChannelMetrics(registry, channels.clientReads(), channels.databaseReads());
+    ScheduledExecutorService thread = platform.thread("weir-metrics");
+    var _ = thread.scheduleWithFixedDelay(metrics::refresh, 1, 1, TimeUnit.SECONDS);
+    return thread::shutdownNow;
+  }
 
   /** Close the result to remove its listener from the garbage collector. */
   static AutoCloseable registerJvm(MeterRegistry registry) {

@@ -22,7 +22,6 @@ import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.StoreMetrics;
 import dev.weir.topology.NodeAddress;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -68,8 +67,7 @@ public final class Node implements AutoCloseable {
 
   private final NodeConfig config;
   private final Ground ground;
-  private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final PrometheusMeterRegistry registry;
 
   /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
@@ -83,6 +81,8 @@ public final class Node implements AutoCloseable {
 
   private Node(NodeConfig config) {
     this.config = config;
+    this.registry =
+        ExportedMetrics.newRegistry(config.identity().node(), config.identity().region());
     this.ground = config.security().tls().map(Ground.machine()::withTls).orElseGet(Ground::machine);
     this.address = config.server().listen();
     this.adminAddress = config.adminListen();
@@ -140,13 +140,15 @@ public final class Node implements AutoCloseable {
     EventLoops loops = closeOnStop(EventLoops.start("weir-server"));
     CqlStore store = closeOnStop(openStore(loops, cancelled));
     admin.starting("joining the region's nodes");
-    NodeCore core = closeOnStop(NodeCore.start(config, platform(store)));
+    NodePlatform platform = platform(store);
+    NodeCore core = closeOnStop(NodeCore.start(config, platform));
     closeOnStop(() -> endLease(core));
     RequestDiagnostics diagnostics =
         closeOnStop(new RequestDiagnostics(config, core.observers(), ground.wall()));
     WeirServer server =
         closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);
+    closeOnStop(ExportedMetrics.registerSampled(platform, core.hotChannels()));
     admin.starting("waiting for a worker number");
     awaitLease(core);
     address = server.start();

@@ -158,8 +158,8 @@ class NodeIT {
     assertCode(() -> channel().append(1, "x".repeat(64 * 1024 + 1)), ErrorCode.CONTENT_TOO_LARGE);
     assertThat(get("/readyz?verbose").body()).startsWith("[+] database: 1 node").contains("ready");
     assertThat(get("/metrics").body())
-        .contains("weir_requests_seconds_count{operation=\"append\",outcome=\"ok\"}")
-        .contains("weir_requests_seconds_count{operation=\"append\",outcome=\"content_too_large\"}")
+        .contains("weir_requests_seconds_count{operation=\"append\",outcome=\"ok\",weir_node=")
+        .contains("weir_requests_seconds_count{operation=\"append\",outcome=\"content_too_large\",")
         .contains("weir_store_events_total")
         .contains("weir_leases_granted_total")
         .contains("weir_leases_refused_total")
@@ -175,13 +175,13 @@ class NodeIT {
     nameSome(client);
     await()
         .untilAsserted(
-            () -> assertThat(get("/metrics").body()).containsPattern("weir_leases_held [2-9]"));
+            () -> assertThat(get("/metrics").body()).containsPattern("weir_leases_held\\S+ [2-9]"));
     MessageId own = join(client.nameMessage());
     try (WeirClient other = WeirClient.connect(ClientConfig.of(node.address().toString()))) {
       nameSome(other);
       await()
-          .untilAsserted(
-              () -> assertThat(get("/metrics").body()).containsPattern("weir_leases_held [3-9]"));
+          .untilAsserted(() ->
+              assertThat(get("/metrics").body()).containsPattern("weir_leases_held\\S+ [3-9]"));
       MessageId others = join(other.nameMessage());
       assertThat(others.worker()).isNotEqualTo(own.worker());
     }

@@ -7,12 +7,13 @@ import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.ConfigSection;
 import dev.weir.node.metrics.Metric;
 import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.monitoring.Alert;
+import dev.weir.node.monitoring.Alerts;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,7 @@ class ReferencePagesTest {
       tables.append(heading(group.title(), "Metric", "Type", "Labels", "Description"));
       for (Metric metric : group.metrics()) {
         MatchResult exported = export(metric);
+        assertThat(metric.exportedName()).isEqualTo(exported.group(1));
         String labels =
             metric.labels().stream().map(ReferencePagesTest::label).collect(joining("<br>"));
         tables.append(row(code(exported.group(1)), exported.group(2), labels, metric.help()));
@@ -55,12 +57,27 @@ class ReferencePagesTest {
     check("metrics.md", tables.toString());
   }
 
+  @Test
+  void monitoringPage_matchesTheAlerts() throws IOException {
+    StringBuilder table =
+        new StringBuilder(heading("Alerts", "Alert and runbook", "Kind", "Condition", "For"));
+    for (Alert alert : Alerts.ALL) {
+      table.append(
+          row(
+              "[`%s`](runbooks.md#%s)".formatted(alert.name(), alert.response().section()),
+              Metric.labelValue(alert.severity()),
+              alert.condition(),
+              alert.lasting().toMinutes() + " min"));
+    }
+    check("monitoring.md", table.toString());
+  }
+
   /** Returns the name and type in a real scrape, because Prometheus adds suffixes. */
   private static MatchResult export(Metric metric) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     String[] values = metric.labels().stream().map(Metric.Label::name).toArray(String[]::new);
     if (metric.type() == Metric.Type.HISTOGRAM) {
-      metric.timer(registry, Duration.ofMillis(1), Duration.ofSeconds(1), values);
+      metric.timer(registry, values);
     } else {
       metric.observe(registry, () -> 1, values);
     }

@@ -100,7 +100,7 @@ class SecuredNodesIT {
           return new String(get(tls, first, "/metrics", admin).body(), StandardCharsets.UTF_8)
               .lines()
               .anyMatch(line ->
-                  line.startsWith("weir_route_requests_total{way=\"sent_on\"}")
+                  line.startsWith("weir_route_requests_total{way=\"sent_on\",")
                       && !line.endsWith(" 0.0"));
         });
   }

@@ -2,14 +2,21 @@ package dev.weir.chaos.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.weir.node.metrics.CommonLabels;
 import java.time.Duration;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A snapshot of a node's {@code /metrics}. It is empty if the node does not answer. */
 public final class NodeMetrics {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** Every series has these labels, so callers leave them out. */
+  private static final Pattern COMMON_LABELS =
+      Pattern.compile(
+          ",?%s=\"[^\"]*\",%s=\"[^\"]*\"".formatted(CommonLabels.NODE, CommonLabels.REGION));
 
   private final Map<String, Double> values;
 
@@ -31,6 +38,7 @@ public final class NodeMetrics {
     return new NodeMetrics(
         body.lines()
             .filter(line -> line.startsWith("weir_") || line.startsWith("jvm_memory_"))
+            .map(line -> COMMON_LABELS.matcher(line).replaceFirst("").replace("{}", ""))
             .collect(
                 Collectors.toMap(
                     line -> line.substring(0, line.lastIndexOf(' ')),

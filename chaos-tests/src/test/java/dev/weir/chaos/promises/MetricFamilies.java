@@ -1,8 +1,10 @@
 package dev.weir.chaos.promises;
 
+import dev.weir.node.metrics.CommonLabels;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -37,7 +39,10 @@ final class MetricFamilies {
     return lines;
   }
 
-  /** Reads Prometheus' text format, in which the series of a family follow its type. */
+  /**
+   * Reads Prometheus' text format, in which the series of a family follow its type. A common label
+   * is listed once, for the family {@code *}.
+   */
   static Set<String> of(String text) {
     Set<String> lines = new TreeSet<>();
     String family = "";
@@ -54,6 +59,12 @@ final class MetricFamilies {
       }
     }
     lines.removeIf(line -> line.startsWith(COLLECTOR));
+    for (String label : List.of(CommonLabels.NODE, CommonLabels.REGION)) {
+      lines.removeIf(line -> line.endsWith("{" + label + "}"));
+      if (text.lines().allMatch(line -> line.startsWith("#") || line.contains(label + "=\""))) {
+        lines.add("*{" + label + "}");
+      }
+    }
     return lines;
   }
 }

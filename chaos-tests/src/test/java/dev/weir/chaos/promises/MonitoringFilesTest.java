@@ -2,6 +2,7 @@ package dev.weir.chaos.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.monitoring.MonitoringFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,13 +11,13 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The shipped alerts and dashboard use only released metrics and labels. {@link RunningNodesIT}
+ * The shipped alerts and dashboards use only released metrics and labels. {@link RunningNodesIT}
  * checks that nodes export those.
  */
 class MonitoringFilesTest {
@@ -28,13 +29,20 @@ class MonitoringFilesTest {
 
   /** Strings, ranges, operators and functions. The remaining words are metrics and labels. */
   private static final Pattern SYNTAX =
-      Pattern.compile("\"[^\"]*\"|\\[.*?]|\\w+ by | unless |\\w+\\(");
+      Pattern.compile("\"[^\"]*\"|\\[.*?]|\\b(\\w+ by|unless|and|or|on)\\b|\\w+\\(");
 
   private static final Pattern WORD = Pattern.compile("[a-z]\\w*");
   private static final Set<String> FROM_PROMETHEUS = Set.of("up", "job", "instance", "home_region");
 
+  /** The released list leaves out what depends on the garbage collector. */
+  private static final String COLLECTOR = "jvm_gc_";
+
+  static Set<String> files() {
+    return MonitoringFiles.all().keySet();
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"prometheus/alerts.yml", "grafana/weir.json"})
+  @MethodSource("files")
   void queries_nameOnlyReleasedMetricsAndTheirLabels(String file) throws IOException {
     List<String> released = Files.readAllLines(RELEASED);
     JsonNode document =
@@ -52,6 +60,7 @@ class MonitoringFilesTest {
             .toList();
     return names.stream()
         .filter(name -> !FROM_PROMETHEUS.contains(name) && !isSeries(name, released))
+        .filter(name -> !name.startsWith(COLLECTOR) && !released.contains("*{" + name + "}"))
         .filter(name ->
             names.stream()
                 .noneMatch(series -> released.contains(family(series) + "{" + name + "}")))

@@ -78,14 +78,18 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, CQL",
               150,
-              "f8c645e8ea972dfd6457ac2565ec97ec3992c24f1900726946b65e5f54d482cd"));
+              "f8c645e8ea972dfd6457ac2565ec97ec3992c24f1900726946b65e5f54d482cd"),
+          new Seal(
+              "2026-12-25, alerts",
+              158,
+              "656557e4eadb09d6aa6c83b40bf6fae74991101ca0837feef807ec06be16f06f"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";
 
   /** These nodes never export the matching metrics, so their declarations count instead. */
-  private static final Pattern NEEDS_FAILOVER_OR_TLS =
-      Pattern.compile("^weir_(failover_(hedges|transitions)|tls_certificate)_");
+  private static final Pattern NEEDS_FAILOVER_LOAD_OR_TLS =
+      Pattern.compile("^weir_(failover_(hedges|transitions)|hot_channel|tls_certificate)_");
 
   private static final Duration SOON = Duration.ofSeconds(40);
   private static final Duration SETTLED = Duration.ofSeconds(15);
@@ -190,7 +194,7 @@ class RunningNodesIT {
     required.addAll(metricsAtStart);
     settled(() -> {
       Set<String> present = MetricFamilies.of(eu.get("/metrics"));
-      required.stream().filter(NEEDS_FAILOVER_OR_TLS.asPredicate()).forEach(present::add);
+      required.stream().filter(NEEDS_FAILOVER_LOAD_OR_TLS.asPredicate()).forEach(present::add);
       METRICS.check(present, required);
     });
   }

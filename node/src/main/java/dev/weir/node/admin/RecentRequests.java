@@ -77,14 +77,21 @@ public final class RecentRequests {
         requests == 0 ? 0 : (long) Math.ceil(p99Nanos(then, now, requests) / 1_000));
   }
 
+  /** Interpolates within the bucket, as Prometheus does, but never beyond the slowest request. */
   private static double p99Nanos(Totals then, Totals now, long requests) {
-    return now.within().entrySet().stream()
-        .filter(bucket ->
-            100 * (bucket.getValue() - then.within().getOrDefault(bucket.getKey(), 0.0))
-                >= 99.0 * requests)
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElse(now.maxNanos());
+    double rank = 99.0 * requests / 100;
+    double lower = 0;
+    double below = 0;
+    for (Map.Entry<Double, Double> bucket : now.within().entrySet()) {
+      double within = bucket.getValue() - then.within().getOrDefault(bucket.getKey(), 0.0);
+      if (within >= rank) {
+        double upper = Math.clamp(now.maxNanos(), lower, bucket.getKey());
+        return lower + (upper - lower) * (rank - below) / (within - below);
+      }
+      lower = bucket.getKey();
+      below = within;
+    }
+    return now.maxNanos();
   }
 
   private Totals read() {

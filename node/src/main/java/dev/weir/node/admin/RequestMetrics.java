@@ -21,7 +21,7 @@ public final class RequestMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Requests");
 
-  static final Metric REQUESTS =
+  public static final Metric REQUESTS =
       METRICS
           .histogram("weir.requests")
           .label("operation")
@@ -73,12 +73,12 @@ public final class RequestMetrics {
     }
 
     private Timer register(String outcome) {
-      return REQUESTS.timer(
-          registry, Duration.ofNanos(100_000), Duration.ofSeconds(10), name, outcome);
+      return REQUESTS.timer(registry, name, outcome);
     }
   }
 
-  private static String operation(Class<?> request) {
+  /** Returns the value of the label {@code operation} for a type of request. */
+  public static String operation(Class<?> request) {
     return request.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
  * @param millis the length of the window
  * @param requests all answers, including errors
  * @param errors counts by error code
- * @param p99Micros the 99th percentile of latency, rounded up to a histogram bucket; 0 without
+ * @param p99Micros the 99th percentile of latency, interpolated in its histogram bucket; 0 without
  *     requests
  */
 public record TrafficView(long millis, long requests, List<Errors> errors, long p99Micros) {

@@ -19,19 +19,19 @@ public final class AdmissionMetrics implements AdmissionEvents {
       METRICS
           .gauge("weir.requests.in.flight")
           .help("Unanswered requests to the database or to another node.");
-  private static final Metric LIMIT =
+  public static final Metric LIMIT =
       METRICS.gauge("weir.work.limit").help("The current concurrency limit at the database.");
-  private static final Metric IN_FLIGHT =
+  public static final Metric IN_FLIGHT =
       METRICS
           .gauge("weir.work.in.flight")
           .label("priority", Priority.class)
           .help("Requests running at the database.");
-  private static final Metric WAITING =
+  public static final Metric WAITING =
       METRICS
           .gauge("weir.work.waiting")
           .label("priority", Priority.class)
           .help("Requests queued for the database.");
-  private static final Metric REFUSED =
+  public static final Metric REFUSED =
       METRICS
           .counter("weir.work.refused")
           .label("priority", Priority.class)

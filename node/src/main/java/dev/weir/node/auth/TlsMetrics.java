@@ -12,7 +12,7 @@ public final class TlsMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("TLS");
 
-  private static final Metric LEFT =
+  public static final Metric LEFT =
       METRICS
           .gauge("weir.tls.certificate.left.seconds")
           .help("Seconds until the first certificate in server.tls.certificate expires.");

@@ -2,6 +2,7 @@ package dev.weir.node.bridge;
 
 import dev.weir.node.metrics.Metric;
 import dev.weir.node.metrics.MetricGroup;
+import dev.weir.topology.Region;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Supplier;
@@ -23,6 +24,11 @@ public final class BridgeMetrics {
       METRICS
           .gauge("weir.bridge.fresh")
           .help("Remote regions with a digest in the last three seconds.");
+  public static final Metric STALE =
+      METRICS
+          .gauge("weir.bridge.stale")
+          .label("region")
+          .help("1 while the remote region has sent no digest for three seconds, else 0.");
 
   private final Counter received;
   private final Counter malformed;
@@ -33,6 +39,13 @@ public final class BridgeMetrics {
     FRESH.observe(
         registry,
         () -> (double) regions.get().all().stream().filter(RemoteRegionStatus::isFresh).count());
+    for (RemoteRegionStatus remote : regions.get().all()) {
+      Region region = remote.region();
+      STALE.observe(
+          registry,
+          () -> regions.get().of(region).filter(RemoteRegionStatus::isFresh).isPresent() ? 0 : 1,
+          region.name());
+    }
   }
 
   void received() {

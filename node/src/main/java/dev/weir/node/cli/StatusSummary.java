@@ -2,6 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.TrafficView;
+import dev.weir.node.metrics.LatencyBuckets;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -38,9 +39,9 @@ record StatusSummary(List<NodeView> members) {
             ? "requests  none in the last 10 s"
             : String.format(
                 Locale.ROOT,
-                "requests  %,.1f/s in the last 10 s, p99 %,.1f ms at %s",
+                "requests  %,.1f/s in the last 10 s, p99 %s at %s",
                 perSecond(),
-                p99Micros(slowest()) / 1_000.0,
+                latency(p99Micros(slowest())),
                 slowest().node()));
     output.line(
         errors == 0
@@ -87,6 +88,14 @@ record StatusSummary(List<NodeView> members) {
   /** Percentiles of several nodes cannot be merged, so the worst stands for the region. */
   private NodeView slowest() {
     return Collections.max(members, Comparator.comparingLong(StatusSummary::p99Micros));
+  }
+
+  /** Within the first bucket, the figure is only an interpolation. */
+  private static String latency(long micros) {
+    long firstMillis = LatencyBuckets.LIMITS.getFirst().toMillis();
+    return micros < firstMillis * 1_000
+        ? "below " + firstMillis + " ms"
+        : String.format(Locale.ROOT, "%,.1f ms", micros / 1_000.0);
   }
 
   private static long p99Micros(NodeView member) {

@@ -12,21 +12,21 @@ public final class FlightMetrics implements FlightEvents {
 
   public static final MetricGroup METRICS = new MetricGroup("Coalescing");
 
-  private static final Metric READS =
+  public static final Metric READS =
       METRICS
           .counter("weir.flight.reads")
           .label("role", Role.class)
           .help(
               "Reads that started a flight (led), joined an identical one (followed),"
                   + " joined a larger one (shared), or were alone.");
-  private static final Metric REFUSED =
+  public static final Metric REFUSED =
       METRICS
           .counter("weir.flight.joins.refused")
           .label("reason", JoinRefusal.class)
           .help("Reads that could not join a running flight for the same data.");
   private static final Metric SEALED =
       METRICS.counter("weir.flight.sealed").help("Flights that a write closed to new reads.");
-  private static final Metric HEDGES =
+  public static final Metric HEDGES =
       METRICS
           .counter("weir.flight.hedges")
           .help("Hedges started for the waiters of a slow flight.");
@@ -34,7 +34,7 @@ public final class FlightMetrics implements FlightEvents {
       METRICS.counter("weir.flight.abandoned").help("Flights whose last waiter left early.");
   private static final Metric OPEN =
       METRICS.gauge("weir.flights.open").help("Running flights that have waiters.");
-  private static final Metric WAITERS =
+  public static final Metric WAITERS =
       METRICS.gauge("weir.flight.waiters").help("Reads that wait for a flight.");
 
   private final MeterRegistry registry;

@@ -26,11 +26,11 @@ public final class CqlMetrics {
       METRICS
           .counter("weir.cql.requests")
           .help("Frames from drivers, including handshakes and heartbeats.");
-  private static final Metric READS =
+  public static final Metric READS =
       METRICS.counter("weir.cql.reads").help("SELECT statements, except those on system tables.");
   private static final Metric SHAREABLE =
       METRICS.counter("weir.cql.reads.shareable").help("Reads that were allowed to share a query.");
-  private static final Metric JOINED =
+  public static final Metric JOINED =
       METRICS
           .counter("weir.cql.reads.joined")
           .help(
@@ -42,7 +42,7 @@ public final class CqlMetrics {
           .help("Reads repeated after their database connection was lost.");
   private static final Metric RECONNECTS =
       METRICS.counter("weir.cql.reconnects").help("Database connections that were lost.");
-  private static final Metric REFUSED =
+  public static final Metric REFUSED =
       METRICS
           .counter("weir.cql.refused")
           .label("reason", Refusal.class)

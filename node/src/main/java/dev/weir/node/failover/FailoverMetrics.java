@@ -20,12 +20,12 @@ public final class FailoverMetrics implements FailoverEvents {
 
   public static final MetricGroup METRICS = new MetricGroup("Failover");
 
-  private static final Metric STATE =
+  public static final Metric STATE =
       METRICS
           .gauge("weir.failover.state")
           .label("region")
           .help("The region's circuit breaker: 0 closed, 1 returning, 2 half-open, 3 open.");
-  private static final Metric SHARE =
+  public static final Metric SHARE =
       METRICS
           .gauge("weir.failover.share.percent")
           .label("region")
@@ -35,7 +35,7 @@ public final class FailoverMetrics implements FailoverEvents {
           .gauge("weir.failover.in.flight")
           .label("region")
           .help("Unanswered requests to the region.");
-  private static final Metric REQUESTS =
+  public static final Metric REQUESTS =
       METRICS
           .counter("weir.failover.requests")
           .label("region")
@@ -57,7 +57,7 @@ public final class FailoverMetrics implements FailoverEvents {
           .counter("weir.failover.hedges.won")
           .label("region")
           .help("Hedges that the region answered first.");
-  private static final Metric RETRIES =
+  public static final Metric RETRIES =
       METRICS.counter("weir.failover.retries").help("Requests sent again after a failed attempt.");
   private static final Metric BUDGET =
       METRICS.gauge("weir.failover.budget").help("Retries and hedges left in the budget.");

@@ -6,6 +6,7 @@ import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.node.metrics.Metric;
 import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
@@ -24,6 +25,13 @@ public final class LeaseMetrics {
       METRICS
           .gauge("weir.leases.held")
           .help("Unexpired leases granted by this node, including its own.");
+  public static final Metric FREE =
+      METRICS
+          .gauge("weir.leases.free")
+          .help(
+              ("The region's worker numbers that clients can still lease, of %d. A scrape starts a"
+                      + " new count at most every %d s. NaN until the database has answered.")
+                  .formatted(WorkerLeases.FOR_CLIENTS, FreeWorkerNumbers.INTERVAL.toSeconds()));
 
   private final Ticker ticker;
   private final Counter granted;

@@ -3,6 +3,7 @@ package dev.weir.node.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
@@ -40,6 +41,16 @@ public record Metric(String name, Type type, List<Label> labels, String help) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
+  /** Returns the name in a scrape. A histogram's series add {@code _bucket} and others to it. */
+  public String exportedName() {
+    return name.replace('.', '_')
+        + switch (type) {
+          case COUNTER -> "_total";
+          case GAUGE -> "";
+          case HISTOGRAM -> "_seconds";
+        };
+  }
+
   /** Registers a counter, or returns the existing one. */
   public Counter counter(MeterRegistry registry, String... values) {
     return Counter.builder(name).description(help).tags(tags(values)).register(registry);
@@ -58,10 +69,10 @@ public record Metric(String name, Type type, List<Label> labels, String help) {
   }
 
   /** Registers a gauge or counter whose value the component keeps. Scrapes call {@code source}. */
-  public void observe(MeterRegistry registry, DoubleSupplier source, String... values) {
+  public Meter observe(MeterRegistry registry, DoubleSupplier source, String... values) {
     // Micrometer holds the observed object weakly. Capturing it in the function keeps it alive.
     ToDoubleFunction<Object> read = _ -> source.getAsDouble();
-    switch (type) {
+    return switch (type) {
       case GAUGE ->
           Gauge.builder(name, source, read).description(help).tags(tags(values)).register(registry);
       case COUNTER ->
@@ -70,17 +81,15 @@ public record Metric(String name, Type type, List<Label> labels, String help) {
               .tags(tags(values))
               .register(registry);
       case HISTOGRAM -> throw new IllegalStateException(name + " is a histogram");
-    }
+    };
   }
 
-  /** Registers a histogram with buckets from {@code min} to {@code max}. */
-  public Timer timer(MeterRegistry registry, Duration min, Duration max, String... values) {
+  /** Registers a histogram with the {@link LatencyBuckets}. */
+  public Timer timer(MeterRegistry registry, String... values) {
     return Timer.builder(name)
         .description(help)
         .tags(tags(values))
-        .publishPercentileHistogram()
-        .minimumExpectedValue(min)
-        .maximumExpectedValue(max)
+        .serviceLevelObjectives(LatencyBuckets.LIMITS.toArray(Duration[]::new))
         .register(registry);
   }
 

@@ -15,17 +15,17 @@ public final class OwnershipMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Range ownership");
 
-  private static final Metric MEMBERS =
+  public static final Metric MEMBERS =
       METRICS
           .gauge("weir.ownership.members")
           .help("The region's nodes in this node's cluster view.");
-  private static final Metric DEGRADED =
+  public static final Metric DEGRADED =
       METRICS
           .gauge("weir.ownership.degraded")
           .help("1 while this node is cut off from most of its region, else 0.");
   private static final Metric EPOCH =
       METRICS.gauge("weir.ownership.epoch").help("The epoch of the range table in use.");
-  private static final Metric RANGES =
+  public static final Metric RANGES =
       METRICS
           .gauge("weir.ownership.ranges")
           .label("state", "owned", "standby")

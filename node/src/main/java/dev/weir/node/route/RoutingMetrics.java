@@ -12,7 +12,7 @@ public final class RoutingMetrics {
 
   public static final MetricGroup METRICS = new MetricGroup("Owner routing");
 
-  private static final Metric REQUESTS =
+  public static final Metric REQUESTS =
       METRICS
           .counter("weir.route.requests")
           .label("way", RouteOutcome.class)
@@ -20,7 +20,7 @@ public final class RoutingMetrics {
               "Requests served here as owner, standby or neither (foreign); forwarded to"
                   + " the owner (sent_on) or standby (sent_instead); served here because both were"
                   + " unreachable (fallen_back); or without an owner (unrouted).");
-  private static final Metric READS =
+  public static final Metric READS =
       METRICS
           .counter("weir.reads")
           .label("at", "clients", "database")

@@ -11,7 +11,7 @@ public final class StoreMetrics implements StoreEvents {
 
   public static final MetricGroup METRICS = new MetricGroup("Store");
 
-  private static final Metric EVENTS =
+  public static final Metric EVENTS =
       METRICS
           .counter("weir.store.events")
           .label("event", StoreEvent.class)

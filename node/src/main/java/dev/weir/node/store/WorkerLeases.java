@@ -81,6 +81,9 @@ public final class WorkerLeases {
    */
   private static final int FOR_NODES = 64;
 
+  /** Clients lease the numbers below this one. */
+  public static final int FOR_CLIENTS = ALL - FOR_NODES;
+
   private static final Duration HINT_AGE = Duration.ofSeconds(1);
 
   /** Independent of any request's deadline, because requests share the read. */
@@ -135,7 +138,7 @@ public final class WorkerLeases {
    *     write
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
-    return lease(new Requester(holder, ALL - FOR_NODES, Call.by(deadline)), kept);
+    return lease(new Requester(holder, FOR_CLIENTS, Call.by(deadline)), kept);
   }
 
   /** Leases a number to a node, which may also get a reserved one. */

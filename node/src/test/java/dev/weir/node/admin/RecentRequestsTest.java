@@ -28,8 +28,16 @@ class RecentRequestsTest {
     refuseAfter(500);
     assertThat(recent.view().p99Micros()).isBetween(2_000L, 2_600L);
     refuseAfter(500);
-    assertThat(recent.view().p99Micros()).isBetween(500_000L, 650_000L);
+    assertThat(recent.view().p99Micros()).isBetween(370_000L, 380_000L);
     assertThat(recent.view().errors()).containsExactly(new TrafficView.Errors("OVERLOADED", 2));
+  }
+
+  @Test
+  void p99_staysBelowTheSlowestRequest() {
+    for (int i = 0; i < 100; i++) {
+      times.add(Get.class, 200_000, null);
+    }
+    assertThat(recent.view().p99Micros()).isEqualTo(198);
   }
 
   @Test

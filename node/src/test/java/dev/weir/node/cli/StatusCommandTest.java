@@ -86,6 +86,14 @@ class StatusCommandTest {
   }
 
   @Test
+  void p99InTheFirstBucket_isShownAsItsLimit() {
+    region.node("eu-1").traffic = Optional.of(new TrafficView(10_000, 600, List.of(), 990));
+
+    assertThat(status()).isZero();
+    assertThat(fixture.out()).contains("p99 below 1 ms at eu-1");
+  }
+
+  @Test
   void degradedMember_standsOut_fromAnyContact() {
     region.node("eu-3").degraded = true;
 
