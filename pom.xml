@@ -771,10 +771,18 @@
                         <equals arg1="${python.status}" arg2="0"/>
                       </not>
                     </condition>
-                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}">
+                    <condition else="" property="lack.prometheus" value="${line.separator}  prometheus and promtool: put them on the PATH, or name their directory in PROMETHEUS_BIN">
+                      <not>
+                        <and>
+                          <available file="prometheus" filepath="${env.PROMETHEUS_BIN}:${env.PATH}"/>
+                          <available file="promtool" filepath="${env.PROMETHEUS_BIN}:${env.PATH}"/>
+                        </and>
+                      </not>
+                    </condition>
+                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}${lack.prometheus}">
                       <condition>
                         <not>
-                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}"/>
+                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}${lack.prometheus}"/>
                         </not>
                       </condition>
                     </fail>
