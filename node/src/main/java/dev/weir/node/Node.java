@@ -21,6 +21,8 @@ import dev.weir.node.server.WeirServer;
 import dev.weir.node.store.CqlStore;
 import dev.weir.node.store.DriverResources;
 import dev.weir.node.store.StoreMetrics;
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import dev.weir.node.telemetry.Telemetry;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
@@ -77,7 +79,7 @@ public final class Node implements AutoCloseable {
   private volatile Optional<NodeAddress> cqlAddress = Optional.empty();
   private Optional<Serving> serving = Optional.empty();
 
-  private record Serving(NodeCore core, WeirServer server) {}
+  private record Serving(NodeCore core, WeirServer server, NodeTelemetry telemetry) {}
 
   private Node(NodeConfig config) {
     this.config = config;
@@ -152,30 +154,25 @@ public final class Node implements AutoCloseable {
     admin.starting("waiting for a worker number");
     awaitLease(core);
     address = server.start();
-    serving = Optional.of(new Serving(core, server));
     closeOnStop(() -> server.drain(config.drainTimeout()));
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, checks);
     Optional<CqlEndpoint> cql =
         CqlEndpointFactory.create(config, core, store, loops, registry, ground.ticker());
-    RegionOperations regions =
-        new RegionOperations(
-            config.identity(),
-            config.workerRegion(),
-            bridge,
-            core.overrides(),
-            () -> Optional.of(FailoverViewMapper.of(core.failover())),
-            ground.wall());
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     cql.ifPresent(endpoint -> startCql(endpoint, core));
+    var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics.slow()::recent, List::of);
+    var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
+    NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
+    serving = Optional.of(new Serving(core, server, telemetry));
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(
             config.identity(),
             core.membership(),
             core.hotChannels(),
-            regions,
+            regions(core, bridge),
             checks,
             monitor(core, store),
             () -> cqlView(cql),
@@ -185,6 +182,16 @@ public final class Node implements AutoCloseable {
     closeOnStop(ClockComparisonTask.start(core, store, ground));
     closeOnStop(() -> announceRestart(core));
     logStart();
+  }
+
+  private RegionOperations regions(NodeCore core, Optional<RegionBridge> bridge) {
+    return new RegionOperations(
+        config.identity(),
+        config.workerRegion(),
+        bridge,
+        core.overrides(),
+        () -> Optional.of(FailoverViewMapper.of(core.failover())),
+        ground.wall());
   }
 
   private void startCql(CqlEndpoint endpoint, NodeCore core) {
@@ -347,6 +354,11 @@ public final class Node implements AutoCloseable {
   /** Returns the node's logic, which reports its state. */
   public NodeCore core() {
     return serving.orElseThrow().core();
+  }
+
+  /** Returns what the node knows about all regions. */
+  public DeploymentSnapshot snapshot() {
+    return serving.orElseThrow().telemetry().snapshot();
   }
 
   /** Breaks the clients' connections as a crash does, then stops. */

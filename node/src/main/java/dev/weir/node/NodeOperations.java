@@ -124,7 +124,7 @@ final class NodeOperations implements AdminOperations {
   }
 
   /** Replaces a wildcard admin host with the member's client host. */
-  private static NodeAddress reachable(MemberStatus member) {
+  static NodeAddress reachable(MemberStatus member) {
     return WILDCARDS.contains(member.admin().host())
         ? new NodeAddress(member.member().address().host(), member.admin().port())
         : member.admin();

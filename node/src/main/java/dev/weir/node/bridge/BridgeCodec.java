@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,30 @@ final class BridgeCodec {
         });
   }
 
+  /** Appends an attachment to an encoded digest, unless it is empty or too large. */
+  static byte[] attach(byte[] digest, byte[] attachment) {
+    int length = digest.length + Integer.BYTES + attachment.length;
+    if (attachment.length == 0 || length > MAX_BYTES) {
+      return digest;
+    }
+    return ByteBuffer.allocate(length).put(digest).putInt(attachment.length).put(attachment).array();
+  }
+
+  /** Decodes a digest's attachment; empty if it has none. */
+  static Optional<byte[]> attachment(byte[] bytes) {
+    return read(
+        bytes,
+        DIGEST,
+        in -> {
+          var _ = digest(in);
+          int length = in.readInt();
+          if (length <= 0 || length > in.available()) {
+            throw new IOException("an attachment of %d bytes".formatted(length));
+          }
+          return in.readNBytes(length);
+        });
+  }
+
   /** Decodes a report; empty if the bytes are anything else. */
   static Optional<MemberReport> report(byte[] bytes) {
     return read(
@@ -87,11 +112,11 @@ final class BridgeCodec {
 
   /** Decodes a digest; empty if the bytes are anything else. */
   static Optional<RegionDigest> digest(byte[] bytes) {
-    return read(
-        bytes,
-        DIGEST,
-        in ->
-            new RegionDigest(
+    return read(bytes, DIGEST, BridgeCodec::digest);
+  }
+
+  private static RegionDigest digest(DataInputStream in) throws IOException {
+    return new RegionDigest(
                 new Region(in.readUTF()),
                 in.readUnsignedByte(),
                 stamp(in),
@@ -100,7 +125,7 @@ final class BridgeCodec {
                 all(in, RegionDigest.MAX_HOT, BridgeCodec::hot),
                 all(in, RegionDigest.MAX_REGIONS, BridgeCodec::echo),
                 all(in, RegionDigest.MAX_REGIONS, BridgeCodec::clock),
-                OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order))));
+                OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order)));
   }
 
   /** Checks the type byte only. */

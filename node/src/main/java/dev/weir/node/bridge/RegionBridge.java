@@ -18,6 +18,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +59,9 @@ public final class RegionBridge implements AutoCloseable {
   private long sequence;
   private final Map<Region, RemoteRegionStatus.State> lastStates = new TreeMap<>();
   private volatile Map<ChannelId, Long> expectedReads = Map.of();
+  private volatile Supplier<byte[]> outgoing = () -> new byte[0];
+  private volatile BiConsumer<Region, byte[]> incoming = (_, _) -> {};
+  private final AtomicBoolean digestRequested = new AtomicBoolean();
 
   private RegionBridge(
       BridgeConfig config,
@@ -126,11 +132,41 @@ public final class RegionBridge implements AutoCloseable {
       }
       joined.sendToLocalRegion(
           BridgeCodec.of(new MemberReport(stamp(), source.report(), source.hot())));
-      if (joined.isSiteMaster()) {
-        joined.sendToAllRegions(BridgeCodec.of(digest(stamp(), tracker.echoes(ticker.nanos()))));
-      }
+      sendDigest();
     } catch (Exception e) {
       log.warn("the bridge between regions is down, retrying: {}", e.toString());
+    }
+  }
+
+  private void sendDigest() throws Exception {
+    if (channel != null && channel.isSiteMaster()) {
+      byte[] digest = BridgeCodec.of(digest(stamp(), tracker.echoes(ticker.nanos())));
+      channel.sendToAllRegions(BridgeCodec.attach(digest, outgoing.get()));
+    }
+  }
+
+  /**
+   * Lets each digest carry an attachment, which older nodes ignore.
+   *
+   * @param own supplies the local region's attachment; an empty array is not sent
+   * @param remote gets the remote regions' attachments on JGroups' threads; must not block
+   */
+  public void attach(Supplier<byte[]> own, BiConsumer<Region, byte[]> remote) {
+    outgoing = own;
+    incoming = remote;
+  }
+
+  /** Sends an extra digest if this node is the site master. Calls that pile up send one. */
+  public void sendDigestSoon() {
+    if (digestRequested.compareAndSet(false, true)) {
+      thread.execute(() -> {
+        digestRequested.set(false);
+        try {
+          sendDigest();
+        } catch (Exception e) {
+          log.debug("cannot send an extra digest", e);
+        }
+      });
     }
   }
 
@@ -167,13 +203,16 @@ public final class RegionBridge implements AutoCloseable {
       return;
     }
     BridgeCodec.digest(bytes)
-        .ifPresentOrElse(digest -> accept(digest, nowNanos), metrics::malformed);
+        .ifPresentOrElse(digest -> accept(digest, bytes, nowNanos), metrics::malformed);
   }
 
-  private void accept(RegionDigest digest, long nowNanos) {
+  private void accept(RegionDigest digest, byte[] bytes, long nowNanos) {
     if (tracker.accept(digest, nowNanos, nowMicros())) {
       metrics.received();
       overrides.merge(digest.overrides());
+      if (!digest.region().equals(config.localRegion())) {
+        BridgeCodec.attachment(bytes).ifPresent(found -> incoming.accept(digest.region(), found));
+      }
     } else {
       metrics.malformed();
     }

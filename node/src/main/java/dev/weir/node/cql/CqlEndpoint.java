@@ -203,6 +203,21 @@ public final class CqlEndpoint implements AutoCloseable {
         context.hotPartitions().top(REPORTED_PARTITIONS));
   }
 
+  /** Returns the counts since the start. Visits every tracked partition. */
+  public CqlTraffic traffic() {
+    CqlMetrics metrics = context.metrics();
+    long joined = (long) metrics.joined.count();
+    return new CqlTraffic(
+        context.config().share() == CqlConfig.Share.ON,
+        (long) metrics.requests.count(),
+        (long) metrics.reads.count(),
+        joined,
+        metrics.refusals(CqlMetrics.Refusal.NO_DATABASE),
+        metrics.refusals(CqlMetrics.Refusal.MEMORY)
+            + metrics.refusals(CqlMetrics.Refusal.CONNECTIONS),
+        context.hotPartitions().top(Integer.MAX_VALUE));
+  }
+
   /**
    * Sends the drivers to the other nodes, and serves them for up to half of {@code limit} while
    * they move. Then refuses new requests, and waits as long again for the running ones.

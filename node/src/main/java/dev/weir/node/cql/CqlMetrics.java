@@ -74,6 +74,10 @@ public final class CqlMetrics {
     BUFFERED.observe(registry, bufferedBytes);
   }
 
+  long refusals(Refusal reason) {
+    return (long) refused.apply(reason).count();
+  }
+
   void refused(Refusal reason) {
     refused.apply(reason).increment();
   }

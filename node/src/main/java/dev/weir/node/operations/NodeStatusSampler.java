@@ -5,6 +5,7 @@ import dev.weir.node.admin.RegionView;
 import dev.weir.node.admin.TrafficView;
 import dev.weir.node.bridge.DatabaseHealth;
 import dev.weir.node.store.CqlStore;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -32,15 +33,17 @@ public final class NodeStatusSampler implements AutoCloseable {
 
   /** Unlike readiness, this ignores failover to remote regions. */
   public RegionView.Database database() {
-    if (store.connectedNodes() == 0) {
-      return new RegionView.Database(false, "no database node is connected");
-    }
     DatabaseHealth health = breaker.get();
-    return store
-        .missing()
-        .or(store::shortage)
+    return problem(store)
         .map(problem -> new RegionView.Database(false, problem))
         .orElseGet(() -> new RegionView.Database(health.healthy(), health.detail()));
+  }
+
+  /** Describes why the store cannot use the local database, whatever the breaker says. */
+  public static Optional<String> problem(CqlStore store) {
+    return store.connectedNodes() == 0
+        ? Optional.of("no database node is connected")
+        : store.missing().or(store::shortage);
   }
 
   public TrafficView traffic() {

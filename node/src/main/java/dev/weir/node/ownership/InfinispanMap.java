@@ -5,6 +5,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.cluster.ClusterConfig;
 import dev.weir.node.cluster.DuplicateNodeIds;
 import dev.weir.node.cluster.JGroupsStack;
+import dev.weir.node.cluster.PeerChannel;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
@@ -64,13 +65,15 @@ final class InfinispanMap implements SharedMap {
   private final JChannel channel;
   private final DefaultCacheManager manager;
   private final Cache<String, byte[]> cache;
+  private final PeerChannel peers;
   private final UUID incarnation;
 
   private InfinispanMap(
-      JChannel channel, DefaultCacheManager manager, Cache<String, byte[]> cache) {
+      JChannel channel, DefaultCacheManager manager, Cache<String, byte[]> cache, PeerChannel peers) {
     this.channel = channel;
     this.manager = manager;
     this.cache = cache;
+    this.peers = peers;
     this.incarnation = manager.getAddress().getNodeUUID();
   }
 
@@ -87,6 +90,7 @@ final class InfinispanMap implements SharedMap {
       channel = JGroupsStack.channel(config);
       channel.setName(node.name());
       manager = manager(channel, region, node);
+      PeerChannel peers = new PeerChannel(channel, directory(manager));
       manager.start();
       if (channel.getAddress() == null) {
         throw new IllegalStateException("Infinispan made a channel of its own");
@@ -94,7 +98,7 @@ final class InfinispanMap implements SharedMap {
       manager.defineConfiguration(CACHE, replicated());
       Cache<String, byte[]> cache = manager.getCache(CACHE);
       requireOwnId(channel, config, node);
-      return new InfinispanMap(channel, manager, cache);
+      return new InfinispanMap(channel, manager, cache, peers);
     } catch (WeirException e) {
       close(manager, channel);
       throw e;
@@ -102,6 +106,10 @@ final class InfinispanMap implements SharedMap {
       close(manager, channel);
       throw failure(config, region, e);
     }
+  }
+
+  private static ListenerDirectory directory(DefaultCacheManager manager) {
+    return new ListenerDirectory(() -> manager.getCache(CACHE));
   }
 
   /** Waits first, because a killed incarnation of this node may still be in the view. */
@@ -232,6 +240,12 @@ final class InfinispanMap implements SharedMap {
   @Override
   public void remove(NodeId node) {
     cache.remove(RECORD_PREFIX + node);
+    directory(manager).remove(node.name());
+  }
+
+  @Override
+  public Optional<PeerChannel> peerChannel() {
+    return Optional.of(peers);
   }
 
   @Override

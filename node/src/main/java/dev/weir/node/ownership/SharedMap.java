@@ -1,9 +1,11 @@
 package dev.weir.node.ownership;
 
 import dev.weir.node.cluster.ClusterConfig;
+import dev.weir.node.cluster.PeerChannel;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -51,6 +53,11 @@ public interface SharedMap extends AutoCloseable {
 
   /** When the table in the map was planned, by its coordinator's clock; 0 if there is none. */
   long plannedMicros();
+
+  /** Returns a way to send other messages to the region's nodes; empty without a cluster. */
+  default Optional<PeerChannel> peerChannel() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

@@ -107,6 +107,17 @@ class BridgeCodecTest {
     assertThat(BridgeCodec.digest(bytes)).isEmpty();
   }
 
+  @Test
+  void attachment_followsTheDigest_unlessBothWouldBeDropped() {
+    byte[] plain = BridgeCodec.of(digest(2));
+    byte[] bytes = BridgeCodec.attach(plain, new byte[] {7, 8});
+    assertThat(BridgeCodec.digest(bytes)).contains(digest(2));
+    assertThat(BridgeCodec.attachment(bytes)).contains(new byte[] {7, 8});
+    assertThat(BridgeCodec.attachment(plain)).isEmpty();
+    assertThat(BridgeCodec.attachment(Arrays.copyOf(bytes, bytes.length - 1))).isEmpty();
+    assertThat(BridgeCodec.attach(plain, new byte[BridgeCodec.MAX_BYTES])).isEqualTo(plain);
+  }
+
   /** Flipped bits, truncation and noise never make the decoder throw. */
   @Test
   @Timeout(60)
@@ -118,7 +129,8 @@ class BridgeCodecTest {
                 STAMP,
                 FakeLocalRegionSource.report("eu-1", FakeLocalRegionSource.LOAD),
                 List.of()));
-    List<byte[]> valid = new ArrayList<>(List.of(BridgeCodec.of(digest(3)), report));
+    byte[] digest = BridgeCodec.attach(BridgeCodec.of(digest(3)), new byte[40]);
+    List<byte[]> valid = new ArrayList<>(List.of(digest, report));
     int refused = 0;
     for (int i = 0; i < INPUTS; i++) {
       byte[] bytes = valid.get(i % valid.size()).clone();
@@ -136,6 +148,7 @@ class BridgeCodecTest {
           BridgeCodec.isReport(bytes)
               ? BridgeCodec.report(bytes).isPresent()
               : BridgeCodec.digest(bytes).isPresent();
+      assertThat(read || BridgeCodec.attachment(bytes).isEmpty()).as("seed " + SEED).isTrue();
       refused += read ? 0 : 1;
     }
     assertThat(refused).as("seed " + SEED).isGreaterThan(INPUTS / 10);

@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.Executors;
 
 /** Runs only a bridge, in a process that the test can kill. */
-final class BridgeProcess {
+public final class BridgeProcess {
 
   private BridgeProcess() {}
 
@@ -34,7 +34,7 @@ final class BridgeProcess {
   }
 
   /** Starts the bridge of node 1 or 2 of a region. The nodes have consecutive ports. */
-  static RegionBridge bridge(String node, int basePort, RegionOverrides book) {
+  public static RegionBridge bridge(String node, int basePort, RegionOverrides book) {
     return RegionBridge.start(
         config(node, basePort),
         new NodeId(node),
@@ -73,7 +73,8 @@ final class BridgeProcess {
     return new Region(node.substring(0, node.indexOf('-')));
   }
 
-  static RegionOverrides book(Region home, InMemoryOverrideStore table) {
+  /** Opens a region's overrides on a table. */
+  public static RegionOverrides book(Region home, InMemoryOverrideStore table) {
     return RegionOverrides.open(
         home,
         table,

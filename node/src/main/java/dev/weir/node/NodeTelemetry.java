@@ -1,0 +1,166 @@
+package dev.weir.node;
+
+import dev.weir.client.Ground;
+import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.advice.Advice;
+import dev.weir.node.bridge.NodeLoad;
+import dev.weir.node.bridge.RequestRateMeter;
+import dev.weir.node.cluster.PeerChannel;
+import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.operations.NodeStatusSampler;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.requests.SlowRequest;
+import dev.weir.node.route.TopChannels;
+import dev.weir.node.store.CqlStore;
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import dev.weir.node.telemetry.LocalNode;
+import dev.weir.node.telemetry.RequestCounters;
+import dev.weir.node.telemetry.Telemetry;
+import dev.weir.topology.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link Telemetry} on a thread of its own, and shows it the running node. */
+final class NodeTelemetry implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(NodeTelemetry.class);
+  private static final long CLOSE_TIMEOUT_SECONDS = 1;
+
+  /** The parts of a node outside its core. */
+  record Parts(
+      CqlStore store,
+      Supplier<List<ReadinessCheck>> checks,
+      Optional<CqlEndpoint> cql,
+      Supplier<List<SlowRequest>> slow,
+      Supplier<List<Advice>> findings) {}
+
+  private final Telemetry telemetry;
+  private final Optional<PeerChannel> peers;
+  private final ScheduledExecutorService thread = NodePlatform.daemonThread("weir-telemetry");
+
+  /** Starts sampling. */
+  NodeTelemetry(
+      NodeConfig config, NodeCore core, Parts parts, Telemetry.Links links, Ground ground) {
+    NodeId self = config.identity().node();
+    RequestCounters counters = new RequestCounters();
+    core.observers().add(counters);
+    this.peers = links.peers();
+    this.telemetry =
+        new Telemetry(
+            new Telemetry.Identity(
+                config.identity().region().name(),
+                self.name(),
+                WeirVersion.read(),
+                ground.wall().millis()),
+            new RunningNode(self, core, parts, core.rateMeter()),
+            counters,
+            links,
+            ground.ticker(),
+            ground.wall());
+    var _ =
+        thread.scheduleWithFixedDelay(
+            this::tick, 0, Telemetry.TICK.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Catches exceptions, because one would cancel the timer. */
+  private void tick() {
+    try {
+      telemetry.tick();
+    } catch (RuntimeException e) {
+      log.error("a telemetry task failed", e);
+    }
+  }
+
+  /** Returns the newest snapshot. It is the same object until there is a newer one. */
+  DeploymentSnapshot snapshot() {
+    return telemetry.snapshot();
+  }
+
+  /** Leaves the peer channel, so that another node collects while this one finishes requests. */
+  @Override
+  public void close() {
+    thread.shutdown();
+    try {
+      var _ = thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    peers.ifPresent(PeerChannel::close);
+  }
+
+  private record RunningNode(NodeId self, NodeCore core, Parts parts, RequestRateMeter meter)
+      implements LocalNode {
+
+    @Override
+    public String problem() {
+      return parts.checks().get().stream()
+          .filter(check -> !check.ok())
+          .map(check -> check.name() + ": " + check.detail())
+          .findFirst()
+          .orElse("");
+    }
+
+    @Override
+    public Optional<String> storeProblem() {
+      return NodeStatusSampler.problem(parts.store());
+    }
+
+    @Override
+    public String admin() {
+      return ownership().member(self).map(NodeOperations::reachable).map(String::valueOf).orElse("");
+    }
+
+    @Override
+    public FailoverStatus failover() {
+      return core.failover();
+    }
+
+    @Override
+    public OwnershipStatus ownership() {
+      return core.ownership();
+    }
+
+    @Override
+    public OverrideSet overrides() {
+      return core.overrides().known();
+    }
+
+    @Override
+    public NodeLoad load() {
+      return meter.sample();
+    }
+
+    @Override
+    public TopChannels clientReads() {
+      return core.hotChannels().clientReads();
+    }
+
+    @Override
+    public TopChannels databaseReads() {
+      return core.hotChannels().databaseReads();
+    }
+
+    @Override
+    public Optional<CqlTraffic> cql() {
+      return parts.cql().map(CqlEndpoint::traffic);
+    }
+
+    @Override
+    public List<SlowRequest> slow() {
+      return parts.slow().get();
+    }
+
+    @Override
+    public List<Advice> findings() {
+      return parts.findings().get();
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.weir.node.ownership;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.node.cluster.PeerChannel;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.infinispan.Cache;
+import org.infinispan.context.Flag;
+
+/**
+ * The directory of the {@link PeerChannel}, as entries of the shared map. Older nodes ignore them.
+ *
+ * @param cache a supplier, because the channel is forked before the cache starts
+ */
+record ListenerDirectory(Supplier<Cache<String, byte[]>> cache) implements PeerChannel.Directory {
+
+  private static final String PREFIX = "listener/";
+
+  @Override
+  public Optional<String> get(String node) {
+    byte[] entry = cache.get().getAdvancedCache().withFlags(Flag.CACHE_MODE_LOCAL).get(PREFIX + node);
+    return Optional.ofNullable(entry).map(bytes -> new String(bytes, UTF_8));
+  }
+
+  @Override
+  public Future<?> put(String node, String incarnation) {
+    return cache.get().putAsync(PREFIX + node, incarnation.getBytes(UTF_8));
+  }
+
+  @Override
+  public void remove(String node) {
+    var _ = cache.get().removeAsync(PREFIX + node);
+  }
+}

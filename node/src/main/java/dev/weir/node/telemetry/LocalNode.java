@@ -1,0 +1,45 @@
+package dev.weir.node.telemetry;
+
+import dev.weir.node.advice.Advice;
+import dev.weir.node.bridge.NodeLoad;
+import dev.weir.node.cql.CqlTraffic;
+import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.overrides.OverrideSet;
+import dev.weir.node.ownership.OwnershipStatus;
+import dev.weir.node.route.TopChannels;
+import dev.weir.node.requests.SlowRequest;
+import java.util.List;
+import java.util.Optional;
+
+/** What telemetry reads from the running node. One thread calls it; no method may block. */
+public interface LocalNode {
+
+  /** Returns the first failing readiness check in words; empty if the node is ready. */
+  String problem();
+
+  /** Describes why the store cannot use the local database, whatever the breaker says. */
+  Optional<String> storeProblem();
+
+  /** Returns the admin address; empty until the node has joined its region. */
+  String admin();
+
+  FailoverStatus failover();
+
+  OwnershipStatus ownership();
+
+  OverrideSet overrides();
+
+  NodeLoad load();
+
+  TopChannels clientReads();
+
+  TopChannels databaseReads();
+
+  /** Returns the CQL endpoint's counts; empty without an endpoint. */
+  Optional<CqlTraffic> cql();
+
+  /** Returns the latest slow and failed requests, newest first. */
+  List<SlowRequest> slow();
+
+  List<Advice> findings();
+}
