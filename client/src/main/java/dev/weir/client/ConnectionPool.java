@@ -1,5 +1,6 @@
 package dev.weir.client;
 
+import dev.weir.client.ClientConfig.Connecting;
 import dev.weir.client.RegionSelector.Reachability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Payload;
@@ -38,6 +39,7 @@ final class ConnectionPool {
 
   private static final Duration STAGGER = Duration.ofMillis(250);
   private static final Duration CREDENTIALS_INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_DOUBLINGS = 20;
 
   /** An address with its connection and backoff state. */
   private static final class Endpoint {
@@ -74,7 +76,7 @@ final class ConnectionPool {
   private final RegionSettings settings;
   private final EventLoop loop;
   private final Timers timers;
-  private final Backoff backoff;
+  private final RandomGenerator random;
   private final NodeConnection.Listener listener;
   private final Ground.Names resolver;
   private final Map<NodeAddress, Endpoint> byAddress = new LinkedHashMap<>();
@@ -99,8 +101,7 @@ final class ConnectionPool {
     this.settings = settings;
     this.loop = loop;
     this.timers = loop.timers();
-    this.backoff =
-        new Backoff(settings.connecting().minBackoff(), settings.connecting().maxBackoff(), random);
+    this.random = random;
     this.listener = listener;
     this.resolver = loop.newResolver();
     this.contacts = settings.contacts();
@@ -265,10 +266,21 @@ final class ConnectionPool {
     endpoint.dialled = false;
     endpoint.connection = Optional.empty();
     endpoint.failures++;
-    endpoint.backoffEndNanos = nextDialNanos + backoff.delayNanos(endpoint.failures);
+    endpoint.backoffEndNanos =
+        nextDialNanos + backoffNanos(settings.connecting(), endpoint.failures, random);
     if (settings.isPeer()) {
       ensureConnection(endpoint);
     }
+  }
+
+  /**
+   * The delay after consecutive failures: exponential with full jitter ("Exponential Backoff And
+   * Jitter", AWS Architecture Blog, 2015). The jitter keeps the clients of a restarted node from
+   * reconnecting all at once.
+   */
+  static long backoffNanos(Connecting connecting, int failures, RandomGenerator random) {
+    long doubled = connecting.minBackoff().toNanos() << Math.min(failures - 1, MAX_DOUBLINGS);
+    return random.nextLong(Math.min(connecting.maxBackoff().toNanos(), doubled) + 1);
   }
 
   /** Unless a connection is healthy, dials the next address or schedules that. */

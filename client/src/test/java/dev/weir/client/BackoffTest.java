@@ -2,9 +2,11 @@ package dev.weir.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.ClientConfig.Connecting;
 import java.time.Duration;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.IntToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,30 +33,43 @@ class BackoffTest {
             return bound - 1;
           }
         };
-    Backoff backoff = new Backoff(MIN, MAX, highest);
-    assertThat(IntStream.rangeClosed(1, 8).mapToLong(i -> millis(backoff.delayNanos(i))))
+    IntToLongFunction backoff = backoff(MIN, MAX, highest);
+    assertThat(IntStream.rangeClosed(1, 8).mapToLong(i -> millis(backoff.applyAsLong(i))))
         .containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_000L, 3_000L, 3_000L);
-    assertThat(millis(backoff.delayNanos(Integer.MAX_VALUE))).isEqualTo(3_000);
+    assertThat(millis(backoff.applyAsLong(Integer.MAX_VALUE))).isEqualTo(3_000);
   }
 
   @Test
   void longestOfAll_doesNotOverflow() {
     Duration minute = Duration.ofSeconds(60);
-    Backoff backoff = new Backoff(minute, minute, new SplittableRandom(1));
+    IntToLongFunction backoff = backoff(minute, minute, new SplittableRandom(1));
     for (int failures = 1; failures < 100; failures++) {
-      assertThat(backoff.delayNanos(failures)).isBetween(0L, minute.toNanos());
+      assertThat(backoff.applyAsLong(failures)).isBetween(0L, minute.toNanos());
     }
   }
 
   @Test
   void jitter_isFull() {
-    Backoff backoff = new Backoff(MIN, MAX, new SplittableRandom(1));
+    IntToLongFunction backoff = backoff(MIN, MAX, new SplittableRandom(1));
     Set<Long> tenths =
-        LongStream.generate(() -> backoff.delayNanos(1))
+        LongStream.generate(() -> backoff.applyAsLong(1))
             .limit(1_000)
             .mapToObj(pause -> millis(pause) / 10)
             .collect(Collectors.toSet());
     assertThat(tenths).contains(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
+  }
+
+  private static IntToLongFunction backoff(Duration min, Duration max, RandomGenerator random) {
+    Connecting usual = Connecting.DEFAULT;
+    Connecting connecting =
+        new Connecting(
+            usual.timeout(),
+            usual.attemptTimeout(),
+            min,
+            max,
+            usual.pingInterval(),
+            usual.suspectAfter());
+    return failures -> ConnectionPool.backoffNanos(connecting, failures, random);
   }
 
   private static long millis(long nanos) {
