@@ -214,7 +214,7 @@ public record ClientConfig(
         DEFAULT_TIMEOUT,
         Connecting.DEFAULT,
         Limits.DEFAULT,
-        SharedExecutors.CALLBACKS);
+        SystemPlatform.CALLBACKS);
   }
 
   /**

@@ -4,21 +4,37 @@ import dev.weir.messages.Ticker;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The production platform: NIO sockets and one daemon thread per client. Tests can replace the
- * clocks and the randomness.
+ * The production platform: NIO sockets, one daemon thread per client, and two executors that all
+ * clients of the process share. Tests can replace the clocks and the randomness.
  */
 record SystemPlatform(Ticker ticker, InstantSource wall, RandomGenerator random) implements Ground {
+
+  /** How many callbacks may block without delaying others. */
+  static final int MAX_CALLBACKS = 64;
+
+  private static final int MAX_BACKGROUND = 16;
+  private static final Duration IDLE = Duration.ofSeconds(5);
+
+  /** The default callback executor. */
+  static final Executor CALLBACKS = growing("weir-callback", MAX_CALLBACKS);
+
+  /** Reads and verifies certificates, and runs callbacks that the configured executor rejects. */
+  private static final Executor BACKGROUND = growing("weir-client-chore", MAX_BACKGROUND);
 
   /** Uses secure randomness, as needed for unique lease holder ids. */
   static SystemPlatform withSecureRandom() {
@@ -32,7 +48,7 @@ record SystemPlatform(Ticker ticker, InstantSource wall, RandomGenerator random)
 
   @Override
   public Executor spare() {
-    return SharedExecutors.BACKGROUND;
+    return BACKGROUND;
   }
 
   @Override
@@ -48,6 +64,33 @@ record SystemPlatform(Ticker ticker, InstantSource wall, RandomGenerator random)
   /** The identity hash. Use it only for hash table slots, because it is not deterministic. */
   static int identityOf(Object object) {
     return System.identityHashCode(object);
+  }
+
+  /**
+   * Creates an executor for tasks that may block. It grows to a maximum before tasks queue. The
+   * common pool is unsuitable: it has one thread on two processors, and other code may block it.
+   * Fork-join pools accept a task in a tenth of the time that other pools need to wake a thread.
+   */
+  private static Executor growing(String name, int max) {
+    AtomicInteger count = new AtomicInteger();
+    ForkJoinPool.ForkJoinWorkerThreadFactory threads =
+        pool -> {
+          ForkJoinWorkerThread thread =
+              ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
+          thread.setName(name + "-" + count.incrementAndGet());
+          return thread;
+        };
+    return new ForkJoinPool(
+        max,
+        threads,
+        null, // The default uncaught-exception handler.
+        true,
+        0,
+        max,
+        1,
+        pool -> true,
+        IDLE.toSeconds(),
+        TimeUnit.SECONDS);
   }
 
   /** Resolves hosts on separate threads, because the system resolver blocks. */

@@ -36,8 +36,8 @@ class CallbacksTest extends ClientFixture {
   @Test
   void moreCallbacksThanThreads_waitForTheirTurn_andNoneIsLost() throws Exception {
     WeirClient client = connect(node);
-    CountDownLatch begun = new CountDownLatch(SharedExecutors.MAX_CALLBACKS);
-    List<CompletableFuture<Void>> all = attach(client, 3 * SharedExecutors.MAX_CALLBACKS, begun);
+    CountDownLatch begun = new CountDownLatch(SystemPlatform.MAX_CALLBACKS);
+    List<CompletableFuture<Void>> all = attach(client, 3 * SystemPlatform.MAX_CALLBACKS, begun);
     begun.await();
 
     blocked.countDown();

@@ -39,7 +39,7 @@ class ClientConfigTest {
                 Duration.ofSeconds(10),
                 Duration.ofMillis(200)));
     assertThat(CONFIG.limits()).isEqualTo(new ClientConfig.Limits(4_096, 64 << 20, 3));
-    assertThat(CONFIG.callbacks()).isSameAs(SharedExecutors.CALLBACKS);
+    assertThat(CONFIG.callbacks()).isSameAs(SystemPlatform.CALLBACKS);
   }
 
   @Test
