@@ -251,7 +251,7 @@ final class NodeConnection implements FramedSocket.Listener, FailureDetector.Lis
   }
 
   @Override
-  public void onReadComplete(FrameInput.ReadResult result) {
+  public void onReadComplete(FramedSocket.ReadResult result) {
     if (result.bytes() > 0 && isEstablished()) {
       detector.onReceived(!window.isIdle());
     }

@@ -245,7 +245,7 @@ final class PendingRequest {
   /** Returns the frame, stamped with the remaining time. */
   ByteBuffer frame(long nowNanos, boolean forwarded) {
     if (done) {
-      return FrameOutput.Outgoing.NOTHING;
+      return FramedSocket.Outgoing.NOTHING;
     }
     // Another connection may be partway through the shared bytes, with a different flag.
     ByteBuffer bytes =
@@ -265,7 +265,7 @@ final class PendingRequest {
   private void finish(Runnable completion) {
     this.completion = completion;
     done = true;
-    frame = FrameOutput.Outgoing.NOTHING;
+    frame = FramedSocket.Outgoing.NOTHING;
     notifyCaller();
   }
 

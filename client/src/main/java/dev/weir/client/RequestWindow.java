@@ -14,7 +14,7 @@ import java.util.Optional;
 final class RequestWindow {
 
   /** A request on this connection, with the forwarded flag to send. */
-  record Attempt(PendingRequest request, boolean forwarded) implements FrameOutput.Outgoing {
+  record Attempt(PendingRequest request, boolean forwarded) implements FramedSocket.Outgoing {
     @Override
     public ByteBuffer frame(long nowNanos) {
       return request.frame(nowNanos, forwarded);

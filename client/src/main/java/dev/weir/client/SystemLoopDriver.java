@@ -3,8 +3,13 @@ package dev.weir.client;
 import dev.weir.messages.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,6 +23,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * thread is active. Every thread checks the flag after its turn.
  */
 final class SystemLoopDriver implements Ground.Driver {
+
+  /** The size of a socket's read buffer and of its write buffer. */
+  static final int BUFFER_BYTES = 64 << 10;
 
   private static final long LONGEST_SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -102,7 +110,7 @@ final class SystemLoopDriver implements Ground.Driver {
 
   @Override
   public Ground.Socket socket(Ground.Watcher watcher) throws IOException {
-    return new SystemSocket(selector, watcher, this::onInterestChanged);
+    return new SystemSocket(watcher);
   }
 
   /** A blocked selector does not notice changed interest sets. */
@@ -181,6 +189,122 @@ final class SystemLoopDriver implements Ground.Driver {
       throw new UncheckedIOException("cannot close the selector", e);
     } finally {
       turn.unlock();
+    }
+  }
+
+  /** An NIO socket, registered with the selector. */
+  private final class SystemSocket implements Ground.Socket {
+
+    private final Ground.Watcher watcher;
+    private final SocketChannel channel;
+    private Optional<SelectionKey> key = Optional.empty();
+    private boolean writeInterest;
+
+    SystemSocket(Ground.Watcher watcher) throws IOException {
+      this.watcher = watcher;
+      try {
+        this.channel = SocketChannel.open();
+      } catch (OutOfMemoryError e) {
+        throw outOfMemory(e);
+      }
+    }
+
+    @Override
+    public boolean connect(InetSocketAddress target) throws IOException {
+      channel.configureBlocking(false);
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+      SelectionKey registered = channel.register(selector, SelectionKey.OP_CONNECT, this);
+      key = Optional.of(registered);
+      boolean connected = channel.connect(target);
+      if (connected) {
+        registered.interestOps(SelectionKey.OP_READ);
+      }
+      onInterestChanged();
+      return connected;
+    }
+
+    @Override
+    public void awaitRoom(boolean wanted) {
+      if (wanted != writeInterest) {
+        writeInterest = wanted;
+        int interest = SelectionKey.OP_READ | (wanted ? SelectionKey.OP_WRITE : 0);
+        key.ifPresent(some -> some.interestOps(interest));
+        onInterestChanged();
+      }
+    }
+
+    /** Dispatches the key's ready operations. */
+    void selected(SelectionKey own) {
+      int ready = own.readyOps();
+      if ((ready & SelectionKey.OP_CONNECT) != 0) {
+        finishConnect(own);
+      }
+      if ((ready & SelectionKey.OP_READ) != 0 && isOpen()) {
+        watcher.readable();
+      }
+      if ((ready & SelectionKey.OP_WRITE) != 0 && isOpen()) {
+        watcher.writable();
+      }
+    }
+
+    private void finishConnect(SelectionKey own) {
+      try {
+        if (!channel.finishConnect()) {
+          return;
+        }
+        own.interestOps(SelectionKey.OP_READ);
+      } catch (IOException e) {
+        watcher.failed(e);
+        return;
+      } catch (RuntimeException e) {
+        watcher.failed(new IOException(e.toString(), e));
+        return;
+      }
+      watcher.connected();
+    }
+
+    @Override
+    public ByteBuffer buffer() {
+      try {
+        return ByteBuffer.allocateDirect(BUFFER_BYTES);
+      } catch (OutOfMemoryError e) {
+        throw new UncheckedIOException(outOfMemory(e));
+      }
+    }
+
+    @Override
+    public int read(ByteBuffer target) throws IOException {
+      try {
+        return channel.read(target);
+      } catch (OutOfMemoryError e) {
+        throw outOfMemory(e);
+      }
+    }
+
+    @Override
+    public int write(ByteBuffer source) throws IOException {
+      try {
+        return channel.write(source);
+      } catch (OutOfMemoryError e) {
+        throw outOfMemory(e);
+      }
+    }
+
+    /** A lack of direct memory is temporary, so it breaks only this connection. */
+    private static IOException outOfMemory(OutOfMemoryError e) {
+      return new IOException("no memory for socket buffers: " + e.getMessage(), e);
+    }
+
+    @Override
+    public boolean isOpen() {
+      return channel.isOpen();
+    }
+
+    @Override
+    public void close() throws IOException {
+      channel.close();
+      onInterestChanged();
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.weir.client.FramedSocket.FrameInput;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.CodecException;
 import java.io.ByteArrayOutputStream;
@@ -20,7 +21,7 @@ class FrameInputTest {
 
   private final SplittableRandom random = new SplittableRandom(SEED);
   private final FrameInput input =
-      new FrameInput(() -> ByteBuffer.allocateDirect(SystemSocket.BUFFER_BYTES));
+      new FrameInput(() -> ByteBuffer.allocateDirect(SystemLoopDriver.BUFFER_BYTES));
   private final List<byte[]> received = new ArrayList<>();
 
   @Test

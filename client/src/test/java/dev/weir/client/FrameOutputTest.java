@@ -2,6 +2,7 @@ package dev.weir.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.client.FramedSocket.FrameOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +16,7 @@ class FrameOutputTest {
 
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
   private final FrameOutput output =
-      new FrameOutput(() -> ByteBuffer.allocateDirect(SystemSocket.BUFFER_BYTES));
+      new FrameOutput(() -> ByteBuffer.allocateDirect(SystemLoopDriver.BUFFER_BYTES));
 
   @Test
   void frames_ofAnySize_passAChannelOfAnyWidth_inOrder() throws IOException {
@@ -40,7 +41,7 @@ class FrameOutputTest {
   void frameGivenUpMeanwhile_isNotWritten() throws IOException {
     byte[] large = new byte[100_000];
     output.add(now -> ByteBuffer.wrap(large));
-    output.add(now -> FrameOutput.Outgoing.NOTHING);
+    output.add(now -> FramedSocket.Outgoing.NOTHING);
     output.add(now -> ByteBuffer.wrap(new byte[] {1}));
     assertThat(output.writeTo(channel(10), 0)).isFalse();
     assertThat(output.writeTo(channel(Integer.MAX_VALUE), 0)).isTrue();
