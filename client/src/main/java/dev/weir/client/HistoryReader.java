@@ -1,9 +1,10 @@
 package dev.weir.client;
 
 import dev.weir.client.CursorState.NextPage;
+import dev.weir.client.CursorState.Rescan;
 import dev.weir.client.CursorState.RescanResult;
+import dev.weir.client.CursorState.SendTime;
 import dev.weir.client.RequestDispatcher.Sender;
-import dev.weir.client.Rescan.SendTime;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Call;

@@ -3,7 +3,7 @@ package dev.weir.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.weir.client.Rescan.SendTime;
+import dev.weir.client.CursorState.SendTime;
 import dev.weir.messages.Body;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
