@@ -39,8 +39,4 @@ public record WriteLimits(
         settings.get(BULK_BUCKETS),
         settings.get(KNOWN_BUCKETS));
   }
-
-  public WriteLimits withBulkBuckets(int buckets) {
-    return new WriteLimits(batchRows, batchBytes, concurrency, buckets, knownBuckets);
-  }
 }
