@@ -11,7 +11,7 @@ import dev.weir.messages.HybridClock;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WorkerLease;
-import dev.weir.node.admission.MessageIdService;
+import dev.weir.node.ids.MessageIdService;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

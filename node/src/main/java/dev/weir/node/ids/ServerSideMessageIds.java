@@ -7,7 +7,6 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerLease;
-import dev.weir.node.admission.MessageIdService;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package dev.weir.node.admission;
+package dev.weir.node.ids;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.HybridClock;

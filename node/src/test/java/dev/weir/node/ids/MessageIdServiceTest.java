@@ -1,4 +1,4 @@
-package dev.weir.node.admission;
+package dev.weir.node.ids;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
