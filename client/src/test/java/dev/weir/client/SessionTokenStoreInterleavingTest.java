@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Random interleavings of requests. A token covers the tokens that its request sent, and lower
  * sequences of its incarnation. The stored tokens must cover every token ever received.
  */
-class SeenTokensInterleavingTest {
+class SessionTokenStoreInterleavingTest {
 
   private static final long SEED = Long.getLong("weir.interleaving.seed", 20_261_124L);
   private static final int ROUNDS = 1_000;
