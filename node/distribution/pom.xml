@@ -20,7 +20,7 @@
     <dist.cassandra>${project.basedir}/../target/cassandra</dist.cassandra>
     <!-- The unpacked archive. -->
     <dist.directory>${project.build.directory}/weir-${project.version}</dist.directory>
-    <dist.tools>weir-chaos-tests,uplot</dist.tools>
+    <dist.tools>weir-chaos-tests</dist.tools>
     <!-- An image reference or tar://FILE. If empty, the image gets this machine's shell and C library. -->
     <image.base/>
     <!-- OCI or Docker. -->

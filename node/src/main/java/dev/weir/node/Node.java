@@ -166,6 +166,9 @@ public final class Node implements AutoCloseable {
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
     serving = Optional.of(new Serving(core, server, telemetry));
+    closeOnStop(
+        new NodeConsole(config, address, store, ground)
+            .serve(admin, telemetry::snapshot, List::of));
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(

@@ -11,6 +11,7 @@ import dev.weir.node.config.ConfigFile;
 import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.ConfigSection;
 import dev.weir.node.config.Settings;
+import dev.weir.node.console.Banner;
 import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RemoteRegionConfig;
@@ -48,6 +49,7 @@ public record NodeConfig(
     ServerConfig server,
     Optional<NodeAddress> advertise,
     NodeAddress adminListen,
+    Banner banner,
     Optional<CqlConfig> cql,
     AdmissionLimits limits,
     StoreSettings store,
@@ -88,7 +90,7 @@ public record NodeConfig(
   static final ConfigKey<NodeAddress> ADMIN_LISTEN =
       KEYS.parsed("admin.listen", "127.0.0.1:7480", "HOST:PORT", NodeAddress::parse)
           .help(
-              "The address of the admin port, with /livez, /readyz and /metrics. It uses"
+              "The address of the admin port, with the console, /readyz and /metrics. It uses"
                   + " and needs the same TLS and authentication as listen.");
   private static final ConfigKey<Boolean> INSECURE =
       KEYS.flag("insecure", false)
@@ -113,6 +115,7 @@ public record NodeConfig(
           ServerConfig.KEYS,
           AdmissionLimits.KEYS,
           CqlConfig.KEYS,
+          Banner.KEYS,
           LogSetup.KEYS,
           SlowRequests.KEYS,
           SecurityConfig.KEYS,
@@ -156,6 +159,7 @@ public record NodeConfig(
             server,
             settings.get(ADVERTISE),
             settings.get(ADMIN_LISTEN),
+            Banner.read(settings),
             CqlConfig.read(settings),
             AdmissionLimits.read(settings),
             store,

@@ -8,6 +8,7 @@ import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.chaos.demo.EventLog.Event;
 import dev.weir.chaos.workload.ChatLoad;
 import dev.weir.chaos.workload.LoadStats;
+import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.NameChannels;
 import dev.weir.messages.Ticker;
@@ -103,9 +104,9 @@ final class Demo implements AutoCloseable {
 
   private void startLoad(List<RegionPlan> regions, int requestsPerSecond) {
     for (RegionPlan region : regions) {
+      ClientConfig config = ClientConfigs.of(region, regions).withName("chat-" + region.region());
       WeirClient client =
-          Eventually.untilAvailable(
-              FIRST_ANSWER, () -> WeirClient.connect(ClientConfigs.of(region, regions)), ticker);
+          Eventually.untilAvailable(FIRST_ANSWER, () -> WeirClient.connect(config), ticker);
       Eventually.untilAvailable(FIRST_ANSWER, () -> client.channel(ChatLoad.HOT).latest(1), ticker);
       client.channel(ChatLoad.HOT).append(1, "welcome to " + region.region());
       var _ =

@@ -170,6 +170,8 @@ public final class DemoCommand implements CliCommand {
     output.line("");
     DemoEndpoints.instructions(demo.regions()).forEach(line -> output.line("  " + line));
     output.line("");
+    output.line(
+        "  console: http://%s/".formatted(demo.regions().getFirst().nodes().getFirst().admin()));
     output.line("  data and logs: " + demo.directory());
     output.line(
         "  up after %.1f s; in a second terminal: %s history announcements --limit 5"

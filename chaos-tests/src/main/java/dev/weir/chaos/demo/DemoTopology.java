@@ -26,6 +26,8 @@ record DemoTopology(
   /** Selects the packets and statements that a partial fault hits. */
   private static final long SEED = 0;
 
+  private static final Map<String, String> SETTINGS = Map.of("admin.banner", "demo, blue");
+
   DemoTopology {
     regions = List.copyOf(regions);
     proxies = Map.copyOf(proxies);
@@ -36,6 +38,7 @@ record DemoTopology(
     List<RegionPlan> regions =
         DemoPlan.regions(basePort, network).stream()
             .map(region -> DemoEndpoints.onLoopback(region, DemoEndpoints::isLocal))
+            .map(region -> region.with(SETTINGS))
             .toList();
     return new DemoTopology(regions, Optional.empty(), Map.of());
   }
@@ -43,7 +46,11 @@ record DemoTopology(
   /** Runs each process in its own network namespace. Needs root. */
   static DemoTopology apart(Ticker ticker) {
     RegionHosts hosts = RegionHosts.create(List.of("eu", "us"), NODES, SEED, ticker);
-    List<RegionPlan> regions = hosts.plans().stream().map(DemoEndpoints::inNamespaces).toList();
+    List<RegionPlan> regions =
+        hosts.plans().stream()
+            .map(DemoEndpoints::inNamespaces)
+            .map(region -> region.with(SETTINGS))
+            .toList();
     return new DemoTopology(regions, Optional.of(hosts), Map.of());
   }
 
@@ -57,7 +64,8 @@ record DemoTopology(
     for (RegionPlan region : regions) {
       DatabaseFaultProxy proxy = DatabaseFaultProxy.before(region, SEED);
       before.put(region.number(), proxy);
-      Map<String, String> settings = new HashMap<>(proxy.settings());
+      Map<String, String> settings = new HashMap<>(region.settings());
+      settings.putAll(proxy.settings());
       settings.put("failover.retry-credit", Integer.toString(RETRY_CREDIT));
       plans.add(region.with(settings));
     }

@@ -35,7 +35,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-25, CQL",
               117,
-              "85220e878896064886eae6bbdf6ee03a2960570170d591e47c0ca8558e45cb86"));
+              "85220e878896064886eae6bbdf6ee03a2960570170d591e47c0ca8558e45cb86"),
+          new Seal(
+              "2026-12-25, console",
+              118,
+              "6f7e728b4c538186525759965504628410a5a4adfc504aeaa8a9e65a4d413f0d"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

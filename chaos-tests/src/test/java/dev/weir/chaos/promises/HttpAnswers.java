@@ -20,6 +20,8 @@ final class HttpAnswers implements AutoCloseable {
    */
   static final String REQUESTS =
       """
+      GET /
+      HEAD /console/events
       GET /livez
       GET /readyz
       GET /readyz?verbose

@@ -61,7 +61,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, CQL",
               246,
-              "c85e476d24a60d1066c0c38858299c6f56c34ad7e28320b6ce3df9d983078a0a"));
+              "c85e476d24a60d1066c0c38858299c6f56c34ad7e28320b6ce3df9d983078a0a"),
+          new Seal(
+              "2026-12-25, console",
+              248,
+              "97cf0ecc0a1dd5844d77f42d1c741e99a71dbfa50463e96d84125091763f6581"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",

@@ -26,8 +26,8 @@ import java.util.function.Function;
 
 /**
  * An HTTP/1.1 server with optional TLS. {@link Limits#timeout} applies to handshakes, requests and
- * responses, so no client holds a file descriptor forever. An {@link HttpStream} lasts as long
- * as its client keeps up.
+ * responses, so no client holds a file descriptor forever. An {@link HttpStream} lasts as long as
+ * its client keeps up.
  *
  * <p>{@link #open} and {@link #close} block.
  */

@@ -1,0 +1,47 @@
+package dev.weir.node;
+
+import dev.weir.client.Ground;
+import dev.weir.messages.Call;
+import dev.weir.messages.ChannelNames;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.GetChannelNames;
+import dev.weir.messages.Ticker;
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.advice.Advice;
+import dev.weir.node.console.Console;
+import dev.weir.node.console.HotChannelNames;
+import dev.weir.node.store.CqlStore;
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Connects the console to a running node.
+ *
+ * @param listening the client port's bound address
+ */
+record NodeConsole(NodeConfig config, NodeAddress listening, CqlStore store, Ground ground) {
+
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
+
+  Console serve(
+      AdminServer admin, Supplier<DeploymentSnapshot> snapshot, Supplier<List<Advice>> advice) {
+    NodeAddress contact = config.advertise().orElse(listening);
+    var sources = new Console.Sources(config.banner(), contact, snapshot, advice, names());
+    return new Console(admin, sources, ground.wall());
+  }
+
+  /** Asks the store directly, so that a viewer trips no breaker and reaches no other node. */
+  private HotChannelNames names() {
+    Ticker ticker = ground.ticker();
+    return new HotChannelNames(
+        channels ->
+            store
+                .channelNames(
+                    new GetChannelNames(channels), Call.by(Deadline.in(LOOKUP_TIMEOUT, ticker)))
+                .thenApply(ChannelNames::names),
+        ticker);
+  }
+}

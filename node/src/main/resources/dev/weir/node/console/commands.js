@@ -1,0 +1,51 @@
+// The commands that the blocks offer, and copying them.
+
+import { byId, el, part, show } from './dom.js';
+import { plain } from './format.js';
+
+const COPIED_MILLIS = 3000;
+
+/** Quotes a word for a POSIX shell. */
+const quoted = word => /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+
+/** The address that reached this node from here, which the node's own may not. */
+const admin = `${location.hostname}:${location.port || (location.protocol === 'https:' ? 443 : 80)}`;
+
+export const command = (...words) => ['weir', ...words].map(quoted).join(' ');
+
+/** A command that asks this node's admin port. */
+export const adminCommand = (...words) => command(...words, '--admin', admin);
+
+/** Points a finding's command at this node, unless it names a node or is another program's. */
+export const forThisNode = line =>
+  line.startsWith('weir ') && !line.includes(' --admin ') ? `${line} --admin ${quoted(admin)}` : line;
+
+/** A button that shows a command and copies it. It is one line, so pasting it runs nothing. */
+export const copyButton = line =>
+  el('button', { type: 'button', class: 'copy' }, el('code', {}, plain(line)), el('span', {}, 'Copy'));
+
+export function showCommands(block, ...lines) {
+  show(part(block, 'commands'), lines.filter(Boolean).map(copyButton));
+}
+
+let timer;
+
+document.addEventListener('click', async event => {
+  const code = event.target.closest('button.copy')?.querySelector('code');
+  if (!code) return;
+  const line = code.textContent;
+  show(byId('copied'), await copy(code) ? `Copied: ${line}` : 'The browser refuses to copy. The command is selected.');
+  clearTimeout(timer);
+  timer = setTimeout(() => show(byId('copied')), COPIED_MILLIS);
+});
+
+async function copy(code) {
+  try {
+    await navigator.clipboard.writeText(code.textContent);
+    return true;
+  } catch {
+    // Over plain HTTP, browsers offer the clipboard API to loopback addresses only.
+    getSelection().selectAllChildren(code);
+    return document.execCommand('copy');
+  }
+}

@@ -1,0 +1,68 @@
+// Connects the stream to the blocks. Each block is a module with render(data, now).
+
+import * as banner from './banner.js';
+import * as history from './history.js';
+import * as hot from './hot.js';
+import * as nodes from './nodes.js';
+import * as regions from './regions.js';
+import * as slow from './slow.js';
+import * as timeline from './timeline.js';
+import { byId, show } from './dom.js';
+import { plain } from './format.js';
+import { Stream } from './stream.js';
+
+const BLOCKS = [banner, regions, history, hot, nodes, slow, timeline];
+
+const stream = new Stream(() => {
+  if (!isPaused || stream.state === 'locked') data = stream.data();
+  requestFrame();
+});
+let data = stream.data();
+let isPaused = false;
+let isFrameRequested = false;
+
+function requestFrame() {
+  if (isFrameRequested) return;
+  isFrameRequested = true;
+  requestAnimationFrame(() => {
+    isFrameRequested = false;
+    render();
+  });
+}
+
+function render() {
+  const [page] = data.page;
+  const isLocked = stream.state === 'locked';
+  const wasLocked = !byId('sign-in').hidden;
+  byId('sign-in').hidden = !isLocked;
+  byId('blocks').hidden = byId('pause').hidden = !page;
+  show(byId('sign-in-reason'), isLocked && plain(stream.reason));
+  if (isLocked && !wasLocked) byId('token').focus();
+  banner.renderConnection(stream, page, isPaused);
+  if (page) BLOCKS.forEach(block => block.render(data, page.at_millis));
+}
+
+byId('sign-in').addEventListener('submit', event => {
+  event.preventDefault();
+  stream.signIn(byId('token').value.trim());
+  event.target.reset();
+});
+
+byId('pause').addEventListener('click', () => {
+  isPaused = !isPaused;
+  byId('pause').setAttribute('aria-pressed', isPaused);
+  stream.onChange();
+});
+
+// Filters and pagers send 'input'. The plots follow the window and the colour scheme.
+byId('blocks').addEventListener('input', requestFrame);
+addEventListener('resize', requestFrame);
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', requestFrame);
+
+// A hidden tab gives its place to another viewer.
+const followVisibility = () => document.hidden ? stream.stop() : stream.start();
+document.addEventListener('visibilitychange', followVisibility);
+followVisibility();
+
+// The data ages also when nothing arrives.
+setInterval(() => banner.renderConnection(stream, data.page[0], isPaused), 1000);

@@ -1,0 +1,62 @@
+// A card for each region.
+
+import { adminCommand, showCommands } from './commands.js';
+import { badge, el, part, quiet, show } from './dom.js';
+import { count, micros, moment, plain, span } from './format.js';
+
+const DATABASE = { HEALTHY: 'good', RECOVERING: 'warning', DOWN: 'bad', UNKNOWN: 'notice' };
+
+export function render({ page: [page], regions }, now) {
+  show(part('regions', 'body'), el('ul', { class: 'cards' }, regions.map(region => card(region, page, now))));
+  showCommands('regions', adminCommand('region', 'status'));
+}
+
+/** The worst thing that is true of a region. */
+function state(region) {
+  if (region.override?.lost) return ['bad', 'declared lost'];
+  if (region.freshness === 'UNKNOWN') return ['warning', 'no news yet'];
+  if (region.freshness === 'STALE') return ['bad', `silent for ${span(region.age_millis)}`];
+  if (region.database.condition === 'DOWN') return ['bad', 'database down'];
+  if (region.split) return ['bad', 'split'];
+  if (region.ready_nodes === 0) return ['bad', 'no node ready'];
+  if (region.override) return ['warning', 'evacuated'];
+  if (region.database.condition === 'RECOVERING') return ['warning', 'recovering'];
+  if (region.ready_nodes < region.nodes) return ['warning', 'not all nodes ready'];
+  return ['good', 'serving'];
+}
+
+const entry = (name, ...value) => [el('dt', {}, name), el('dd', {}, value)];
+
+function card(region, page, now) {
+  const [level, words] = state(region);
+  const isFresh = region.freshness === 'FRESH';
+  // The figures of a silent region would look current.
+  const known = value => isFresh && region.detailed ? value : NaN;
+  const failed = known(region.rates.failed + region.rates.refused);
+  const figure = (name, value) => el('div', {}, entry(name, value));
+  const database = plain(region.database.text);
+  return el('li', { class: `card ${level}`, 'data-region': region.region },
+    el('div', { class: 'title' }, el('h3', {}, region.region), badge(level, words), region.local && quiet('this node’s region')),
+    el('dl', { class: 'figures' },
+      figure('ready nodes', isFresh ? `${region.ready_nodes} of ${region.nodes}` : '–'),
+      figure('reads/s', count(known(region.rates.client_reads))),
+      figure('failed/s', failed > 0 ? badge('bad', count(failed)) : count(failed)),
+      figure('p99', micros(known(region.p99_micros || NaN)))),
+    el('dl', { class: 'facts' },
+      entry('database', region.freshness === 'STALE'
+        ? quiet(`last known: ${database}`)
+        : badge(DATABASE[region.database.condition], database)),
+      region.override && entry('override', override(region.override, now)),
+      isFresh && region.link && entry(`from ${page.region}`, link(region.link)),
+      isFresh && !region.detailed && entry('figures', 'an older release reports for this region')));
+}
+
+function override({ lost, away_percent, by, ends_at_millis: end }, now) {
+  const what = lost ? 'declared lost' : `${away_percent} % evacuated`;
+  const until = end ? `ends at ${moment(end, now)}, in ${span(end - now)}` : 'until an operator ends it';
+  return `${what} by ${plain(by)}; ${until}`;
+}
+
+function link({ round_trip_micros: trip, clock_offset_micros: offset }) {
+  return `round trip ${micros(trip)} · clock ${micros(Math.abs(offset))} ${offset < 0 ? 'behind' : 'ahead'}`;
+}
