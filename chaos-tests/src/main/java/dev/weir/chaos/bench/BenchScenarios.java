@@ -12,6 +12,7 @@ final class BenchScenarios {
   static final List<Entry> ALL =
       List.of(
           new Entry("storm", ReadScenarios::storm, "1 to 10,000 readers of one channel"),
+          new Entry("watched", new WatchedScenario(), "a storm with console and scraper"),
           new Entry("fanout", new FanoutScenario(), "CPU per answer: Weir, Netty, gRPC, Redis"),
           new Entry("spread", WriteScenarios::spread, "Zipf over 100,000 channels, 95 % reads"),
           new Entry("cold", ReadScenarios::cold, "overhead of reads that cannot be coalesced"),

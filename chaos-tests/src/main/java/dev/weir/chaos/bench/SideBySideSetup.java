@@ -184,6 +184,10 @@ final class SideBySideSetup implements AutoCloseable {
     return client.append(new Append(channel, id, AUTHOR, Body.of(content)), call());
   }
 
+  AlternatingRounds rounds() {
+    return rounds;
+  }
+
   NodePlan node() {
     return region.nodes().getFirst();
   }

@@ -83,8 +83,8 @@ public final class AlternatingRounds {
     }
   }
 
-  /** A cold server may reject requests. Such a window does not count towards stability. */
-  private void warmUp(String what, LoadGenerator load, Contender contender) {
+  /** Warms one contender up. A window in which a cold server rejects requests does not count. */
+  public void warmUp(String what, LoadGenerator load, Contender contender) {
     CpuTime.Meter meter = meters.apply(contender);
     List<Double> costs = new ArrayList<>();
     boolean compiling = true;
