@@ -90,6 +90,7 @@
     <version.awaitility>4.3.0</version.awaitility>
     <version.cassandra>5.0.9</version.cassandra>
     <version.concurrency-limits>0.5.3</version.concurrency-limits>
+    <version.axe>4.11.3</version.axe>
     <version.caffeine>3.2.3</version.caffeine>
     <version.driver-metrics>4.19.3</version.driver-metrics>
     <version.errorprone>2.52.0</version.errorprone>
@@ -112,6 +113,7 @@
     <version.netty>4.2.18.Final</version.netty>
     <version.nullaway>0.14.3</version.nullaway>
     <version.picocli>4.7.7</version.picocli>
+    <version.playwright>1.62.0</version.playwright>
     <version.progressbar>0.10.2</version.progressbar>
     <version.resilience4j>2.4.0</version.resilience4j>
     <version.scylla-driver>4.18.0.2</version.scylla-driver>
@@ -311,6 +313,35 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${version.jspecify}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.microsoft.playwright</groupId>
+        <artifactId>playwright</artifactId>
+        <version>${version.playwright}</version>
+        <exclusions>
+          <!-- A Node.js for each platform. The tests use the machine's. -->
+          <exclusion>
+            <groupId>com.microsoft.playwright</groupId>
+            <artifactId>driver-bundle</artifactId>
+          </exclusion>
+          <!-- Caffeine depends on another version of these. -->
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <!-- Only its axe.min.js is used. -->
+        <groupId>com.deque.html.axe-core</groupId>
+        <artifactId>playwright</artifactId>
+        <version>${version.axe}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>
@@ -763,6 +794,11 @@
                         <available file="npm" filepath="${env.PATH}"/>
                       </not>
                     </condition>
+                    <condition else="" property="lack.chromium" value="${line.separator}  chromium, for the console's tests: install chromium">
+                      <not>
+                        <available file="chromium" filepath="${env.PATH}"/>
+                      </not>
+                    </condition>
                     <exec executable="/usr/bin/python3" failifexecutionfails="false" outputproperty="python.output" resultproperty="python.status">
                       <arg line="-c 'import cassandra'"/>
                     </exec>
@@ -779,10 +815,10 @@
                         </and>
                       </not>
                     </condition>
-                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}${lack.prometheus}">
+                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.chromium}${lack.python}${lack.prometheus}">
                       <condition>
                         <not>
-                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.python}${lack.prometheus}"/>
+                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.chromium}${lack.python}${lack.prometheus}"/>
                         </not>
                       </condition>
                     </fail>

@@ -1,0 +1,201 @@
+package dev.weir.chaos.console;
+
+import static dev.weir.chaos.console.ConsoleTab.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Keyboard;
+import com.microsoft.playwright.Page;
+import dev.weir.node.auth.AccessConfig;
+import dev.weir.node.auth.ChannelScope;
+import dev.weir.node.auth.ClientAuthenticator;
+import dev.weir.node.auth.Permissions;
+import dev.weir.node.auth.Role;
+import dev.weir.node.auth.TokenIssuer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console in Chromium, over a {@link SimulatedDeployment}. */
+@Tag("long")
+class ConsolePageIT {
+
+  private static final String MARKUP = "<script>alert(1)</script><img src=x onerror=alert(2)>\"'`";
+  private static final String HOSTILE = MARKUP + "\n\u202e";
+  private static final String SHOWN = MARKUP + "\\n\\u202e";
+  private static final String STATE = "#connection-state";
+  private static final String FIRST_NODE = "#nodes tbody tr:first-child";
+
+  private static Chromium chromium;
+
+  @BeforeAll
+  static void start() {
+    chromium = new Chromium();
+  }
+
+  @AfterAll
+  static void stop() {
+    chromium.close();
+  }
+
+  private static SimulatedDeployment deployment(int port, String text) {
+    return new SimulatedDeployment(port, text, ClientAuthenticator.open());
+  }
+
+  @Test
+  void hostileText_staysText_andEveryStateIsAccessible() throws Exception {
+    try (SimulatedDeployment deployment = deployment(0, HOSTILE);
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      tab.awaitText("#hot tbody tr:first-child .name", SHOWN + " " + SimulatedDeployment.CHANNEL);
+      for (String place :
+          List.of("h1", "#advice", "#regions", "#hot .prose", FIRST_NODE, "#timeline")) {
+        assertThat(tab.text(place)).as(place).contains(SHOWN);
+      }
+      assertThat(tab.text("#slow .prose")).contains("unavailable " + SHOWN, "from " + SHOWN);
+      assertThat(tab.page().locator("body script, body img").count()).isZero();
+      assertThat(tab.text("#advice-title")).endsWith("2 things need you");
+      assertThat(tab.text("[data-region=ap]")).contains("75 % evacuated", "ends at", "84 ms");
+      assertThat(tab.text("[data-region=sa]")).contains("silent for 42 s").doesNotContain("8.2 ms");
+      assertThat(tab.copy("#slow"))
+          .isEqualTo("weir history -9007199254740993 --limit 1 --explain --contact '[::1]:7400'");
+      tab.page().click("#pause");
+      tab.assertAccessible("simulated");
+    }
+  }
+
+  @Test
+  void keyboard_filtersTurnsPagesAndCopies_andKeepsItsPlace() {
+    try (SimulatedDeployment deployment = deployment(0, "words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      Keyboard keys = tab.page().keyboard();
+      tab.awaitText(FIRST_NODE, "ap-497", "not ready");
+
+      tabTo(tab, "#regions .copy");
+      keys.press("Enter");
+      String command = "weir region status --admin " + deployment.address();
+      tab.awaitText("#copied", command);
+      assertThat(tab.clipboard()).isEqualTo(command);
+
+      tabTo(tab, "#nodes-filter");
+      keys.type("ap-");
+      tab.awaitText("#nodes .pager", "1–15 of 166");
+      tabTo(tab, "#nodes [data-step='1']");
+      String before = tab.text(FIRST_NODE);
+      await().until(() -> !tab.text(FIRST_NODE).equals(before));
+      keys.press("Space");
+      tab.awaitText("#nodes .pager", "16–30 of 166");
+
+      tabTo(tab, "#timeline-kind");
+      keys.press("ArrowDown");
+      tab.awaitText("#timeline .pager", "of 167");
+      keys.press("Tab");
+      keys.type("event 996.");
+      await().until(() -> tab.page().locator("#timeline tbody tr").count() == 1);
+    }
+  }
+
+  private static void tabTo(ConsoleTab tab, String selector) {
+    await()
+        .until(() -> {
+          tab.page().keyboard().press("Tab");
+          return tab.page().locator(selector + ":focus-visible").count() == 1;
+        });
+  }
+
+  @Test
+  void oldData_andALostNode_areSaid_andThePageReturnsByItself() {
+    SimulatedDeployment first = deployment(0, "first");
+    int port = first.address().port();
+    try (ConsoleTab tab = chromium.open(first.address())) {
+      try (first) {
+        tab.awaitText(STATE, "Live");
+        first.freeze();
+        tab.awaitText("#connection", "Stale", "data of");
+      }
+      tab.awaitText("#connection", "Connection lost", "data of");
+      assertThat(tab.text(".outdated " + FIRST_NODE)).contains("first");
+      tab.screenshot("lost");
+      try (SimulatedDeployment _ = deployment(port, "second")) {
+        tab.awaitText("body:not(.outdated) " + STATE, "Live");
+        assertThat(tab.text("main")).contains("second").doesNotContain("not ready: first");
+      }
+    }
+  }
+
+  @Test
+  void token_isTypedOnce_keptForTheTab_andAskedForAgainWhenRevoked(@TempDir Path directory)
+      throws Exception {
+    KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    String pem =
+        "-----BEGIN PUBLIC KEY-----\n%s\n-----END PUBLIC KEY-----\n"
+            .formatted(Base64.getEncoder().encodeToString(pair.getPublic().getEncoded()));
+    Path keys = Files.writeString(directory.resolve("issuers.pem"), pem);
+    Path revoked = Files.createFile(directory.resolve("revoked"));
+    var access =
+        new AccessConfig(
+            Optional.of(keys), Optional.of(revoked), "weir", Duration.ZERO, Duration.ofDays(1));
+    ClientAuthenticator authenticator = ClientAuthenticator.of(access, InstantSource.system());
+    long now = Instant.now().getEpochSecond();
+    var observe = new Permissions(Set.of(Role.OBSERVE), ChannelScope.ALL);
+    String token =
+        new TokenIssuer(pair.getPrivate()).issue("1", "anna", "weir", observe, now, now + 600);
+
+    try (SimulatedDeployment deployment = new SimulatedDeployment(0, "words", authenticator);
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      Page page = tab.page();
+      signIn(tab, "nonsense");
+      tab.awaitText("#sign-in-reason", "token");
+      tab.assertAccessible("sign-in");
+      signIn(tab, token);
+      tab.awaitText(STATE, "Live");
+      page.reload();
+      tab.awaitText(FIRST_NODE, "ap-497");
+      assertThat(page.evaluate("localStorage.length + document.cookie")).isEqualTo("0");
+      assertThat(tab.requests()).noneMatch(request -> request.contains(token));
+
+      Files.writeString(revoked, "anna\n");
+      authenticator.refresh();
+      tab.awaitText("#sign-in-reason", "revoked");
+      assertThat(page.isVisible("#blocks")).isFalse();
+      assertThat(page.evaluate("sessionStorage.length")).isEqualTo(0);
+    }
+  }
+
+  private static void signIn(ConsoleTab tab, String token) {
+    tab.page().fill("#token", token);
+    tab.page().keyboard().press("Enter");
+  }
+
+  /** {@code -Dweir.timings} holds the slowest frame to 50 ms, which needs an idle machine. */
+  @Test
+  void fiveHundredNodes_areDrawnQuickly() {
+    int skipped = 3;
+    int measured = 10;
+    try (SimulatedDeployment deployment = deployment(0, "a few ordinary words");
+        ConsoleTab tab = chromium.open(deployment.address())) {
+      tab.awaitText("#nodes .pager", "of " + SimulatedDeployment.NODES);
+      await().until(() -> (int) tab.page().evaluate("frameMillis.length") >= skipped + measured);
+      List<Long> all =
+          ((List<?>) tab.page().evaluate("frameMillis"))
+              .stream().map(millis -> Math.round(((Number) millis).doubleValue())).toList();
+      List<Long> steady = all.stream().skip(skipped).sorted().toList();
+      System.out.printf("console, 500 nodes: frames took %s ms%n", all);
+      assertThat(steady.get(steady.size() / 2)).isLessThan(500);
+      if (System.getProperty("weir.timings") != null) {
+        assertThat(steady.getLast()).isLessThanOrEqualTo(50);
+      }
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package dev.weir.chaos.demo;
+
+import static dev.weir.chaos.console.ConsoleTab.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.chaos.cluster.ClientConfigs;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.RegionPlan;
+import dev.weir.chaos.console.Chromium;
+import dev.weir.chaos.console.ConsoleTab;
+import dev.weir.chaos.workload.ChatLoad;
+import dev.weir.client.WeirClient;
+import dev.weir.messages.History;
+import dev.weir.messages.NameChannels;
+import dev.weir.messages.Slice;
+import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.topology.ChannelId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The console of a running demo, in Chromium. {@code -Dweir.timings} holds the page to two seconds
+ * after a fault, which needs an idle machine.
+ */
+@Tag("long")
+class DemoConsoleIT {
+
+  private static final int BASE_PORT = 27_000 + (int) (ProcessHandle.current().pid() % 2_000);
+  private static final ChannelId STORMED = new ChannelId(-4_242);
+  private static final String HOSTILE = "<script>alert(\"1\")</script>'";
+  private static final String HOTTEST = "#hot tbody tr:first-child";
+  private static final String EU = "[data-region=eu]";
+  private static final int STORM_READERS = 100;
+
+  /** Only an event's mark is drawn in the rows above a plot. */
+  private static final String HAS_MARK_ON_THE_RIGHT =
+      """
+      () => {
+        const canvas = document.querySelector('#history canvas');
+        const pixels = canvas.getContext('2d').getImageData(canvas.width - 40, 6, 40, 4).data;
+        return pixels.some(value => value > 0);
+      }
+      """;
+
+  @Test
+  void console_showsAStorm_andALostDatabase(@TempDir Path directory) throws Exception {
+    DemoTopology topology = DemoTopology.together(BASE_PORT, "127.6." + BASE_PORT % 250);
+    RegionPlan eu = topology.regions().getFirst();
+    try (Demo demo =
+            Demo.start(topology, ClusterTuning.SMALL, 50, directory, System::nanoTime, _ -> {});
+        Chromium chromium = new Chromium();
+        ConsoleTab tab = chromium.open(eu.nodes().getFirst().admin())) {
+      tab.awaitText("h1", "demo");
+      tab.awaitText("[data-region=us]", "2 of 2", "round trip");
+      tab.awaitText(HOTTEST, ChatLoad.HOT_NAME);
+      assertCommandsWork(tab, "#advice .head", "#regions", "#hot", "#nodes", "#timeline");
+      assertAStormIsOnTop(tab, eu);
+      assertALostDatabaseIsShown(tab, demo);
+      tab.awaitText("#advice-title", "need");
+      assertCommandsWork(tab, "#advice li", "#slow");
+      tab.assertAccessible("demo");
+    }
+  }
+
+  /** Exit status 1 reports an unwell deployment. A wrong command or address has another. */
+  private static void assertCommandsWork(ConsoleTab tab, String... blocks) {
+    for (String block : blocks) {
+      String line = tab.copy(block);
+      CommandsInProcess weir = new CommandsInProcess(Map.of());
+      int status = weir.run(line.substring("weir ".length()).split(" "));
+      assertThat(status).as(line + "\n" + weir.err()).isIn(0, 1);
+      assertThat(weir.out()).as(line + "\n" + weir.err()).isNotBlank();
+    }
+  }
+
+  private static void assertAStormIsOnTop(ConsoleTab tab, RegionPlan region) {
+    try (WeirClient client = WeirClient.connect(ClientConfigs.of(region).withName(HOSTILE));
+        ScheduledExecutorService storm = Executors.newSingleThreadScheduledExecutor()) {
+      client
+          .nameChannels(new NameChannels(Map.of(STORMED, HOSTILE + "\nsale")), client.call())
+          .toCompletableFuture()
+          .join();
+      History read = new History(STORMED, Slice.newest(), 50);
+      Runnable burst =
+          () ->
+              Stream.generate(() -> client.history(read, client.call()).toCompletableFuture())
+                  .limit(STORM_READERS)
+                  .toList()
+                  .forEach(answer -> answer.exceptionally(_ -> null).join());
+      var _ = storm.scheduleWithFixedDelay(burst, 0, 100, TimeUnit.MILLISECONDS);
+      tab.awaitText(HOTTEST + " .name", HOSTILE + "\\nsale " + STORMED);
+      tab.awaitText(HOTTEST + " .prose bdi:first-child", HOSTILE);
+    }
+  }
+
+  private static void assertALostDatabaseIsShown(ConsoleTab tab, Demo demo) {
+    tab.awaitText(EU, "serving");
+    PromptCommand kill = PromptCommand.parse("kill eu-db", demo.regions()).orElseThrow();
+    Instant killed = Instant.now();
+    CompletableFuture<Void> fault =
+        CompletableFuture.runAsync(() -> demo.applyFault(kill, "test", killed));
+    tab.awaitText(EU, "database down");
+    Duration shown = Duration.between(killed, Instant.now());
+    fault.join();
+    System.out.printf("console: the card showed the kill after %d ms%n", shown.toMillis());
+    if (System.getProperty("weir.timings") != null) {
+      assertThat(shown).isLessThanOrEqualTo(Duration.ofSeconds(2));
+    }
+    tab.awaitText("#history .marks li:last-child", "eu: ", "database");
+    await().until(() -> (boolean) tab.page().evaluate(HAS_MARK_ON_THE_RIGHT));
+    tab.awaitText("[data-region=us]", "serving");
+  }
+}
