@@ -162,9 +162,12 @@ public final class Node implements AutoCloseable {
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     cql.ifPresent(endpoint -> startCql(endpoint, core));
-    var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics.slow()::recent, List::of);
+    NodeAdvice advice = closeOnStop(new NodeAdvice(config, core, store, cql, ground));
+    var parts =
+        new NodeTelemetry.Parts(store, checks, cql, diagnostics.slow()::recent, advice::findings);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
+    advice.serve(admin, telemetry::snapshot);
     serving = Optional.of(new Serving(core, server, telemetry));
     closeOnStop(
         new NodeConsole(config, address, store, ground)

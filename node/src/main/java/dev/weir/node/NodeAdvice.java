@@ -1,0 +1,142 @@
+package dev.weir.node;
+
+import dev.weir.client.Ground;
+import dev.weir.client.tls.Tls;
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.advice.Advice;
+import dev.weir.node.advice.AdviceReport;
+import dev.weir.node.advice.evidence.CqlSavings;
+import dev.weir.node.advice.evidence.CursorCounter;
+import dev.weir.node.advice.evidence.DatabaseFindings;
+import dev.weir.node.advice.evidence.HealthFindings;
+import dev.weir.node.advice.evidence.NodeFindings;
+import dev.weir.node.advice.evidence.Reporter;
+import dev.weir.node.advice.evidence.RoutingSampler;
+import dev.weir.node.advice.rules.Advisor;
+import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.failover.BreakerState;
+import dev.weir.node.failover.RegionStatus;
+import dev.weir.node.store.CqlStore;
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the advice to a running node.
+ *
+ * <pre>
+ *   requests, store, certificate ─► findings ─► telemetry of all nodes ─► advisor ─► current
+ * </pre>
+ */
+final class NodeAdvice implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(NodeAdvice.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** A spread shrinks late, so each of its nodes may see only this fraction of a hot rate. */
+  private static final int SPREAD_MARGIN = 4;
+
+  private final NodeConfig config;
+  private final NodeCore core;
+  private final Ground ground;
+  private final NodeFindings findings;
+  private final Advisor advisor = new Advisor();
+  private final ScheduledExecutorService thread = NodePlatform.daemonThread("weir-advice");
+
+  /** Starts to gather evidence. */
+  NodeAdvice(
+      NodeConfig config,
+      NodeCore core,
+      CqlStore store,
+      Optional<CqlEndpoint> cql,
+      Ground ground) {
+    this.config = config;
+    this.core = core;
+    this.ground = ground;
+    long hotReads = config.hot().readsPerSecond() / SPREAD_MARGIN;
+    var cursors = new CursorCounter(ground.wall());
+    var routing =
+        new RoutingSampler(id -> core.hotChannels().clientReads().perSecond(id) > hotReads);
+    var savings = new CqlSavings();
+    core.observers().add(cursors);
+    core.observers().add(routing);
+    this.findings =
+        new NodeFindings(
+            () ->
+                Stream.concat(database(store).stream(), certificate().stream()).toList(),
+            List.of(
+                () -> DatabaseFindings.slowNodes(reporter(), store.takeLatencies()),
+                () -> DatabaseFindings.tombstones(reporter(), store.takeTombstoneScans()),
+                () -> cursors.judge(reporter()),
+                () -> routing.judge(reporter()),
+                () -> cql.map(each -> savings.judge(reporter(), each.report())).orElse(List.of())),
+            ground.ticker());
+  }
+
+  private Reporter reporter() {
+    NodeAddress admin =
+        core.ownership()
+            .member(config.identity().node())
+            .map(NodeOperations::reachable)
+            .orElse(config.adminListen());
+    return new Reporter(config.identity().node(), config.identity().region(), admin);
+  }
+
+  private Optional<Advice> database(CqlStore store) {
+    if (store.connectedNodes() == 0) {
+      return Optional.of(HealthFindings.withoutDatabase(reporter(), "no database node is connected"));
+    }
+    RegionStatus local = core.failover().regions().getFirst();
+    return local.state() == BreakerState.OPEN || local.state() == BreakerState.HALF_OPEN
+        ? Optional.of(
+            HealthFindings.withoutDatabase(reporter(), "its breaker is open, " + local.lastReason()))
+        : Optional.empty();
+  }
+
+  private Optional<Advice> certificate() {
+    return core.security()
+        .tls()
+        .flatMap(Tls::expiry)
+        .flatMap(expiry -> HealthFindings.certificate(reporter(), expiry, ground.wall().instant()));
+  }
+
+  /** Returns this node's own findings. One thread calls this once a second. */
+  List<Advice> findings() {
+    return findings.current();
+  }
+
+  /** Adds {@code GET /advice}, and judges the newest snapshot until {@link #close}. */
+  void serve(AdminServer admin, Supplier<DeploymentSnapshot> snapshots) {
+    admin.addJson("/advice", () -> AdviceReport.of(config.identity().node().name(), current()));
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> judge(snapshots), 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Catches every exception, because a failed task would not be scheduled again. */
+  private void judge(Supplier<DeploymentSnapshot> snapshots) {
+    try {
+      advisor.update(snapshots.get(), ground.ticker().nanos());
+    } catch (RuntimeException e) {
+      log.error("the advice could not be updated", e);
+    }
+  }
+
+  /** Returns the advice for the whole deployment, worst first. Does not block. */
+  List<Advice> current() {
+    return advisor.current();
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
