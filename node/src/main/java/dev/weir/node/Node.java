@@ -171,7 +171,7 @@ public final class Node implements AutoCloseable {
     serving = Optional.of(new Serving(core, server, telemetry));
     closeOnStop(
         new NodeConsole(config, address, store, ground)
-            .serve(admin, telemetry::snapshot, List::of));
+            .serve(admin, telemetry::snapshot, advice::current));
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(
