@@ -67,6 +67,7 @@ final class CommandAnswers {
       delete 42 1
       channels
       status
+      advise
       top
       cql report
       ranges owner 42

@@ -46,7 +46,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25, CQL",
               843,
-              "3e4a8d3dc16950c4a27cdacf19c40223d7defe286f8fd4870398835e05033188"));
+              "3e4a8d3dc16950c4a27cdacf19c40223d7defe286f8fd4870398835e05033188"),
+          new Seal(
+              "2026-12-25, advice",
+              864,
+              "885c55245944322d03d9f9b3be51f3fa9fc900c7a565f34b25fc104ca418e0d3"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -48,7 +49,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, CQL",
               419,
-              "ea96dd25f20885c052b1bb2411a3b541936c51bd884bdb3d7aee9820472c3718"));
+              "ea96dd25f20885c052b1bb2411a3b541936c51bd884bdb3d7aee9820472c3718"),
+          new Seal(
+              "2026-12-25, advice",
+              429,
+              "63d2e13d511be70f080f3f45526f59e2a198b11a596e1c7e3ff96d54eaa1dc45"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -65,7 +70,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, console",
               248,
-              "97cf0ecc0a1dd5844d77f42d1c741e99a71dbfa50463e96d84125091763f6581"));
+              "97cf0ecc0a1dd5844d77f42d1c741e99a71dbfa50463e96d84125091763f6581"),
+          new Seal(
+              "2026-12-25, advice",
+              258,
+              "73e49e34373b90bfb9e45dba5748dcb8893c9ebc2b3a7d3429920ba5728fbd92"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -162,7 +171,22 @@ class RunningNodesIT {
 
   @Test
   void releasedRoutes_answerWithTheSameFields() {
-    settled(() -> ROUTES.check(eu.of(HttpAnswers.REQUESTS)));
+    settled(() -> {
+      Set<String> present = eu.of(HttpAnswers.REQUESTS);
+      present.addAll(duringAFinding(() -> eu.of("GET /advice")));
+      ROUTES.check(present);
+    });
+  }
+
+  /** An empty list of advice would hide its fields. */
+  private static Set<String> duringAFinding(Callable<Set<String>> ask) throws Exception {
+    eu.of("POST /regions/us/declare-lost?sure");
+    try {
+      await().atMost(SOON).until(() -> eu.get("/advice").contains("declared lost"));
+      return ask.call();
+    } finally {
+      eu.of("POST /regions/us/declare-back");
+    }
   }
 
   @Test
@@ -184,6 +208,7 @@ class RunningNodesIT {
               "EXPORT",
               file + ".gz");
       Set<String> present = answers.of(CommandAnswers.WITH_NODES, values);
+      present.addAll(duringAFinding(() -> answers.of("advise", Map.of())));
       present.add(CORRECTED);
       JsonShape.of(JsonMapper.shared().readTree(deployment.readyLine(0)))
           .forEach(field -> present.add("weir node: " + field));
