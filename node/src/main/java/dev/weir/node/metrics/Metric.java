@@ -3,7 +3,6 @@ package dev.weir.node.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
@@ -69,19 +68,29 @@ public record Metric(String name, Type type, List<Label> labels, String help) {
   }
 
   /** Registers a gauge or counter whose value the component keeps. Scrapes call {@code source}. */
-  public Meter observe(MeterRegistry registry, DoubleSupplier source, String... values) {
-    // Micrometer holds the observed object weakly. Capturing it in the function keeps it alive.
-    ToDoubleFunction<Object> read = _ -> source.getAsDouble();
-    return switch (type) {
-      case GAUGE ->
-          Gauge.builder(name, source, read).description(help).tags(tags(values)).register(registry);
+  public void observe(MeterRegistry registry, DoubleSupplier source, String... values) {
+    switch (type) {
+      case GAUGE -> gauge(registry, source, values);
       case COUNTER ->
-          FunctionCounter.builder(name, source, read)
+          FunctionCounter.builder(name, source, reading(source))
               .description(help)
               .tags(tags(values))
               .register(registry);
       case HISTOGRAM -> throw new IllegalStateException(name + " is a histogram");
-    };
+    }
+  }
+
+  /** Registers a gauge, and returns it so that the caller can remove it. */
+  public Gauge gauge(MeterRegistry registry, DoubleSupplier source, String... values) {
+    return Gauge.builder(name, source, reading(source))
+        .description(help)
+        .tags(tags(values))
+        .register(registry);
+  }
+
+  /** Micrometer holds the observed object weakly. Capturing it in the function keeps it alive. */
+  private static ToDoubleFunction<Object> reading(DoubleSupplier source) {
+    return _ -> source.getAsDouble();
   }
 
   /** Registers a histogram with the {@link LatencyBuckets}. */

@@ -64,7 +64,7 @@ public final class HotChannelMetrics {
   private List<Meter> register(ChannelId channel) {
     String id = Long.toString(channel.value());
     return List.of(
-        READS.observe(registry, () -> (double) clientReads.perSecond(channel), id, "clients"),
-        READS.observe(registry, () -> (double) databaseReads.perSecond(channel), id, "database"));
+        READS.gauge(registry, () -> (double) clientReads.perSecond(channel), id, "clients"),
+        READS.gauge(registry, () -> (double) databaseReads.perSecond(channel), id, "database"));
   }
 }
