@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /** All rules, causes before their effects. Scripts rely on the names. */
 public enum Rule {
-  DATABASE_UNAVAILABLE(CRITICAL, 1, 10),
+  DATABASE_UNAVAILABLE(CRITICAL, 2, 10),
   REGION_STALE(CRITICAL, 2, 10),
   REGION_SPLIT(CRITICAL, 5, 10),
   NODE_NOT_READY(WARNING, 5, 10),

@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toSet;
 
 import dev.weir.node.advice.Advice;
 import dev.weir.node.advice.Rule;
-import dev.weir.node.telemetry.DatabaseState.Condition;
 import dev.weir.node.telemetry.DeploymentSnapshot;
 import dev.weir.node.telemetry.HotKey;
 import dev.weir.node.telemetry.NodeDetails;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 /** The rules about single nodes, and their own findings. Effects of a known cause are left out. */
 final class NodeRules {
 
-  private static final int FULL_HEAP_PERCENT = 90;
+  private static final int FULL_HEAP_PERCENT = 85;
   private static final int MEBIBYTE = 1 << 20;
 
   /** A CQL partition that saves this much shows that the endpoints are of use. */
@@ -36,7 +35,7 @@ final class NodeRules {
     this.fresh = regions(snapshot, region -> region.freshness() == Freshness.FRESH);
     this.split = regions(snapshot, RegionState::split);
     this.withoutDatabase =
-        regions(snapshot, region -> region.database().condition() != Condition.HEALTHY);
+        regions(snapshot, region -> DatabaseFault.affects(region, snapshot));
   }
 
   private static Set<String> regions(DeploymentSnapshot snapshot, Predicate<RegionState> test) {

@@ -38,7 +38,7 @@ final class RegionRules {
   }
 
   private static Optional<Advice> database(RegionState region, DeploymentSnapshot snapshot) {
-    if (region.database().condition() != Condition.DOWN) {
+    if (region.database().condition() != Condition.DOWN || !DatabaseFault.affects(region, snapshot)) {
       return Optional.empty();
     }
     boolean othersServe =

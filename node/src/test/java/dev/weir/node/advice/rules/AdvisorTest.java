@@ -66,6 +66,17 @@ class AdvisorTest {
   }
 
   @Test
+  void oneOfTwoNodesWithoutDatabase_isTheNodesFault() {
+    us.hasSecondNode = true;
+    us.database = Condition.DOWN;
+    Advice cutOff = Rule.NODE_WITHOUT_DATABASE.advice("us-1", "", "", "");
+    us.findings = List.of(cutOff);
+    assertThat(settled()).isEqualTo("node-without-database us-1");
+    us.findings = List.of(cutOff, Rule.NODE_WITHOUT_DATABASE.advice("us-2", "", "", ""));
+    assertThat(settled()).isEqualTo("database-unavailable us");
+  }
+
+  @Test
   void staleRegion_isNotJudgedByItsOldFigures() {
     us.freshness = Freshness.STALE;
     us.database = Condition.DOWN;
@@ -109,7 +120,7 @@ class AdvisorTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"899, ''", "900, heap-full us-1"})
+  @CsvSource({"849, ''", "850, heap-full us-1"})
   void heap(long livePerMille, String expected) {
     us.livePerMille = livePerMille;
     assertThat(settled()).isEqualTo(expected);
@@ -172,7 +183,7 @@ class AdvisorTest {
   @Test
   void flappingBreaker_isOneSteadyFinding_thatEndsWithIt() {
     us.database = Condition.DOWN;
-    assertThat(after(2)).isNotEmpty();
+    assertThat(after(3)).isNotEmpty();
     for (int second = 1; second <= 60; second++) {
       us.database = second % 10 == 0 ? Condition.DOWN : Condition.HEALTHY;
       assertThat(after(1)).isEqualTo("database-unavailable us");

@@ -24,6 +24,7 @@ final class TwoRegions {
   Freshness freshness = Freshness.FRESH;
   Condition database = Condition.HEALTHY;
   boolean split;
+  boolean hasSecondNode;
   Rates rates = Rates.ZERO;
   Optional<ActiveOverride> override = Optional.empty();
   Link link = new Link(100_000, 0);
@@ -46,7 +47,8 @@ final class TwoRegions {
         "eu-1",
         "eu",
         List.of(new TwoRegions().region("eu"), region("us")),
-        List.of(new TwoRegions().node("eu"), node("us")),
+        List.of(new TwoRegions().node("eu", 1), node("us", 1), node("us", 2))
+            .subList(0, hasSecondNode ? 3 : 2),
         Collections.nCopies(60, new HistoryPoint(0, total, 0, 0)),
         hot,
         List.of(),
@@ -73,9 +75,9 @@ final class TwoRegions {
         local ? Optional.empty() : Optional.of(link));
   }
 
-  private NodeState node(String region) {
+  private NodeState node(String region, int number) {
     var heap = new NodeDetails.Memory(1_000, livePerMille, 1_000, 0);
     var details = new NodeDetails("1", 0, "[::1]:7480", problem, rates, 0, 0, 100, heap);
-    return new NodeState(region, region + "-1", status, 4_096, Optional.of(details));
+    return new NodeState(region, region + "-" + number, status, 4_096, Optional.of(details));
   }
 }
