@@ -115,7 +115,11 @@ final class NodeTelemetry implements AutoCloseable {
 
     @Override
     public String admin() {
-      return ownership().member(self).map(NodeOperations::reachable).map(String::valueOf).orElse("");
+      return ownership()
+          .member(self)
+          .map(NodeOperations::reachable)
+          .map(String::valueOf)
+          .orElse("");
     }
 
     @Override

@@ -50,7 +50,8 @@ class NodeTelemetryIT {
     assertThat(region.rates().clientReads()).isPositive();
     assertThat(region.rates().databaseReads()).isPositive();
     assertThat(region.p99Micros()).isPositive();
-    assertThat(snapshot.nodes().getFirst().details().orElseThrow().memory().usedBytes()).isPositive();
+    assertThat(snapshot.nodes().getFirst().details().orElseThrow().memory().usedBytes())
+        .isPositive();
   }
 
   private static WeirClient connect(Node node, String name) {

@@ -1,6 +1,7 @@
 package dev.weir.chaos.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.weir.chaos.cluster.AdminHttpClient;
@@ -11,6 +12,8 @@ import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.admin.MemberView;
 import dev.weir.node.admin.NodeView;
+import dev.weir.node.telemetry.NodeState;
+import dev.weir.node.telemetry.NodeState.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,6 +50,7 @@ class UpgradeIT {
         awaitMembers(newer, 2);
         writeAndRead(older.contact(), newer.address().toString(), "both");
         writeAndRead(newer.address().toString(), older.contact(), "both again");
+        assertTelemetrySparesTheOlderNode(newer, log);
       }
       awaitMembers(newer, 1);
       writeAndRead(newer.address().toString(), newer.address().toString(), "upgraded");
@@ -71,6 +75,17 @@ class UpgradeIT {
             .containsExactly(text);
       }
     }
+  }
+
+  /** Infinispan on an older node would log each telemetry message as an invalid command. */
+  private static void assertTelemetrySparesTheOlderNode(Node newer, Path log) {
+    await()
+        .atMost(ONE_REGION)
+        .untilAsserted(() ->
+            assertThat(newer.snapshot().nodes())
+                .extracting(NodeState::node, NodeState::status)
+                .containsExactly(tuple("eu-1", Status.READY), tuple("eu-2", Status.READY)));
+    assertThat(log).content().doesNotContain("ERROR");
   }
 
   private static void awaitMembers(Node node, int count) {

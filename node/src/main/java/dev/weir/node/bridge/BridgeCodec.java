@@ -13,9 +13,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +83,11 @@ final class BridgeCodec {
     if (attachment.length == 0 || length > MAX_BYTES) {
       return digest;
     }
-    return ByteBuffer.allocate(length).put(digest).putInt(attachment.length).put(attachment).array();
+    return ByteBuffer.allocate(length)
+        .put(digest)
+        .putInt(attachment.length)
+        .put(attachment)
+        .array();
   }
 
   /** Decodes a digest's attachment; empty if it has none. */
@@ -117,15 +121,15 @@ final class BridgeCodec {
 
   private static RegionDigest digest(DataInputStream in) throws IOException {
     return new RegionDigest(
-                new Region(in.readUTF()),
-                in.readUnsignedByte(),
-                stamp(in),
-                all(in, 1, BridgeCodec::epoch).stream().findFirst(),
-                all(in, RegionDigest.MAX_NODES, BridgeCodec::node),
-                all(in, RegionDigest.MAX_HOT, BridgeCodec::hot),
-                all(in, RegionDigest.MAX_REGIONS, BridgeCodec::echo),
-                all(in, RegionDigest.MAX_REGIONS, BridgeCodec::clock),
-                OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order)));
+        new Region(in.readUTF()),
+        in.readUnsignedByte(),
+        stamp(in),
+        all(in, 1, BridgeCodec::epoch).stream().findFirst(),
+        all(in, RegionDigest.MAX_NODES, BridgeCodec::node),
+        all(in, RegionDigest.MAX_HOT, BridgeCodec::hot),
+        all(in, RegionDigest.MAX_REGIONS, BridgeCodec::echo),
+        all(in, RegionDigest.MAX_REGIONS, BridgeCodec::clock),
+        OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order)));
   }
 
   /** Checks the type byte only. */

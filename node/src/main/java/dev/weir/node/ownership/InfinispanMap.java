@@ -69,7 +69,10 @@ final class InfinispanMap implements SharedMap {
   private final UUID incarnation;
 
   private InfinispanMap(
-      JChannel channel, DefaultCacheManager manager, Cache<String, byte[]> cache, PeerChannel peers) {
+      JChannel channel,
+      DefaultCacheManager manager,
+      Cache<String, byte[]> cache,
+      PeerChannel peers) {
     this.channel = channel;
     this.manager = manager;
     this.cache = cache;

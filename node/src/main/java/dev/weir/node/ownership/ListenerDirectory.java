@@ -20,7 +20,8 @@ record ListenerDirectory(Supplier<Cache<String, byte[]>> cache) implements PeerC
 
   @Override
   public Optional<String> get(String node) {
-    byte[] entry = cache.get().getAdvancedCache().withFlags(Flag.CACHE_MODE_LOCAL).get(PREFIX + node);
+    byte[] entry =
+        cache.get().getAdvancedCache().withFlags(Flag.CACHE_MODE_LOCAL).get(PREFIX + node);
     return Optional.ofNullable(entry).map(bytes -> new String(bytes, UTF_8));
   }
 

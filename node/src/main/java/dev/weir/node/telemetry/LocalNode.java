@@ -6,8 +6,8 @@ import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.overrides.OverrideSet;
 import dev.weir.node.ownership.OwnershipStatus;
-import dev.weir.node.route.TopChannels;
 import dev.weir.node.requests.SlowRequest;
+import dev.weir.node.route.TopChannels;
 import java.util.List;
 import java.util.Optional;
 

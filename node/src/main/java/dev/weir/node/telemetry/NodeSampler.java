@@ -2,8 +2,8 @@ package dev.weir.node.telemetry;
 
 import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.NodeLoad;
-import dev.weir.node.route.TopChannels;
 import dev.weir.node.requests.SlowRequest;
+import dev.weir.node.route.TopChannels;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Set;

@@ -104,7 +104,8 @@ final class RegionCollector {
           Optional.ofNullable(nodes.get(name))
               .flatMap(NodeState::details)
               .filter(_ -> member.present());
-      nodes.put(name, new NodeState(region, name, status(member, details), member.owned(), details));
+      nodes.put(
+          name, new NodeState(region, name, status(member, details), member.owned(), details));
     }
     return List.copyOf(nodes.values());
   }

@@ -149,7 +149,8 @@ public final class Telemetry {
     NodeHealth before = health;
     health = NodeHealth.of(node);
     long nowMillis = wall.millis();
-    boolean news = timeline.addAll(detector.check(health.database(), remotes(), nowMillis), nowMillis);
+    boolean news =
+        timeline.addAll(detector.check(health.database(), remotes(), nowMillis), nowMillis);
     if (news || health.differsFrom(before) || !oldest.equals(lastCollector)) {
       earlySample.request();
     }

@@ -59,7 +59,8 @@ class RegionCollectorTest {
     RegionCollector collector = new RegionCollector("eu");
     collector.accept(Samples.of("eu-1", HEALTHY, 100, 9), 0);
     long later = RegionCollector.MAX_AGE.toNanos() + 1;
-    RegionSummary summary = collector.summary(FakeLocalNode.members("eu-1"), List.of(), false, later);
+    RegionSummary summary =
+        collector.summary(FakeLocalNode.members("eu-1"), List.of(), false, later);
     assertThat(summary.nodes().getFirst().details()).isEmpty();
     assertThat(summary.rates()).isEqualTo(Rates.ZERO);
   }

@@ -27,7 +27,8 @@ class TelemetryCodecTest {
   private static final List<TelemetryMessage> MESSAGES =
       List.of(SAMPLE, Samples.summary(List.of(SAMPLE)));
 
-  private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|-?\\d+|true|false|\\[[^\\[\\]]*]");
+  private static final Pattern TOKEN =
+      Pattern.compile("\"[^\"]*\"|-?\\d+|true|false|\\[[^\\[\\]]*]");
   private static final List<String> ODD_VALUES =
       List.of(
           "null",

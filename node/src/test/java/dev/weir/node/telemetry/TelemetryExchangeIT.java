@@ -128,7 +128,8 @@ class TelemetryExchangeIT {
     }
 
     TestNode bridge() {
-      RegionOverrides overrides = BridgeProcess.book(new Region(region), new InMemoryOverrideStore());
+      RegionOverrides overrides =
+          BridgeProcess.book(new Region(region), new InMemoryOverrideStore());
       open.push(overrides);
       RegionBridge bridge = BridgeProcess.bridge(name, BRIDGE_PORT, overrides);
       open.push(bridge);
@@ -139,7 +140,8 @@ class TelemetryExchangeIT {
     TestNode sample() {
       InstantSource wall = InstantSource.system();
       var self = new Telemetry.Identity(region, name, "1.0", wall.millis());
-      var started = new Telemetry(self, local, new RequestCounters(), links, System::nanoTime, wall);
+      var started =
+          new Telemetry(self, local, new RequestCounters(), links, System::nanoTime, wall);
       ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
       open.push(thread);
       long millis = Telemetry.TICK.toMillis();

@@ -73,9 +73,11 @@ class TelemetryTest {
     var evacuate = new RegionOverride.Evacuate(List.of(40), Duration.ZERO);
     Optional<Instant> end = Optional.of(now.plusSeconds(5));
     node.overrides =
-        OverrideSet.of(List.of(new RegionOverride(new Region("eu"), 0, evacuate, 1, now, end, "a\nb")));
+        OverrideSet.of(
+            List.of(new RegionOverride(new Region("eu"), 0, evacuate, 1, now, end, "a\nb")));
     assertThat(pass(100).regions().getFirst().override())
-        .contains(new RegionState.ActiveOverride(false, 40, "a\\nb", end.map(Instant::toEpochMilli)));
+        .contains(
+            new RegionState.ActiveOverride(false, 40, "a\\nb", end.map(Instant::toEpochMilli)));
     assertThat(pass(5_000).regions().getFirst().override()).isEmpty();
     assertThat(events()).endsWith("eu is evacuated", "the override of eu ended");
   }
@@ -107,7 +109,8 @@ class TelemetryTest {
     node.cql = cql(true, 1_000_010, 500);
     DeploymentSnapshot snapshot = pass(1_000);
     assertThat(snapshot.hot()).extracting(HotKey::key).containsExactly("new", "old");
-    assertThat(snapshot.hot().getLast().callers()).containsExactly(new HotKey.CallerRate("shop", 10));
+    assertThat(snapshot.hot().getLast().callers())
+        .containsExactly(new HotKey.CallerRate("shop", 10));
     assertThat(snapshot.hot().getFirst().savedPercent()).isEqualTo(50);
     assertThat(snapshot.regions().getFirst().rates()).isEqualTo(new Rates(510, 510, 255, 0, 0));
     node.cql = cql(false, 1_000_010, 600);
