@@ -53,11 +53,7 @@ final class NodeAdvice implements AutoCloseable {
 
   /** Starts to gather evidence. */
   NodeAdvice(
-      NodeConfig config,
-      NodeCore core,
-      CqlStore store,
-      Optional<CqlEndpoint> cql,
-      Ground ground) {
+      NodeConfig config, NodeCore core, CqlStore store, Optional<CqlEndpoint> cql, Ground ground) {
     this.config = config;
     this.core = core;
     this.ground = ground;
@@ -70,8 +66,7 @@ final class NodeAdvice implements AutoCloseable {
     core.observers().add(routing);
     this.findings =
         new NodeFindings(
-            () ->
-                Stream.concat(database(store).stream(), certificate().stream()).toList(),
+            () -> Stream.concat(database(store).stream(), certificate().stream()).toList(),
             List.of(
                 () -> DatabaseFindings.slowNodes(reporter(), store.takeLatencies()),
                 () -> DatabaseFindings.tombstones(reporter(), store.takeTombstoneScans()),
@@ -92,12 +87,14 @@ final class NodeAdvice implements AutoCloseable {
 
   private Optional<Advice> database(CqlStore store) {
     if (store.connectedNodes() == 0) {
-      return Optional.of(HealthFindings.withoutDatabase(reporter(), "no database node is connected"));
+      return Optional.of(
+          HealthFindings.withoutDatabase(reporter(), "no database node is connected"));
     }
     RegionStatus local = core.failover().regions().getFirst();
     return local.state() == BreakerState.OPEN || local.state() == BreakerState.HALF_OPEN
         ? Optional.of(
-            HealthFindings.withoutDatabase(reporter(), "its breaker is open, " + local.lastReason()))
+            HealthFindings.withoutDatabase(
+                reporter(), "its breaker is open, " + local.lastReason()))
         : Optional.empty();
   }
 

@@ -27,7 +27,8 @@ public record Advice(
   /** By severity, then by the order of the rules. */
   public static final Comparator<Advice> WORST_FIRST =
       Comparator.comparing(Advice::severity)
-          .thenComparing(advice -> Rule.named(advice.rule).map(Rule::rank).orElse(Integer.MAX_VALUE))
+          .thenComparing(
+              advice -> Rule.named(advice.rule).map(Rule::rank).orElse(Integer.MAX_VALUE))
           .thenComparing(Advice::subject);
 
   /** How urgent a finding is, the most urgent first. */

@@ -40,7 +40,8 @@ public final class AdminOptions {
 
   /** Returns the given options for use in a suggested command, each with a leading space. */
   String asGiven() {
-    return (admin == null ? "" : " --admin " + ShellQuoting.quoted(admin)) + securityOptions.asGiven();
+    return (admin == null ? "" : " --admin " + ShellQuoting.quoted(admin))
+        + securityOptions.asGiven();
   }
 
   /** Adds the given options to a suggested {@code weir} command, which may name its own node. */

@@ -101,8 +101,7 @@ public final class CursorCounter implements AnswerListener {
 
   @Override
   public void answered(AnsweredRequest answered) {
-    if (!(answered.request() instanceof History read)
-        || answered.fromNode()) {
+    if (!(answered.request() instanceof History read) || answered.fromNode()) {
       return;
     }
     switch (read.slice()) {

@@ -34,8 +34,7 @@ final class NodeRules {
     this.snapshot = snapshot;
     this.fresh = regions(snapshot, region -> region.freshness() == Freshness.FRESH);
     this.split = regions(snapshot, RegionState::split);
-    this.withoutDatabase =
-        regions(snapshot, region -> DatabaseFault.affects(region, snapshot));
+    this.withoutDatabase = regions(snapshot, region -> DatabaseFault.affects(region, snapshot));
   }
 
   private static Set<String> regions(DeploymentSnapshot snapshot, Predicate<RegionState> test) {
@@ -104,7 +103,8 @@ final class NodeRules {
     if (finding.rule().equals(Rule.CQL_NO_SAVINGS.toString())) {
       return snapshot.hot().stream()
           .filter(hot -> hot.kind() == HotKey.Kind.PARTITION)
-          .noneMatch(hot -> hot.reads() >= LoadRules.MIN_READS && hot.savedPercent() >= USEFUL_PERCENT);
+          .noneMatch(
+              hot -> hot.reads() >= LoadRules.MIN_READS && hot.savedPercent() >= USEFUL_PERCENT);
     }
     return true;
   }

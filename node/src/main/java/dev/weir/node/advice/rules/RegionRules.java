@@ -38,7 +38,8 @@ final class RegionRules {
   }
 
   private static Optional<Advice> database(RegionState region, DeploymentSnapshot snapshot) {
-    if (region.database().condition() != Condition.DOWN || !DatabaseFault.affects(region, snapshot)) {
+    if (region.database().condition() != Condition.DOWN
+        || !DatabaseFault.affects(region, snapshot)) {
       return Optional.empty();
     }
     boolean othersServe =
