@@ -112,6 +112,8 @@
     <version.micrometer>1.17.2</version.micrometer>
     <version.netty>4.2.18.Final</version.netty>
     <version.nullaway>0.14.3</version.nullaway>
+    <version.opentelemetry>1.68.0</version.opentelemetry>
+    <version.opentelemetry-proto>1.11.0-alpha</version.opentelemetry-proto>
     <version.picocli>4.7.7</version.picocli>
     <version.playwright>1.62.0</version.playwright>
     <version.progressbar>0.10.2</version.progressbar>
@@ -177,6 +179,18 @@
         <version>${version.netty}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${version.opentelemetry}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>${version.opentelemetry-proto}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>

@@ -60,6 +60,13 @@ final class LibrariesIT {
         .contains("Usage: weir bench");
   }
 
+  @Test
+  void tracing_bringsNoHttpClientOfItsOwn() {
+    assertThat(jars(LIB))
+        .anyMatch(jar -> jar.startsWith("opentelemetry-exporter-sender-jdk-"))
+        .noneMatch(jar -> jar.matches(".*(okhttp|okio|kotlin|protobuf).*"));
+  }
+
   private static Stream<String> jars(Path directory) {
     return Arrays.stream(directory.toFile().list()).filter(name -> name.endsWith(".jar"));
   }

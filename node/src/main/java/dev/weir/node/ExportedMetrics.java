@@ -17,6 +17,7 @@ import dev.weir.node.route.HotChannelMetrics;
 import dev.weir.node.route.RoutingMetrics;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.store.StoreMetrics;
+import dev.weir.node.tracing.TracingMetrics;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -52,6 +53,7 @@ final class ExportedMetrics {
           OwnershipMetrics.METRICS,
           BridgeMetrics.METRICS,
           LeaseMetrics.METRICS,
+          TracingMetrics.METRICS,
           TlsMetrics.METRICS);
 
   private ExportedMetrics() {}

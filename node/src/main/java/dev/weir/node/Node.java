@@ -146,7 +146,7 @@ public final class Node implements AutoCloseable {
     NodeCore core = closeOnStop(NodeCore.start(config, platform));
     closeOnStop(() -> endLease(core));
     RequestDiagnostics diagnostics =
-        closeOnStop(new RequestDiagnostics(config, core.observers(), ground.wall()));
+        closeOnStop(new RequestDiagnostics(config, core.observers(), ground.wall(), registry));
     WeirServer server =
         closeOnStop(new WeirServer(core.acceptor(), core.security().tls(), loops.lent()));
     ServerMetrics.registerNetty(registry, loops);

@@ -28,6 +28,7 @@ import dev.weir.node.store.ReadLimits;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.WriteLimits;
+import dev.weir.node.tracing.TracingConfig;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
@@ -67,7 +68,8 @@ public record NodeConfig(
     SecurityConfig security,
     LogFormat logFormat,
     LogLevel logLevel,
-    Duration slowRequest) {
+    Duration slowRequest,
+    Optional<TracingConfig> tracing) {
 
   private static final ConfigSection KEYS = new ConfigSection("Node");
 
@@ -118,6 +120,7 @@ public record NodeConfig(
           Banner.KEYS,
           LogSetup.KEYS,
           SlowRequests.KEYS,
+          TracingConfig.KEYS,
           SecurityConfig.KEYS,
           AccessConfig.KEYS,
           ClusterConfig.KEYS,
@@ -177,7 +180,8 @@ public record NodeConfig(
             security,
             settings.get(LogSetup.FORMAT),
             settings.get(LogSetup.LEVEL),
-            settings.get(SlowRequests.THRESHOLD));
+            settings.get(SlowRequests.THRESHOLD),
+            TracingConfig.read(settings));
     new NetworkConfigCheck(settings, config).run();
     settings.check();
     return config;

@@ -69,6 +69,7 @@ class ArchitectureTest {
     "org.jgroups.., 'dev.weir.node.cluster,dev.weir.node.ownership,dev.weir.node.bridge'",
     "org.infinispan.., dev.weir.node.ownership",
     "io.github.resilience4j.., dev.weir.node.failover",
+    "io.opentelemetry.., dev.weir.node.tracing",
     "me.tongfei.., dev.weir.node.cli",
   })
   void oneLibrary_onePackage(String library, String homes) {
@@ -94,6 +95,7 @@ class ArchitectureTest {
     "sharedanswers",
     "budget",
     "requests",
+    "tracing",
     "failover",
     "cql",
     "route",

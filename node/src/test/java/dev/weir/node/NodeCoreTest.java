@@ -2,11 +2,8 @@ package dev.weir.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
-import dev.weir.client.protocol.RequestFrame;
-import dev.weir.client.protocol.ResponseFrame;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.History;
@@ -15,16 +12,10 @@ import dev.weir.messages.Page;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
-import dev.weir.node.server.InMemoryConnection;
-import dev.weir.node.server.InMemoryRemoteEnd;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.topology.ChannelId;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Runs the nodes of a region on one thread, with virtual time, network and database. */
@@ -39,52 +30,6 @@ class NodeCoreTest {
     return new VirtualNode(number, time, network, region, store);
   }
 
-  /** Sends the test's frames and records the responses. */
-  private static final class RecordingPeer implements InMemoryRemoteEnd {
-
-    private final InMemoryConnection connection;
-    private final List<ResponseFrame> answers = new ArrayList<>();
-    private boolean closed;
-
-    RecordingPeer(VirtualNode node) {
-      connection = node.accept("told", this);
-    }
-
-    void say(long id, Query query) {
-      RequestFrame frame = new RequestFrame(id, Duration.ofSeconds(5), query);
-      ByteBuffer bytes = ByteBuffer.allocate(Codec.sizeOf(frame));
-      Codec.encode(frame, bytes);
-      connection.receive(bytes.flip());
-    }
-
-    @Override
-    public void receive(ByteBuffer bytes) {
-      while (bytes.hasRemaining()) {
-        int size = bytes.getInt();
-        answers.add(Codec.decodeResponse(bytes.slice(bytes.position(), size)));
-        bytes.position(bytes.position() + size);
-      }
-    }
-
-    @Override
-    public void closed() {
-      closed = true;
-    }
-
-    Reply answerTo(long id) {
-      return answers.stream().filter(answer -> answer.id() == id).findFirst().orElseThrow().reply();
-    }
-  }
-
-  private static ChannelId channelOf(VirtualNode owner, String name) {
-    return LongStream.range(0, 10_000)
-        .mapToObj(ChannelId::new)
-        .filter(channel ->
-            owner.core().table().orElseThrow().ownerOf(channel).node().name().equals(name))
-        .findFirst()
-        .orElseThrow();
-  }
-
   @Test
   void nodesOfARegion_serveTogether_withoutAThread() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
@@ -95,7 +40,7 @@ class NodeCoreTest {
     assertThat(one.core().table()).isPresent().isEqualTo(two.core().table());
     assertThat(one.core().table().orElseThrow().members()).hasSize(2);
 
-    ChannelId channel = channelOf(one, "eu-2");
+    ChannelId channel = one.channelOf("eu-2");
     RecordingPeer client = new RecordingPeer(one);
     client.say(1, new Query.Hello(1, 1, Payload.EMPTY, "told"));
     MessageId id = MessageId.of(time.millis(), 0, 9, 1);

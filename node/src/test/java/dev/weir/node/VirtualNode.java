@@ -4,11 +4,13 @@ import dev.weir.node.server.InMemoryConnection;
 import dev.weir.node.server.InMemoryRemoteEnd;
 import dev.weir.node.server.InMemoryServer;
 import dev.weir.node.store.Store;
+import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** A node on virtual time and a virtual network. One thread. */
 final class VirtualNode {
@@ -67,6 +69,15 @@ final class VirtualNode {
 
   NodeCore core() {
     return core;
+  }
+
+  /** Returns a channel that {@code owner} owns in this node's range table. */
+  ChannelId channelOf(String owner) {
+    return LongStream.range(0, 10_000)
+        .mapToObj(ChannelId::new)
+        .filter(channel -> core.table().orElseThrow().ownerOf(channel).node().name().equals(owner))
+        .findFirst()
+        .orElseThrow();
   }
 
   InMemoryConnection accept(String from, InMemoryRemoteEnd end) {

@@ -54,7 +54,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, request listener",
               1054,
-              "6ccc8891d7976ac2613c3732013590ff1daef20728d6e30f80ec6557ef38f079"));
+              "6ccc8891d7976ac2613c3732013590ff1daef20728d6e30f80ec6557ef38f079"),
+          new Seal(
+              "2026-12-25, traces",
+              1073,
+              "092a3088b4d63ac11c0933c9fc669a1ed026b1234ceabc8ef286236e18ce478a"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

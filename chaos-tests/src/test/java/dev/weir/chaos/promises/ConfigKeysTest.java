@@ -39,7 +39,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-25, console",
               118,
-              "6f7e728b4c538186525759965504628410a5a4adfc504aeaa8a9e65a4d413f0d"));
+              "6f7e728b4c538186525759965504628410a5a4adfc504aeaa8a9e65a4d413f0d"),
+          new Seal(
+              "2026-12-25, traces",
+              121,
+              "4fd477c762d1fdfbf83c7945461cc04a268f19b5451393cc559f8d8e3dd16cb9"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -95,7 +95,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, alerts",
               158,
-              "656557e4eadb09d6aa6c83b40bf6fae74991101ca0837feef807ec06be16f06f"));
+              "656557e4eadb09d6aa6c83b40bf6fae74991101ca0837feef807ec06be16f06f"),
+          new Seal(
+              "2026-12-25, traces",
+              160,
+              "abe61fef321eb96a8d90b46a18521dfb4e7d4f1380ede7780eef5e3acddaa90e"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

@@ -30,7 +30,7 @@ public interface AnsweredRequest {
 
   /**
    * Whether the sender told this node to serve the request itself. Peers do so, and clients that
-   * spread a hot channel.
+   * ask a standby.
    */
   boolean forwarded();
 

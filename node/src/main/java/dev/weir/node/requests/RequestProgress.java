@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class RequestProgress implements QueuedCaller {
 
-  /** The stages behind coalescing. A separate object, because a flight's waiters never get there. */
+  /**
+   * The stages behind coalescing. A separate object, because a flight's waiters never get there.
+   */
   static final class Route {
 
     /** Whether it has reached admission control. */

@@ -52,9 +52,6 @@ public final class SlowRequests implements AnswerListener {
   /** Newest first. Guarded by this. */
   private final Deque<SlowRequest> recent = new ArrayDeque<>();
 
-  /** Guarded by this. */
-  private long count;
-
   public SlowRequests(Duration threshold, InstantSource wall) {
     this.thresholdNanos = threshold.toNanos();
     this.wall = wall;
@@ -91,26 +88,12 @@ public final class SlowRequests implements AnswerListener {
     return List.copyOf(recent);
   }
 
-  /** How many requests have been kept since the start. */
-  public synchronized long count() {
-    return count;
-  }
-
-  /**
-   * The part of {@link #recent} that came after {@link #count} returned {@code earlierCount}.
-   * Synchronize on this object to call both without a request between them.
-   */
-  public synchronized List<SlowRequest> since(long earlierCount) {
-    return recent.stream().limit(Math.max(0, count - earlierCount)).toList();
-  }
-
   /** A spent allowance is only read, so that event loops do not contend for it. */
   private static boolean take(AtomicInteger allowance) {
     return allowance.get() > 0 && allowance.getAndDecrement() > 0;
   }
 
   private synchronized void keep(SlowRequest request) {
-    count++;
     recent.addFirst(request);
     if (recent.size() > MAX_RECENT) {
       recent.removeLast();

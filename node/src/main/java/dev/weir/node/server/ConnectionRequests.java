@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits one connection's requests to the pipeline and tracks them until they are answered.
- * Event loop only.
+ * Submits one connection's requests to the pipeline and tracks them until they are answered. Event
+ * loop only.
  */
 final class ConnectionRequests {
 
@@ -221,7 +221,7 @@ final class ConnectionRequests {
       return regional;
     }
 
-    /** A client needs the range table to spread reads. A peer has its own, and follows none. */
+    /** A client needs the range table to find a standby. A peer has its own, and follows none. */
     @Override
     public boolean fromNode() {
       return regional || (forwarded && !writer.isFollowing());

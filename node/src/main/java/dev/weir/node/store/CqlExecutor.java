@@ -12,11 +12,14 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.metadata.Metadata;
 import dev.weir.messages.Call;
+import dev.weir.messages.Caller;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.requests.RequestProgress;
+import dev.weir.node.requests.RequestSpan;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +84,12 @@ final class CqlExecutor implements AutoCloseable {
   /** Like {@link #read}, with a timeout of {@code nanos}. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> readWithin(
       T statement, Call call, long nanos) {
-    return run(statement, consistency(call.level()), nanos, error -> readFailure(error, call));
+    return run(
+        statement,
+        consistency(call.level()),
+        nanos,
+        call.caller(),
+        error -> readFailure(error, call));
   }
 
   /**
@@ -156,7 +164,8 @@ final class CqlExecutor implements AutoCloseable {
           case REGION -> DefaultConsistencyLevel.LOCAL_QUORUM;
           case EVERY_REGION -> DefaultConsistencyLevel.EACH_QUORUM;
         };
-    return run(statement, level, call.deadline().leftNanos(ticker), DriverErrors::ofWrite);
+    return run(
+        statement, level, call.deadline().leftNanos(ticker), call.caller(), DriverErrors::ofWrite);
   }
 
   /** Writes rows as one unlogged batch, or a single row as it is. */
@@ -188,13 +197,18 @@ final class CqlExecutor implements AutoCloseable {
         statement.setSerialConsistencyLevel(DefaultConsistencyLevel.LOCAL_SERIAL),
         DefaultConsistencyLevel.LOCAL_QUORUM,
         call.deadline().leftNanos(ticker),
+        call.caller(),
         DriverErrors::ofWrite);
   }
 
   /** Reads from all replicas of all regions; fails if one is down. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> readAllReplicas(T statement) {
     return run(
-        statement, DefaultConsistencyLevel.ALL, requestTimeout.toNanos(), DriverErrors::ofRead);
+        statement,
+        DefaultConsistencyLevel.ALL,
+        requestTimeout.toNanos(),
+        Caller.STAYS,
+        DriverErrors::ofRead);
   }
 
   /** Writes to a local quorum, with the default timeout. */
@@ -203,6 +217,7 @@ final class CqlExecutor implements AutoCloseable {
         statement,
         DefaultConsistencyLevel.LOCAL_QUORUM,
         requestTimeout.toNanos(),
+        Caller.STAYS,
         DriverErrors::ofWrite);
   }
 
@@ -231,7 +246,11 @@ final class CqlExecutor implements AutoCloseable {
   }
 
   private <T extends Statement<T>> CompletionStage<AsyncResultSet> run(
-      T statement, ConsistencyLevel level, long nanos, Function<Throwable, WeirException> failure) {
+      T statement,
+      ConsistencyLevel level,
+      long nanos,
+      Caller caller,
+      Function<Throwable, WeirException> failure) {
     if (nanos <= 0) {
       return CompletableFuture.failedStage(
           new WeirException(
@@ -247,7 +266,13 @@ final class CqlExecutor implements AutoCloseable {
                   .formatted(crossRegion.limit()),
               BACK_OFF));
     }
-    return execute(statement.setConsistencyLevel(level).setTimeout(timeout))
+    T ready = statement.setConsistencyLevel(level).setTimeout(timeout);
+    RequestSpan span = RequestProgress.spanOf(caller);
+    CompletionStage<AsyncResultSet> running =
+        span == null
+            ? execute(ready)
+            : StatementSpans.run(span, ready, level, () -> execute(ready), failure);
+    return running
         .whenComplete((result, error) -> {
           if (isCrossRegion) {
             releasePermit(error);

@@ -4,7 +4,6 @@ import dev.weir.messages.Acknowledged;
 import dev.weir.messages.AppendAll;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
-import dev.weir.messages.Caller;
 import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.ErrorCode;
@@ -12,6 +11,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
+import dev.weir.node.requests.RequestProgress;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +130,7 @@ final class MessageDeleter {
             newest,
             ScanDirection.DOWN,
             limits.bulkBuckets() + 1,
-            call.with(Caller.STAYS).at(ReadLevel.STRONG))
+            call.with(RequestProgress.staying(call.caller())).at(ReadLevel.STRONG))
         .exceptionallyCompose(error -> CompletableFuture.failedStage(notRead(error)))
         .thenCompose(found -> {
           Set<Bucket> fresh = new TreeSet<>(handled(found));

@@ -17,6 +17,7 @@ import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Payload;
 import dev.weir.messages.Request;
+import dev.weir.messages.TraceContext;
 import dev.weir.messages.WeirException;
 import dev.weir.node.auth.Role;
 import dev.weir.topology.ChannelId;
@@ -53,6 +54,24 @@ class RequestAuthorizationTest {
   void close() {
     assertThat(secured.messages.waiting()).as("what was refused reached no capacity").isZero();
     secured.close();
+  }
+
+  @Test
+  void sampledRequest_isAuthorizedLikeAnyOther_andNamesTheTokensSubject() throws Exception {
+    CompletableFuture<String> caller = new CompletableFuture<>();
+    secured.services.observers().add(answered -> caller.complete(answered.caller().label()));
+    WeirClient client =
+        secured.connect(
+            secured
+                .config(secured.token("t", HOUR, Role.READ))
+                .withName("web")
+                .withTrace(new TraceContext(1, 2, 3)::toString));
+    assertThat(ask(client, append(1)))
+        .failsWithin(SecuredServer.LONG)
+        .withThrowableThat()
+        .withMessageContaining("'shop' lacks");
+    assertServes(client, get(1), new Found(Optional.empty()));
+    assertThat(caller).isCompletedWithValue("web (shop) at 127.0.0.1");
   }
 
   private static Get get(long channel) {

@@ -36,6 +36,7 @@ public final class SecuredServer implements AutoCloseable {
   static final Duration LONG = Duration.ofSeconds(60);
 
   final FakeMessages messages = new FakeMessages();
+  final ServerServices services = FakeServices.of(messages, seenMicros -> MessageId.MIN);
   final Path directory;
   final Path authorities;
   final Path revoked;
@@ -69,7 +70,7 @@ public final class SecuredServer implements AutoCloseable {
                 new ServerConfig(
                     new NodeAddress("127.0.0.1", 0), 100, 1_000, hello, LONG, idle, LONG),
                 new NodeIdentity(new NodeId("eu-1"), new Region("eu")),
-                FakeServices.of(messages, seenMicros -> MessageId.MIN),
+                services,
                 authenticator,
                 new HybridClock(InstantSource.system()),
                 System::nanoTime),
