@@ -54,8 +54,10 @@ public final class Telemetry {
    */
   public record Links(Optional<PeerChannel> peers, Optional<RegionBridge> bridge) {}
 
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Incoming(String region, byte[] bytes) {}
 
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
   private record Outgoing(byte[] summary, long atNanos) {}
 
   private final Identity self;
