@@ -115,8 +115,8 @@ public final class BenchCommand extends CommandGroup {
         names = "--warm-up",
         paramLabel = "N",
         description =
-            "The most warm-up rounds per side in storm, spread, cold, append, edit, poll, scale"
-                + " and cql (default: by scenario).")
+            "The most warm-up rounds per side in storm, watched, spread, cold, append, edit,"
+                + " poll, scale and cql (default: by scenario).")
     private @Nullable Integer warmUp;
 
     @Option(

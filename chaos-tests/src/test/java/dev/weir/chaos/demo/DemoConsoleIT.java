@@ -66,7 +66,7 @@ class DemoConsoleIT {
       assertCommandsWork(tab, "#advice .head", "#regions", "#hot", "#nodes", "#timeline");
       assertAStormIsOnTop(tab, eu);
       assertALostDatabaseIsShown(tab, demo);
-      tab.awaitText("#advice-title", "need");
+      tab.awaitText("#advice li:first-child", "critical", "database");
       assertCommandsWork(tab, "#advice li", "#slow");
       tab.assertAccessible("demo");
     }
@@ -111,6 +111,7 @@ class DemoConsoleIT {
         CompletableFuture.runAsync(() -> demo.applyFault(kill, "test", killed));
     tab.awaitText(EU, "database down");
     Duration shown = Duration.between(killed, Instant.now());
+    assertThat(tab.text("#advice-title")).doesNotContain("Nothing");
     fault.join();
     System.out.printf("console: the card showed the kill after %d ms%n", shown.toMillis());
     if (System.getProperty("weir.timings") != null) {

@@ -3,6 +3,7 @@
 import { adminCommand, copyButton, forThisNode, showCommands } from './commands.js';
 import { badge, byId, el, part, quiet, show } from './dom.js';
 import { clock, plain, span } from './format.js';
+import { state as regionState } from './regions.js';
 
 /** The node makes a snapshot every second. */
 const STALE_MILLIS = 4000;
@@ -30,7 +31,7 @@ function connection({ state, reason }, age, isPaused) {
   return age > STALE_MILLIS ? ['warning', 'Stale', 'the node answers, but has no newer data'] : ['good', 'Live'];
 }
 
-export function render({ page: [page], advice }) {
+export function render({ page: [page], advice, regions }) {
   const name = plain(page.banner.name);
   document.title = `${name || page.node} · Weir`;
   byId('banner').dataset.colour = page.banner.colour;
@@ -42,12 +43,18 @@ export function render({ page: [page], advice }) {
   const urgent = advice.filter(finding => finding.severity !== 'notice');
   const more = advice.length - MAX_FINDINGS;
   show(byId('advice-title'), urgent.length === 0
-    ? badge('good', 'Nothing needs you')
+    ? withoutFindings(regions)
     : badge(LEVELS[urgent[0].severity], urgent.length === 1 ? '1 thing needs you' : `${urgent.length} things need you`));
   show(part('advice', 'body'), advice.length > 0 && el('ul', {},
     advice.slice(0, MAX_FINDINGS).map(item),
     more > 0 && el('li', {}, quiet(`and ${more} more, which weir advise lists`))));
   showCommands('advice', adminCommand('advise'));
+}
+
+/** A finding waits until its cause has lasted. Meanwhile the headline must not contradict a card. */
+function withoutFindings(regions) {
+  const unwell = regions.find(region => regionState(region)[0] === 'bad');
+  return unwell ? badge('warning', `${unwell.region}: ${regionState(unwell)[1]}`) : badge('good', 'Nothing needs you');
 }
 
 function item(finding) {

@@ -12,7 +12,7 @@ export function render({ page: [page], regions }, now) {
 }
 
 /** The worst thing that is true of a region. */
-function state(region) {
+export function state(region) {
   if (region.override?.lost) return ['bad', 'declared lost'];
   if (region.freshness === 'UNKNOWN') return ['warning', 'no news yet'];
   if (region.freshness === 'STALE') return ['bad', `silent for ${span(region.age_millis)}`];
