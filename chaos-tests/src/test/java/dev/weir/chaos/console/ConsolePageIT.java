@@ -178,23 +178,29 @@ class ConsolePageIT {
     tab.page().keyboard().press("Enter");
   }
 
-  /** {@code -Dweir.timings} holds the slowest frame to 50 ms, which needs an idle machine. */
+  /**
+   * The thread's CPU time holds on a busy machine too. {@code -Dweir.timings} also holds the
+   * slowest frame to 50 ms by the clock, which needs an idle one.
+   */
   @Test
   void fiveHundredNodes_areDrawnQuickly() {
-    int skipped = 3;
-    int measured = 10;
     try (SimulatedDeployment deployment = deployment(0, "a few ordinary words");
         ConsoleTab tab = chromium.open(deployment.address())) {
       tab.awaitText("#nodes .pager", "of " + SimulatedDeployment.NODES);
-      await().until(() -> (int) tab.page().evaluate("frameMillis.length") >= skipped + measured);
-      List<Long> all =
-          ((List<?>) tab.page().evaluate("frameMillis"))
-              .stream().map(millis -> Math.round(((Number) millis).doubleValue())).toList();
-      List<Long> steady = all.stream().skip(skipped).sorted().toList();
-      System.out.printf("console, 500 nodes: frames took %s ms%n", all);
-      assertThat(steady.get(steady.size() / 2)).isLessThan(500);
+      await().until(tab::frameMillis, frames -> frames.size() >= 3);
+      int first = tab.frameMillis().size();
+      double cpuMillis =
+          tab.cpuMillisDuring(() ->
+              await()
+                  .pollInterval(Duration.ofSeconds(1))
+                  .until(tab::frameMillis, frames -> frames.size() >= first + 10));
+      List<Long> all = tab.frameMillis();
+      List<Long> steady = all.subList(first, all.size());
+      double perFrame = cpuMillis / steady.size();
+      System.out.printf("console, 500 nodes: %.0f ms of CPU a frame; %s ms%n", perFrame, all);
+      assertThat(perFrame).isBetween(0.1, 250.0);
       if (System.getProperty("weir.timings") != null) {
-        assertThat(steady.getLast()).isLessThanOrEqualTo(50);
+        assertThat(steady).allMatch(millis -> millis <= 50);
       }
     }
   }

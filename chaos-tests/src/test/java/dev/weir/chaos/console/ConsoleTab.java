@@ -3,7 +3,10 @@ package dev.weir.chaos.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
@@ -107,6 +110,26 @@ public final class ConsoleTab implements AutoCloseable {
 
   public String clipboard() {
     return (String) page.evaluate("navigator.clipboard.readText()");
+  }
+
+  /** Returns how long each frame has taken, oldest first. */
+  public List<Long> frameMillis() {
+    return ((List<?>) page.evaluate("frameMillis"))
+        .stream().map(millis -> Math.round(((Number) millis).doubleValue())).toList();
+  }
+
+  /** Returns the CPU time of the page's main thread: scripts, layout and painting. */
+  public double cpuMillisDuring(Runnable work) {
+    CDPSession session = context.newCDPSession(page);
+    JsonObject options = new JsonObject();
+    options.addProperty("timeDomain", "threadTicks");
+    session.send("Performance.enable", options);
+    work.run();
+    return session.send("Performance.getMetrics").getAsJsonArray("metrics").asList().stream()
+        .map(JsonElement::getAsJsonObject)
+        .filter(metric -> metric.get("name").getAsString().equals("TaskDuration"))
+        .mapToDouble(metric -> metric.get("value").getAsDouble() * 1_000)
+        .sum();
   }
 
   /**
