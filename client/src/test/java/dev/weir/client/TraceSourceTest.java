@@ -6,6 +6,7 @@ import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.Edit;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.TraceContext;
 import java.time.Duration;
@@ -32,7 +33,10 @@ class TraceSourceTest extends ClientFixture {
   private final FakeNode node =
       node((peer, frame) -> {
         sent.add(frame.query());
-        stored.receive(peer, new RequestFrame(frame.id(), frame.left(), frame.query().untraced()));
+        Query plain = frame.query().untraced();
+        boolean isEdit = plain instanceof Query.Ask ask && ask.request() instanceof Edit;
+        (isEdit ? FakeNode.ACKNOWLEDGE : stored)
+            .receive(peer, new RequestFrame(frame.id(), frame.left(), plain));
       });
 
   @ParameterizedTest
@@ -83,15 +87,16 @@ class TraceSourceTest extends ClientFixture {
     assertThat(traces()).containsExactly("none", "none");
   }
 
-  /** The append waits for a node's id, and the edit for its read, so other threads send them. */
+  /** The append waits for a node's id, and the edit for its reads, so other threads send them. */
   @Test
   void asynchronousCalls_keepTheCallingThreadsContext() {
     ThreadLocal<String> current = new ThreadLocal<>();
     Channel channel = tracing(current::get).channel(42);
     current.set(SAMPLED);
     MessageId id = channel.appendAsync(1, "old").toCompletableFuture().join();
-    channel.editAsync(id, "new").toCompletableFuture().join();
-    assertThat(traces()).containsExactly(SAMPLED, SAMPLED, SAMPLED);
+    MessageId missing = new MessageId(id.value() - 1);
+    channel.editAsync(missing, "new").toCompletableFuture().join();
+    assertThat(traces()).as("append, two reads, edit").hasSize(4).containsOnly(SAMPLED);
   }
 
   @Test

@@ -39,8 +39,10 @@ class SlowRequestsTest {
   private final VirtualTime time = new VirtualTime();
   private final VirtualNetwork network = new VirtualNetwork(time, 1);
   private final VirtualRegion region = new VirtualRegion();
+  private Duration delay = DATABASE;
   private final SlowStore store =
-      new SlowStore(new InMemoryStore(time, time, Duration.ofSeconds(60)), time, DATABASE);
+      SlowStore.of(
+          new InMemoryStore(time, time, Duration.ofSeconds(60)), time, () -> delay.toNanos());
   private final VirtualNode one = new VirtualNode(1, time, network, region, store);
   private final VirtualNode two = new VirtualNode(2, time, network, region, store);
   private final SlowRequests slow = new SlowRequests(Duration.ofMillis(50), time);
@@ -145,6 +147,19 @@ class SlowRequestsTest {
     assertThat(failed.explanation())
         .matches("database \\d+\\.\\d ms; led a flight with 1 waiter, which gave no answer");
     assertThat(logged()).as("it failed, but was not slow").isEmpty();
+  }
+
+  @Test
+  void readThatAHedgeAnswers_spentItsTimeAtTheDatabase() {
+    delay = Duration.ofSeconds(4);
+    client.say(2, read(owned));
+    time.advance(Duration.ofMillis(10));
+    delay = Duration.ofMillis(10);
+    time.advance(Duration.ofSeconds(1));
+
+    SlowRequest hedged = slow.recent().getFirst();
+    assertThat(hedged.outcome()).isEqualTo("ok");
+    assertThat(hedged.explanation()).matches("database \\d+\\.\\d ms; eu-1 .*MEMORY");
   }
 
   @Test

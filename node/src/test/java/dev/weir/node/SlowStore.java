@@ -56,6 +56,11 @@ final class SlowStore implements Store {
     this(store, time, delay::toNanos, () -> false, true);
   }
 
+  /** Creates a store that asks for each call's delay and never fails. */
+  static SlowStore of(Store store, VirtualTime time, LongSupplier delayNanos) {
+    return new SlowStore(store, time, delayNanos, () -> false, true);
+  }
+
   private SlowStore(
       Store store,
       VirtualTime time,

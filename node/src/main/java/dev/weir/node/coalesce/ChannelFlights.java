@@ -309,6 +309,7 @@ final class ChannelFlights {
     while (older != null) {
       Flight<A> next = older.older();
       if (flight.replaces(older)) {
+        older.heir = flight;
         completed.addAll(end(older));
       }
       older = next;
@@ -327,6 +328,7 @@ final class ChannelFlights {
     Flight<A> newer = flight.newer();
     List<Waiter<A>> left = end(flight);
     if (newer != null && newer.replaces(flight)) {
+      flight.heir = newer;
       newer.adopt(left);
       return List.of();
     }

@@ -77,6 +77,9 @@ final class Flight<A extends Answer> extends RequestProgress {
   /** The span of the read in whose trace the flight runs. */
   private @Nullable RequestSpan leaderSpan;
 
+  /** The newer flight that has taken over this flight's waiters. */
+  @Nullable Flight<A> heir;
+
   /** Set on success, before a waiter completes. */
   @Nullable FlightCompletion<A> completion;
 
@@ -198,10 +201,7 @@ final class Flight<A extends Answer> extends RequestProgress {
 
   /** Takes over the waiters of a failed flight. */
   void adopt(List<Waiter<A>> orphans) {
-    for (Waiter<A> orphan : orphans) {
-      extendDeadline(orphan.deadlineNanos);
-      orphan.flight = this;
-    }
+    orphans.forEach(waiter -> extendDeadline(waiter.deadlineNanos));
     waiters.addAll(orphans);
   }
 

@@ -50,7 +50,6 @@ final class FlightCompletion<A extends Answer> {
     Map<Executor, Delivery> deliveries = new LinkedHashMap<>();
     for (Waiter<A> waiter : recipients) {
       try {
-        waiter.flight = flight;
         if (isServed(waiter)) {
           deliveries.computeIfAbsent(waiter.caller.thread(), Delivery::new).add(waiter);
         } else {

@@ -40,7 +40,7 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implem
   /** Its part of the answer; empty for the whole answer. */
   Optional<PagePart> part = Optional.empty();
 
-  /** The flight that answers it, or that it waits for. */
+  /** The flight that it has joined. */
   @Nullable Flight<A> flight;
 
   Waiter(Call call) {
@@ -57,6 +57,11 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implem
 
   @Override
   public @Nullable RequestProgress flight() {
+    return lastFlight();
+  }
+
+  @Override
+  public @Nullable RequestProgress firstFlight() {
     return flight;
   }
 
@@ -67,14 +72,22 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implem
 
   @Override
   public int waiters() {
-    Flight<A> known = flight;
+    Flight<A> known = lastFlight();
     return known == null ? 0 : known.answeredOrJoined();
   }
 
   @Override
   public Optional<Explanation> explanation() {
-    Flight<A> known = flight;
+    Flight<A> known = lastFlight();
     return Optional.ofNullable(known == null ? null : known.completion)
         .map(completion -> completion.explanation(this));
+  }
+
+  private @Nullable Flight<A> lastFlight() {
+    Flight<A> last = flight;
+    while (last != null && last.heir != null) {
+      last = last.heir;
+    }
+    return last;
   }
 }

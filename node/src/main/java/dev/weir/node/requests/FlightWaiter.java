@@ -10,6 +10,9 @@ public interface FlightWaiter {
   /** The flight that answered the read, or else the last one it waited for; null if none began. */
   @Nullable RequestProgress flight();
 
+  /** The flight that the read joined, which a faster one may have overtaken; null if none began. */
+  @Nullable RequestProgress firstFlight();
+
   Explanation.Role role();
 
   /** How many reads the flight answered, or else how many have joined it. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides a request's time on this node into phases, which add up to the whole. A waiter gets those
@@ -54,7 +55,7 @@ public final class RequestTimes {
     changes.add(new Change(0, request.waiter() == null ? Phase.NODE : Phase.FLIGHT_WAIT));
     long from = 0;
     // A flight may itself wait for a flight: that of database coalescing, or one after a fallback.
-    for (RequestProgress step = request; step != null; step = step.flight()) {
+    for (RequestProgress step = request; step != null; step = firstFlightOf(step)) {
       from = addChanges(step, from);
     }
     RequestProgress flight = request.flight();
@@ -68,6 +69,12 @@ public final class RequestTimes {
         nanos.merge(changes.get(i).phase(), until - changes.get(i).at(), Long::sum);
       }
     }
+  }
+
+  /** A hedge that answers first would make the slow query look like a wait for the hedge. */
+  private static @Nullable RequestProgress firstFlightOf(RequestProgress step) {
+    FlightWaiter waiter = step.waiter();
+    return waiter == null ? null : waiter.firstFlight();
   }
 
   /** Returns the earliest time at which a flight that the step waited for counts. */

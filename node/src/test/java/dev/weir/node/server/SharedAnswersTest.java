@@ -21,6 +21,7 @@ import dev.weir.messages.Receipt;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
+import dev.weir.node.budget.QueuedCaller;
 import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.node.sharedanswers.SharedAnswer.EncodeOnce;
 import dev.weir.node.sharedanswers.SharedAnswer.PagePart;
@@ -213,7 +214,8 @@ class SharedAnswersTest {
     FakeMessages.Asked first = messages.take();
     FakeMessages.Asked second = messages.take();
     assertThat(first.call().caller().isGone()).isFalse();
-    assertThat(first.call().caller()).isNotSameAs(second.call().caller());
+    assertThat(QueuedCaller.clientOf(first.call().caller()))
+        .isNotSameAs(QueuedCaller.clientOf(second.call().caller()));
     clients.get(0).close();
     await().until(() -> server.acceptor().connections() == 1);
     FakeMessages.Asked gone = channelOf(first.request()) == 1 ? first : second;
@@ -231,10 +233,11 @@ class SharedAnswersTest {
   }
 
   @Test
-  void caller_isOneForAConnection() throws Exception {
+  void client_isOneForAConnection() throws Exception {
     client(0).ask(1, history(1));
     client(0).ask(2, history(2));
-    assertThat(messages.take().call().caller()).isSameAs(messages.take().call().caller());
+    assertThat(QueuedCaller.clientOf(messages.take().call().caller()))
+        .isSameAs(QueuedCaller.clientOf(messages.take().call().caller()));
   }
 
   @Test
