@@ -75,12 +75,12 @@ public final class ConsoleTab implements AutoCloseable {
     page.navigate(origin);
   }
 
-  /** Polls on the calling thread, which Playwright requires. */
+  /** Polls on the calling thread, as Playwright requires. Outlasts a breaker's hold-down. */
   public static ConditionFactory await() {
     return Awaitility.await()
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(50))
-        .atMost(Duration.ofSeconds(30));
+        .atMost(Duration.ofSeconds(90));
   }
 
   public Page page() {

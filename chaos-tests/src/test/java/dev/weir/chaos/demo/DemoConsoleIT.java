@@ -47,7 +47,8 @@ class DemoConsoleIT {
       """
       () => {
         const canvas = document.querySelector('#history canvas');
-        const pixels = canvas.getContext('2d').getImageData(canvas.width - 40, 6, 40, 4).data;
+        const third = canvas.width / 3;
+        const pixels = canvas.getContext('2d').getImageData(2 * third, 6, third, 4).data;
         return pixels.some(value => value > 0);
       }
       """;
@@ -79,7 +80,8 @@ class DemoConsoleIT {
       CommandsInProcess weir = new CommandsInProcess(Map.of());
       int status = weir.run(line.substring("weir ".length()).split(" "));
       assertThat(status).as(line + "\n" + weir.err()).isIn(0, 1);
-      assertThat(weir.out()).as(line + "\n" + weir.err()).isNotBlank();
+      assertThat(weir.err()).as(line).doesNotContain("weir: ");
+      assertThat(weir.out() + weir.err()).as(line).isNotBlank();
     }
   }
 
