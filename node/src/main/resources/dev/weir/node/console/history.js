@@ -12,9 +12,10 @@ const MIN_WINDOW_MILLIS = 60_000;
 const GAP_MILLIS = 3000;
 const HEIGHT = 180;
 /** Events closer than this share a mark. */
-const MARK_PIXELS = 18;
+const MARK_PIXELS = 24;
+/** Only the newest marks get a number and a caption. */
 const MAX_CAPTIONS = 6;
-/** The event that names a mark comes first. */
+/** A mark is named after the newest event of the kind that comes first here. */
 const KINDS = ['DATABASE', 'OVERRIDE', 'LINK', 'BREAKER', 'RESTART', 'OWNERSHIP'];
 
 const PLOTS = [
@@ -65,7 +66,7 @@ export function render({ history, events }, now) {
 
 /** A canvas cannot resolve the style sheet's variables, so elements resolve them. */
 function readColours() {
-  const names = ['blue', 'purple', 'red', 'quiet', 'line', 'card'];
+  const names = ['blue', 'purple', 'red', 'quiet', 'line', 'control', 'card'];
   const probe = part('history', 'plots');
   const read = name => {
     probe.style.outlineColor = `var(--${name})`;
@@ -81,13 +82,14 @@ function group(events, millis) {
   const groups = [];
   for (const event of events.toSorted((a, b) => a.at_millis - b.at_millis)) {
     if (event.at_millis - groups.at(-1)?.at < millis) groups.at(-1).events.push(event);
-    else groups.push({ number: groups.length + 1, at: event.at_millis, events: [event] });
+    else groups.push({ at: event.at_millis, events: [event] });
   }
+  groups.slice(-MAX_CAPTIONS).forEach((mark, index) => { mark.number = index + 1; });
   return groups;
 }
 
 function caption({ number, events }) {
-  const [main] = events.toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+  const [main] = events.toSorted((a, b) => KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind) || b.at_millis - a.at_millis);
   return el('li', {},
     el('b', { class: 'mark' }, `${number}`), ' ', quiet(clock(main.at_millis)), ` ${main.region}: ${plain(main.text)}`,
     events.length > 1 && quiet(` and ${events.length - 1} more`));
@@ -108,7 +110,7 @@ function createChart(plot, legend, frame) {
     width: frame.clientWidth,
     height: HEIGHT,
     ms: 1,
-    padding: [22, 10, 0, 0],
+    padding: [22, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, points: { show: false }, sync: { key: 'history' } },
     scales: { y: { range: (_chart, _min, max) => [0, Math.max(plot.floor, (max ?? 0) * 1.1)] } },
@@ -144,11 +146,13 @@ function drawMarks(chart) {
   for (const mark of marks) {
     const x = Math.round(Math.min(chart.valToPos(mark.at, 'x', true), bbox.left + bbox.width)) + 0.5;
     const y = bbox.top - 10 * unit;
-    ctx.strokeStyle = ctx.fillStyle = colours.quiet;
+    ctx.strokeStyle = colours.control;
     ctx.beginPath();
     ctx.moveTo(x, y);
     ctx.lineTo(x, bbox.top + bbox.height);
     ctx.stroke();
+    if (!mark.number) continue;
+    ctx.fillStyle = colours.quiet;
     ctx.beginPath();
     ctx.arc(x, y, 7.5 * unit, 0, 2 * Math.PI);
     ctx.fill();

@@ -4,6 +4,9 @@ import { adminCommand, showCommands } from './commands.js';
 import { Pager, el, nothing, part, quiet, show, table } from './dom.js';
 import { count, plain, saved } from './format.js';
 
+/** Below this rate a row changes every second and says nothing. The first rows show anyway. */
+const MIN_RATE = 5;
+const MIN_ROWS = 3;
 const pager = new Pager('hot', 10);
 
 /** A channel's name, if the page has it, and its number. */
@@ -15,7 +18,8 @@ export function channel(number, names) {
 const callers = hot => hot.callers.length === 0 ? '–' : hot.callers.map((caller, index) =>
   [index > 0 && quiet(' · '), el('bdi', {}, plain(caller.name)), ' ', quiet(`${count(caller.reads)}/s`)]);
 
-export function render({ hot, names }) {
+export function render({ hot: all, names }) {
+  const hot = all.filter((row, index) => index < MIN_ROWS || Math.max(row.reads, row.queries) >= MIN_RATE);
   const key = row => row.kind === 'CHANNEL' ? channel(row.key, names) : [quiet('CQL '), plain(`${row.table} ${row.key}`)];
   const columns = [
     { title: 'channel or partition', style: 'name', cell: key },

@@ -21,7 +21,7 @@ export function render({ events }, now) {
     { title: 'region', cell: event => event.region },
     { title: 'seen by', cell: event => event.node || '–' },
     { title: 'kind', cell: event => words(event.kind) },
-    { title: 'what happened', style: 'prose', cell: event => [plain(event.text), ' ', quiet(plain(event.detail))] },
+    { title: 'what happened', style: 'prose', cell: event => [plain(event.text), event.detail !== '' && quiet(` · ${plain(event.detail)}`)] },
   ];
   show(part('timeline', 'body'), rows.length === 0
     ? nothing(events.length === 0 ? 'No event in the last day.' : 'No event matches.')
