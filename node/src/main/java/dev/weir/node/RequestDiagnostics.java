@@ -1,5 +1,7 @@
 package dev.weir.node;
 
+import dev.weir.node.failover.HealthProbe;
+import dev.weir.node.requests.AnsweredRequest;
 import dev.weir.node.requests.RequestObservers;
 import dev.weir.node.requests.SlowRequests;
 import dev.weir.node.server.NodeIdentity;
@@ -21,7 +23,7 @@ final class RequestDiagnostics implements AutoCloseable {
   RequestDiagnostics(
       NodeConfig config, RequestObservers observers, InstantSource wall, MeterRegistry registry) {
     this.slow = new SlowRequests(config.slowRequest(), wall);
-    observers.add(slow);
+    observers.add(this::keepUnlessProbe);
     long interval = SlowRequests.INTERVAL.toMillis();
     var _ = timer.scheduleWithFixedDelay(slow::tick, interval, interval, TimeUnit.MILLISECONDS);
     TracingMetrics metrics = new TracingMetrics(registry);
@@ -31,6 +33,13 @@ final class RequestDiagnostics implements AutoCloseable {
             .tracing()
             .map(settings ->
                 Tracing.start(settings, self.node(), self.region(), metrics, observers));
+  }
+
+  /** During an outage, other nodes' probes would push the clients' failures out of the list. */
+  private void keepUnlessProbe(AnsweredRequest answered) {
+    if (!(answered.regional() && HealthProbe.NOTHING.equals(answered.request()))) {
+      slow.answered(answered);
+    }
   }
 
   SlowRequests slow() {

@@ -17,13 +17,16 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.TraceContext;
+import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.requests.SlowRequests;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.topology.ChannelId;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -182,6 +185,19 @@ class SlowRequestsTest {
     time.advance(ENOUGH);
     assertThat(slow.recent()).extracting(SlowRequest::explanation).containsOnly("database 90.0 ms");
     assertThat(patient.recent()).isEmpty();
+  }
+
+  @Test
+  void probesOfOtherNodes_areLeftOut() {
+    NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), Map.of());
+    var registry = new SimpleMeterRegistry();
+    try (var node = new RequestDiagnostics(config, one.core().observers(), time, registry)) {
+      Call regional = Call.by(new Deadline(0)).stay();
+      client.say(2, Query.of(HealthProbe.NOTHING, regional), Duration.ZERO);
+      client.say(3, Query.of(read(owned).request(), regional), Duration.ZERO);
+      time.advance(ENOUGH);
+      assertThat(node.slow().recent()).extracting(SlowRequest::operation).containsOnly("history");
+    }
   }
 
   @Test
