@@ -64,10 +64,12 @@ public final class RoutingSampler implements AnswerListener {
     this.isHot = isHot;
   }
 
+  /** Failures are left out, because an owner without a database also sends requests on. */
   @Override
   public void answered(AnsweredRequest answered) {
     if (Hashing.bits(answered.endNanos() + answered.nanos(), SAMPLE_BITS) == 0
-        && !answered.fromNode()) {
+        && !answered.fromNode()
+        && answered.failure() == null) {
       answered
           .request()
           .routingKey()

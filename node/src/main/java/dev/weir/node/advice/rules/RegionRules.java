@@ -62,10 +62,12 @@ final class RegionRules {
             Commands.REGION_STATUS));
   }
 
+  /** The local region's figures pause while its collector hangs, but this node is up. */
   private static Optional<Advice> stale(RegionState region, DeploymentSnapshot snapshot) {
     boolean unknown = region.freshness() == Freshness.UNKNOWN;
     long silentMillis = unknown ? uptimeMillis(snapshot) : region.ageMillis();
-    if ((unknown && silentMillis < FIRST_CONTACT.toMillis())
+    if (region.local()
+        || (unknown && silentMillis < FIRST_CONTACT.toMillis())
         || region.override().filter(ActiveOverride::lost).isPresent()) {
       return Optional.empty();
     }

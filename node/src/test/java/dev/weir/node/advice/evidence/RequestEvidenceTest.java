@@ -3,6 +3,7 @@ package dev.weir.node.advice.evidence;
 import static dev.weir.node.advice.evidence.FindingsTest.REPORTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Request;
@@ -26,6 +27,7 @@ class RequestEvidenceTest {
 
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final long HOT_FROM = 1_000_000;
+  private static final WeirException UNAVAILABLE = new WeirException(ErrorCode.UNAVAILABLE, "down");
 
   private final CursorCounter cursors = new CursorCounter(InstantSource.fixed(NOW));
   private final RoutingSampler routing = new RoutingSampler(id -> id.value() >= HOT_FROM);
@@ -35,6 +37,8 @@ class RequestEvidenceTest {
   enum Way {
     SERVED,
     SENT_ON,
+    /** The owner could not serve it, and neither could the standby. */
+    FAILED_TWICE,
     FROM_NODE
   }
 
@@ -48,7 +52,7 @@ class RequestEvidenceTest {
 
     @Override
     public WeirException failure() {
-      return null;
+      return way == Way.FAILED_TWICE ? UNAVAILABLE : null;
     }
 
     @Override
@@ -166,6 +170,7 @@ class RequestEvidenceTest {
     "0, 9, 100, SENT_ON, 0",
     "1000000, 10, 100, SENT_ON, 0",
     "0, 10, 100, FROM_NODE, 0",
+    "0, 10, 100, FAILED_TWICE, 0",
   })
   void bypassedOwners(long firstChannel, int channels, int percent, Way way, int findings) {
     send("shop", firstChannel, channels, percent, way);

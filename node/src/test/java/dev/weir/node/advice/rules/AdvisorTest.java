@@ -88,6 +88,14 @@ class AdvisorTest {
     assertThat(first().command()).isEqualTo("weir region declare-back us");
   }
 
+  /** The region's figures pause while its collector hangs, until the peers suspect that node. */
+  @ParameterizedTest
+  @CsvSource({"STALE", "UNKNOWN"})
+  void ownRegion_isNeverCalledDown(Freshness freshness) {
+    us.ownFreshness = freshness;
+    assertThat(settled()).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({"59999, ''", "60000, region-stale us"})
   void regionThatNeverReported_getsAMinute(long uptimeMillis, String expected) {

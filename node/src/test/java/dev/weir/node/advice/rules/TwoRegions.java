@@ -18,9 +18,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds the snapshots of a healthy eu-1. The fields describe us and its node us-1. */
+/** Builds the snapshots of a healthy eu-1. All fields but one describe us and its node us-1. */
 final class TwoRegions {
 
+  Freshness ownFreshness = Freshness.FRESH;
   Freshness freshness = Freshness.FRESH;
   Condition database = Condition.HEALTHY;
   boolean split;
@@ -42,12 +43,14 @@ final class TwoRegions {
   }
 
   DeploymentSnapshot snapshot() {
+    TwoRegions eu = new TwoRegions();
+    eu.freshness = ownFreshness;
     return new DeploymentSnapshot(
         uptimeMillis,
         "eu-1",
         "eu",
-        List.of(new TwoRegions().region("eu"), region("us")),
-        List.of(new TwoRegions().node("eu", 1), node("us", 1), node("us", 2))
+        List.of(eu.region("eu"), region("us")),
+        List.of(eu.node("eu", 1), node("us", 1), node("us", 2))
             .subList(0, hasSecondNode ? 3 : 2),
         Collections.nCopies(60, new HistoryPoint(0, total, 0, 0)),
         hot,
