@@ -36,7 +36,7 @@ public record FlightSettings(
   private static final ConfigKey<Integer> WAITERS =
       KEYS.number("flights.waiters", 200_000, 1, 10_000_000, "reads")
           .help(
-              "The most waiting reads of the node, about 300 bytes each. Further reads get"
+              "The most waiting reads of the node, about 400 bytes each. Further reads get"
                   + " OVERLOADED.");
   private static final ConfigKey<Integer> PER_CHANNEL =
       KEYS.number("flights.per-channel", 256, 1, 10_000, "flights")
