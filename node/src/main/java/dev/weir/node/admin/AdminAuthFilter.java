@@ -5,12 +5,15 @@ import dev.weir.messages.Payload;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.http.HttpCall;
 import dev.weir.node.auth.AuthenticatedClient;
+import dev.weir.node.auth.ChannelScope;
 import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.auth.Permissions;
 import dev.weir.node.auth.Role;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +25,12 @@ final class AdminAuthFilter {
 
   private static final Logger audit = LoggerFactory.getLogger("dev.weir.audit");
   private static final String BEARER = "Bearer ";
+  private static final Permissions OBSERVE_ONLY =
+      new Permissions(Set.of(Role.OBSERVE), ChannelScope.ALL);
+
+  /** The {@code Host} headers that no web site can own: localhost and IP addresses. */
+  private static final Pattern OWN_HOST =
+      Pattern.compile("(localhost|[\\d.]+|\\[.*])(:\\d+)?", Pattern.CASE_INSENSITIVE);
 
   private final ClientAuthenticator authenticator;
 
@@ -37,7 +46,8 @@ final class AdminAuthFilter {
    */
   AdminRoute.Permit authorize(HttpCall call, boolean changes) {
     if (authenticator.isOpen()) {
-      return () -> Permissions.ALL;
+      Permissions permissions = mayBeRebound(call) ? OBSERVE_ONLY : Permissions.ALL;
+      return () -> permissions;
     }
     try {
       AuthenticatedClient client = authenticator.authenticate(token(call), call.certificate());
@@ -56,6 +66,12 @@ final class AdminAuthFilter {
       audit.info("{} refused to {}: {}", what(call), call.caller(), e.getMessage());
       throw e;
     }
+  }
+
+  /** A web site can point its own name at 127.0.0.1, and then its page reads this port. */
+  private static boolean mayBeRebound(HttpCall call) {
+    return call.caller().getAddress().isLoopbackAddress()
+        && call.header("Host").filter(host -> !OWN_HOST.matcher(host).matches()).isPresent();
   }
 
   private AdminRoute.Permit permit(HttpCall call, AuthenticatedClient client) {
