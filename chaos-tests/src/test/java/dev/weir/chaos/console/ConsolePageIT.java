@@ -149,8 +149,8 @@ class ConsolePageIT {
     ClientAuthenticator authenticator = ClientAuthenticator.of(access, InstantSource.system());
     long now = Instant.now().getEpochSecond();
     var observe = new Permissions(Set.of(Role.OBSERVE), ChannelScope.ALL);
-    String token =
-        new TokenIssuer(pair.getPrivate()).issue("1", "anna", "weir", observe, now, now + 600);
+    TokenIssuer issuer = new TokenIssuer(pair.getPrivate());
+    String token = issuer.issue("1", "anna", "weir", observe, now, now + 600);
 
     try (SimulatedDeployment deployment = new SimulatedDeployment(0, "words", authenticator);
         ConsoleTab tab = chromium.open(deployment.address())) {
@@ -165,11 +165,16 @@ class ConsolePageIT {
       assertThat(page.evaluate("localStorage.length + document.cookie")).isEqualTo("0");
       assertThat(tab.requests()).noneMatch(request -> request.contains(token));
 
+      page.click("#pause");
       Files.writeString(revoked, "anna\n");
       authenticator.refresh();
       tab.awaitText("#sign-in-reason", "revoked");
       assertThat(page.isVisible("#blocks")).isFalse();
       assertThat(page.evaluate("sessionStorage.length")).isEqualTo(0);
+
+      // The pause has ended with its data, or the page would stay empty.
+      signIn(tab, issuer.issue("2", "ben", "weir", observe, now, now + 600));
+      tab.awaitText(STATE, "Live");
     }
   }
 

@@ -14,7 +14,9 @@ import { Stream } from './stream.js';
 const BLOCKS = [banner, regions, history, hot, nodes, slow, timeline];
 
 const stream = new Stream(() => {
-  if (!isPaused || stream.state === 'locked') data = stream.data();
+  // A locked page has no data to hold, and hides the button that would end the pause.
+  if (stream.state === 'locked') isPaused = false;
+  if (!isPaused) data = stream.data();
   requestFrame();
 });
 let data = stream.data();
@@ -36,6 +38,7 @@ function render() {
   const wasLocked = !byId('sign-in').hidden;
   byId('sign-in').hidden = !isLocked;
   byId('blocks').hidden = byId('pause').hidden = !page;
+  byId('pause').setAttribute('aria-pressed', isPaused);
   show(byId('sign-in-reason'), isLocked && plain(stream.reason));
   if (isLocked && !wasLocked) byId('token').focus();
   banner.renderConnection(stream, page, isPaused);
@@ -50,7 +53,6 @@ byId('sign-in').addEventListener('submit', event => {
 
 byId('pause').addEventListener('click', () => {
   isPaused = !isPaused;
-  byId('pause').setAttribute('aria-pressed', isPaused);
   stream.onChange();
 });
 

@@ -48,7 +48,7 @@ function card(region, page, now) {
         : badge(DATABASE[region.database.condition], database)),
       region.override && entry('override', override(region.override, now)),
       isFresh && region.link && entry(`from ${page.region}`, link(region.link)),
-      isFresh && !region.detailed && entry('figures', 'an older release reports for this region')));
+      isFresh && !region.detailed && entry('figures', 'none arrive: a node there is starting, stopping, frozen or of an older release')));
 }
 
 function override({ lost, away_percent, by, ends_at_millis: end }, now) {
