@@ -16,6 +16,7 @@ import java.util.function.ToLongFunction;
 final class HotChannelTracker {
 
   private final TopChannels clientReads;
+  private final TopChannels regionalReads;
   private final TopChannels databaseReads;
   private final HotChannelSpreading spreading;
   private final Duration adviceLasts;
@@ -25,6 +26,7 @@ final class HotChannelTracker {
 
   HotChannelTracker(NodeConfig config, Membership membership, Ticker ticker) {
     this.clientReads = new TopChannels(ticker);
+    this.regionalReads = new TopChannels(ticker);
     this.databaseReads = new TopChannels(ticker);
     this.adviceLasts = config.hot().lasting();
     this.spreading =
@@ -40,6 +42,9 @@ final class HotChannelTracker {
   void countClientRead(Request<?> request, Call call) {
     if (!call.forwarded()) {
       count(request, clientReads);
+      if (call.regional()) {
+        count(request, regionalReads);
+      }
     }
   }
 
@@ -69,6 +74,11 @@ final class HotChannelTracker {
     return clientReads;
   }
 
+  /** The part of {@link #clientReads} that remote regions sent, and so have counted too. */
+  TopChannels regionalReads() {
+    return regionalReads;
+  }
+
   TopChannels databaseReads() {
     return databaseReads;
   }
@@ -76,6 +86,7 @@ final class HotChannelTracker {
   /** One thread calls this every few milliseconds. */
   void tick() {
     clientReads.tick();
+    regionalReads.tick();
     databaseReads.tick();
   }
 }

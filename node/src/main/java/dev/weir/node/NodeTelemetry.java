@@ -148,6 +148,11 @@ final class NodeTelemetry implements AutoCloseable {
     }
 
     @Override
+    public TopChannels regionalReads() {
+      return core.hotChannels().regionalReads();
+    }
+
+    @Override
     public TopChannels databaseReads() {
       return core.hotChannels().databaseReads();
     }

@@ -43,15 +43,23 @@ public record DeploymentSnapshot(
   /** A slow or failed request, and the node that answered it. */
   public record Slow(String region, String node, SlowRequest request) {
 
+    /** A time that is further ahead comes from a wrong clock. */
+    private static final long MAX_LEAD_MILLIS = 60_000;
+
     public Slow {
       region = BoundedText.name(region);
       node = BoundedText.name(node);
     }
 
-    static List<Slow> latest(Stream<Slow> requests) {
+    /** Puts the requests of a wrong clock last, or they would keep all later ones out. */
+    static List<Slow> latest(Stream<Slow> requests, long nowMillis) {
       return requests
           .distinct()
-          .sorted(Comparator.comparingLong((Slow slow) -> slow.request.atMillis()).reversed())
+          .sorted(
+              Comparator.comparing(
+                      (Slow slow) -> slow.request.atMillis() <= nowMillis + MAX_LEAD_MILLIS)
+                  .thenComparingLong(slow -> slow.request.atMillis())
+                  .reversed())
           .limit(MAX_SLOW)
           .toList();
     }

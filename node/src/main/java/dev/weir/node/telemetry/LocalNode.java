@@ -33,6 +33,9 @@ public interface LocalNode {
 
   TopChannels clientReads();
 
+  /** Returns the part of {@link #clientReads} that nodes of remote regions sent. */
+  TopChannels regionalReads();
+
   TopChannels databaseReads();
 
   /** Returns the CQL endpoint's counts; empty without an endpoint. */

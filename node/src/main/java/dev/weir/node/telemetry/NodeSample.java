@@ -23,7 +23,8 @@ record NodeSample(
     List<Advice> findings)
     implements TelemetryMessage {
 
-  static final int MAX_SLOW = 10;
+  /** A node keeps up to 10 slow and 10 failed requests a second. */
+  static final int MAX_SLOW = 20;
 
   NodeSample {
     node = BoundedText.name(node);

@@ -65,7 +65,8 @@ final class NodeSampler {
   }
 
   private HotKey hotChannel(ChannelId channel, CallerSampler.Window callers) {
-    long reads = node.clientReads().perSecond(channel);
+    long failedOver = node.regionalReads().perSecond(channel);
+    long reads = Math.max(0, node.clientReads().perSecond(channel) - failedOver);
     return new HotKey(
         HotKey.Kind.CHANNEL,
         "",

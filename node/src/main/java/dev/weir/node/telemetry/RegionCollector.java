@@ -8,6 +8,7 @@ import dev.weir.node.telemetry.DatabaseState.Condition;
 import dev.weir.node.telemetry.DeploymentSnapshot.Slow;
 import dev.weir.node.telemetry.NodeState.Status;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +25,13 @@ final class RegionCollector {
   private record Received(NodeSample sample, long atNanos) {}
 
   private final String region;
+  private final InstantSource wall;
   private final Map<String, Received> samples = new TreeMap<>();
   private List<Slow> slow = List.of();
 
-  RegionCollector(String region) {
+  RegionCollector(String region, InstantSource wall) {
     this.region = region;
+    this.wall = wall;
   }
 
   /** Stores a sample, and returns whether its node is new or has changed its health. */
@@ -48,7 +51,7 @@ final class RegionCollector {
   /** Adds slow requests. Each node keeps the collector's, in case it becomes the next collector. */
   void remember(List<Slow> requests) {
     if (!requests.isEmpty()) {
-      slow = Slow.latest(Stream.concat(slow.stream(), requests.stream()));
+      slow = Slow.latest(Stream.concat(slow.stream(), requests.stream()), wall.millis());
     }
   }
 

@@ -56,16 +56,21 @@ final class SnapshotBuilder {
     summaries.put(region, new Received(summary, nowNanos));
   }
 
-  /** Adds the sum of the fresh regions to the history. */
+  /** Adds the sum of the fresh regions. Without any it leaves a gap, because 0 would be wrong. */
   void addHistory(long nowNanos, long nowMillis) {
-    Rates rates = Rates.ZERO;
-    LatencyHistogram latency = LatencyHistogram.EMPTY;
-    for (Received received : summaries.values()) {
-      if (nowNanos - received.atNanos() <= RemoteRegionStatus.FRESH.toNanos()) {
-        rates = rates.plus(received.summary().rates());
-        latency = latency.plus(received.summary().latency());
-      }
+    List<RegionSummary> fresh =
+        summaries.values().stream()
+            .filter(each -> nowNanos - each.atNanos() <= RemoteRegionStatus.FRESH.toNanos())
+            .map(Received::summary)
+            .toList();
+    if (fresh.isEmpty()) {
+      return;
     }
+    Rates rates = fresh.stream().map(RegionSummary::rates).reduce(Rates.ZERO, Rates::plus);
+    LatencyHistogram latency =
+        fresh.stream()
+            .map(RegionSummary::latency)
+            .reduce(LatencyHistogram.EMPTY, LatencyHistogram::plus);
     // The points stay in order when the clock steps back.
     history.removeIf(point -> point.atMillis() >= nowMillis);
     history.add(
@@ -98,7 +103,9 @@ final class SnapshotBuilder {
         regions.stream().flatMap(known -> known.summary().nodes().stream()).toList(),
         List.copyOf(history),
         HotKey.merge(fresh.stream().flatMap(summary -> summary.hot().stream())),
-        Slow.latest(summaries.values().stream().flatMap(each -> each.summary().slow().stream())),
+        Slow.latest(
+            summaries.values().stream().flatMap(each -> each.summary().slow().stream()),
+            now.toEpochMilli()),
         events,
         fresh.stream()
             .flatMap(summary -> summary.findings().stream())

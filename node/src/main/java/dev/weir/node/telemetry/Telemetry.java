@@ -100,7 +100,7 @@ public final class Telemetry {
     this.wall = wall;
     this.sampler = new NodeSampler(self, node, counters);
     this.detector = new EventDetector(self, node);
-    this.collector = new RegionCollector(self.region());
+    this.collector = new RegionCollector(self.region(), wall);
     this.builder = new SnapshotBuilder(self);
     this.health = NodeHealth.of(node);
     this.measuredNanos = ticker.nanos();

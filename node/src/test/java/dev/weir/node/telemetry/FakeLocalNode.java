@@ -12,6 +12,7 @@ import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.route.TopChannels;
+import dev.weir.topology.ChannelId;
 import dev.weir.topology.Member;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
@@ -19,6 +20,7 @@ import dev.weir.topology.Region;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** An idle, healthy node whose state a test changes. */
@@ -32,7 +34,9 @@ final class FakeLocalNode implements LocalNode {
   volatile List<Advice> findings = List.of();
 
   private final Region region;
-  private final TopChannels reads = new TopChannels(() -> 0);
+  private volatile long nanos;
+  private final TopChannels reads = new TopChannels(() -> nanos);
+  private final TopChannels regionalReads = new TopChannels(() -> nanos);
   private final List<BreakerTransition> transitions = new CopyOnWriteArrayList<>();
   private volatile BreakerState breaker = BreakerState.CLOSED;
 
@@ -53,6 +57,15 @@ final class FakeLocalNode implements LocalNode {
             .toList(),
         false,
         false);
+  }
+
+  /** Ends the first second, in which each read of the channel reaches the database. */
+  void read(ChannelId channel, int ofClients, int ofRemoteRegions) {
+    IntStream.range(0, ofClients + ofRemoteRegions).forEach(_ -> reads.add(channel));
+    IntStream.range(0, ofRemoteRegions).forEach(_ -> regionalReads.add(channel));
+    nanos = 1_000_000_000;
+    reads.tick();
+    regionalReads.tick();
   }
 
   void moveBreaker(BreakerState to, long atMillis) {
@@ -99,6 +112,11 @@ final class FakeLocalNode implements LocalNode {
   @Override
   public TopChannels clientReads() {
     return reads;
+  }
+
+  @Override
+  public TopChannels regionalReads() {
+    return regionalReads;
   }
 
   @Override

@@ -56,7 +56,7 @@ class RegionCollectorTest {
 
   @Test
   void nodeWhoseSamplesStop_losesItsDetailsAndItsRates() {
-    RegionCollector collector = new RegionCollector("eu");
+    RegionCollector collector = Samples.collector();
     collector.accept(Samples.of("eu-1", HEALTHY, 100, 9), 0);
     long later = RegionCollector.MAX_AGE.toNanos() + 1;
     RegionSummary summary =

@@ -4,6 +4,7 @@ import dev.weir.node.advice.Advice;
 import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.telemetry.DatabaseState.Condition;
 import dev.weir.topology.ChannelId;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -64,8 +65,12 @@ final class Samples {
     return new TimelineEvent(atMillis, "eu", node, TimelineEvent.Kind.RESTART, text, "");
   }
 
+  static RegionCollector collector() {
+    return new RegionCollector("eu", () -> Instant.ofEpochMilli(NOW));
+  }
+
   static RegionSummary summary(List<NodeSample> samples) {
-    RegionCollector collector = new RegionCollector("eu");
+    RegionCollector collector = collector();
     samples.forEach(sample -> collector.accept(sample, 0));
     String[] names = samples.stream().map(NodeSample::node).toArray(String[]::new);
     return collector.summary(FakeLocalNode.members(names), samples.getFirst().events(), false, 0);

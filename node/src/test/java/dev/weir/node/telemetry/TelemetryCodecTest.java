@@ -125,7 +125,7 @@ class TelemetryCodecTest {
         switch (message) {
           case RegionSummary given -> given;
           case NodeSample sample -> {
-            RegionCollector collector = new RegionCollector("eu");
+            RegionCollector collector = Samples.collector();
             collector.accept(sample, 0);
             yield collector.summary(FakeLocalNode.members("eu-1"), sample.events(), false, 0);
           }

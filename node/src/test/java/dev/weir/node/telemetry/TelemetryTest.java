@@ -9,11 +9,13 @@ import dev.weir.node.failover.BreakerState;
 import dev.weir.node.overrides.OverrideSet;
 import dev.weir.node.overrides.RegionOverride;
 import dev.weir.node.telemetry.DatabaseState.Condition;
+import dev.weir.topology.ChannelId;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +102,42 @@ class TelemetryTest {
     assertThat(snapshot.history().getFirst().atMillis()).isEqualTo(millis - 599_000);
     assertThat(snapshot.slow()).hasSize(50).doesNotHaveDuplicates();
     assertThat(snapshot.slow().getFirst().request()).isEqualTo(node.slow.getFirst());
+  }
+
+  @Test
+  void tenFailures_doNotHideTheSlowRequestsOfTheSameSecond() {
+    node.slow = LongStream.range(0, 20).mapToObj(n -> Samples.slow(millis - n)).toList();
+    assertThat(pass(1_000).slow()).hasSize(20);
+  }
+
+  @Test
+  void slowRequestsOfAClockThatWasAhead_makeRoomForLaterOnes() {
+    long tomorrow = millis + Duration.ofDays(1).toMillis();
+    for (int i = 0; i < DeploymentSnapshot.MAX_SLOW; i++) {
+      node.slow = List.of(Samples.slow(tomorrow + i));
+      pass(1_000);
+    }
+    node.slow = List.of(Samples.slow(millis));
+    assertThat(pass(1_000).slow().getFirst().request()).isEqualTo(node.slow.getFirst());
+  }
+
+  @Test
+  void secondInWhichNoRegionReports_isAGapInTheHistory() {
+    SnapshotBuilder builder = new SnapshotBuilder(new Telemetry.Identity("eu", "eu-1", "1.0", NOW));
+    builder.accept("eu", Samples.summary(List.of(Samples.of("eu-1", Samples.HEALTHY, 70, 9))), 0);
+    builder.addHistory(0, NOW);
+    builder.addHistory(Duration.ofSeconds(10).toNanos(), NOW + 10_000);
+    assertThat(builder.build(List.of(), OverrideSet.NONE, List.of(), 0, Instant.EPOCH).history())
+        .extracting(point -> point.rates().clientReads())
+        .containsExactly(70L);
+  }
+
+  @Test
+  void readsThatFailedOver_countOnlyAsQueries_becauseTheirOwnRegionHasCountedThem() {
+    node.read(new ChannelId(42), 30, 70);
+    HotKey hot = pass(1_000).hot().getFirst();
+    assertThat(hot.reads()).isEqualTo(30);
+    assertThat(hot.queries()).isEqualTo(100);
   }
 
   @Test
