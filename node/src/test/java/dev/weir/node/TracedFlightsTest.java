@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.History;
+import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.TraceContext;
@@ -101,6 +102,23 @@ class TracedFlightsTest {
         .containsEntry("weir.micros.database", "60000");
     assertThat(collector.all()).hasSize(1);
     assertThat(store.pages()).as("sampling adds no query").isEqualTo(1);
+  }
+
+  @Test
+  void batch_isTracedByItsFirstSampledRead() {
+    trace(one, "eu-1", collector.endpoint());
+    client.say(2, tailAfter(9));
+    time.advance(Duration.ofMillis(30));
+    client.say(3, tailAfter(3));
+    client.say(4, new Query.Traced(tailAfter(4), FIRST));
+    time.advance(ENOUGH.multipliedBy(2));
+
+    assertThat(collector.awaitSpan(FIRST, "eu-1", "history").attributes())
+        .containsEntry("weir.flight.role", "shared")
+        .containsEntry("weir.flight.traced", "true")
+        .containsEntry("weir.micros.flight_wait", "60000");
+    assertThat(collector.pathTo(collector.awaitSpan(FIRST, "eu-1", "flight"), FIRST))
+        .isEqualTo("application > eu-1 history > eu-1 flight");
   }
 
   @Test
@@ -227,6 +245,11 @@ class TracedFlightsTest {
 
   private double spans(String outcome) {
     return registry.get("weir.tracing.spans").tag("outcome", outcome).counter().count();
+  }
+
+  private Query.Ask tailAfter(long id) {
+    History tail = new History(one.channelOf("eu-1"), new Slice.After(new MessageId(id)), 50);
+    return new Query.Ask(tail, ReadLevel.SESSION);
   }
 
   private static Query.Ask read(ChannelId channel) {
