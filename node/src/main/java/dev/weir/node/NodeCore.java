@@ -13,6 +13,7 @@ import dev.weir.node.auth.TlsMetrics;
 import dev.weir.node.bridge.RequestRateMeter;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.failover.FailoverStatus;
+import dev.weir.node.failover.HealthProbe;
 import dev.weir.node.ids.OwnWorkerLease;
 import dev.weir.node.ids.ServerSideMessageIds;
 import dev.weir.node.ids.WorkerLeaseService;
@@ -63,7 +64,7 @@ public final class NodeCore implements AutoCloseable {
   /** The parts to close, last started first. */
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
 
-  private final RequestObservers observers = new RequestObservers();
+  private final RequestObservers observers = new RequestObservers(NodeCore::isProbe);
   private final ClockSkewDetector clocks;
   private final Membership membership;
   private final RegionClients regionClients;
@@ -130,6 +131,11 @@ public final class NodeCore implements AutoCloseable {
   /** Starts the core. It serves connections at once, but owns no range until {@link #announce}. */
   public static NodeCore start(NodeConfig config, NodePlatform platform) {
     return new NodeCore(config, platform);
+  }
+
+  /** During an outage, other nodes' probes would pass for failed requests of clients. */
+  private static boolean isProbe(AnsweredRequest answered) {
+    return answered.regional() && HealthProbe.NOTHING.equals(answered.request());
   }
 
   private void count(AnsweredRequest answered) {

@@ -1,7 +1,5 @@
 package dev.weir.node;
 
-import dev.weir.node.failover.HealthProbe;
-import dev.weir.node.requests.AnsweredRequest;
 import dev.weir.node.requests.RequestObservers;
 import dev.weir.node.requests.SlowRequests;
 import dev.weir.node.server.NodeIdentity;
@@ -23,7 +21,7 @@ final class RequestDiagnostics implements AutoCloseable {
   RequestDiagnostics(
       NodeConfig config, RequestObservers observers, InstantSource wall, MeterRegistry registry) {
     this.slow = new SlowRequests(config.slowRequest(), wall);
-    observers.add(this::keepUnlessProbe);
+    observers.add(slow);
     long interval = SlowRequests.INTERVAL.toMillis();
     var _ = timer.scheduleWithFixedDelay(slow::tick, interval, interval, TimeUnit.MILLISECONDS);
     TracingMetrics metrics = new TracingMetrics(registry);
@@ -33,13 +31,6 @@ final class RequestDiagnostics implements AutoCloseable {
             .tracing()
             .map(settings ->
                 Tracing.start(settings, self.node(), self.region(), metrics, observers));
-  }
-
-  /** During an outage, other nodes' probes would push the clients' failures out of the list. */
-  private void keepUnlessProbe(AnsweredRequest answered) {
-    if (!(answered.regional() && HealthProbe.NOTHING.equals(answered.request()))) {
-      slow.answered(answered);
-    }
   }
 
   SlowRequests slow() {

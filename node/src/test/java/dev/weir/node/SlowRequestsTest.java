@@ -22,11 +22,9 @@ import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.requests.SlowRequests;
 import dev.weir.node.store.InMemoryStore;
 import dev.weir.topology.ChannelId;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,16 +186,13 @@ class SlowRequestsTest {
   }
 
   @Test
-  void probesOfOtherNodes_areLeftOut() {
-    NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), Map.of());
-    var registry = new SimpleMeterRegistry();
-    try (var node = new RequestDiagnostics(config, one.core().observers(), time, registry)) {
-      Call regional = Call.by(new Deadline(0)).stay();
-      client.say(2, Query.of(HealthProbe.NOTHING, regional), Duration.ZERO);
-      client.say(3, Query.of(read(owned).request(), regional), Duration.ZERO);
-      time.advance(ENOUGH);
-      assertThat(node.slow().recent()).extracting(SlowRequest::operation).containsOnly("history");
-    }
+  void probesOfOtherNodes_areNeitherListedNorCounted() {
+    Call regional = Call.by(new Deadline(0)).stay();
+    client.say(2, Query.of(HealthProbe.NOTHING, regional), Duration.ZERO);
+    client.say(3, Query.of(read(owned).request(), regional), Duration.ZERO);
+    time.advance(ENOUGH);
+    assertThat(slow.recent()).extracting(SlowRequest::operation).containsOnly("history");
+    assertThat(one.timedOperations()).containsOnly("history");
   }
 
   @Test

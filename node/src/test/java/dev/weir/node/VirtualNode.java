@@ -8,6 +8,7 @@ import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -87,6 +88,13 @@ final class VirtualNode {
   /** Returns the counter {@code weir.leases.<outcome>}. */
   double leases(String outcome) {
     return registry.get("weir.leases." + outcome).counter().count();
+  }
+
+  /** Returns the operations that {@code weir.requests} has counted. */
+  List<String> timedOperations() {
+    return registry.find("weir.requests").timers().stream()
+        .map(timer -> timer.getId().getTag("operation"))
+        .toList();
   }
 
   /** Returns the number of requests with this routing outcome. */

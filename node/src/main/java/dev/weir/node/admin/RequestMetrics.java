@@ -28,7 +28,8 @@ public final class RequestMetrics {
           .label(OUTCOME)
           .help(
               "The time until a request's response is written. The outcome is ok or a"
-                  + " lower-case error code. A forwarded request counts at both nodes.");
+                  + " lower-case error code. A forwarded request counts at both nodes. Health"
+                  + " probes do not count.");
 
   private final MeterRegistry registry;
   private final Map<Class<?>, Operation> operations = new ConcurrentHashMap<>();

@@ -4,6 +4,7 @@ import dev.weir.messages.TraceContext;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,12 +13,23 @@ public final class RequestObservers {
 
   private static final Logger log = LoggerFactory.getLogger(RequestObservers.class);
 
+  private final Predicate<AnsweredRequest> ignored;
   private final AtomicBoolean failureLogged = new AtomicBoolean();
 
   /** An array, because iterating over it allocates nothing. */
   private volatile AnswerListener[] listeners = {};
 
   private volatile Function<TraceContext, RequestSpan> tracer = RequestSpan.Unrecorded::new;
+
+  /** Tells listeners of every request. */
+  public RequestObservers() {
+    this(_ -> false);
+  }
+
+  /** Tells listeners of every request that is not {@code ignored}. */
+  public RequestObservers(Predicate<AnsweredRequest> ignored) {
+    this.ignored = ignored;
+  }
 
   /** Tells the listener of each request that ends from now on. */
   public synchronized void add(AnswerListener listener) {
@@ -38,8 +50,10 @@ public final class RequestObservers {
 
   /** Calls the listeners and ends the span. A failure of theirs does not affect the response. */
   public void answered(AnsweredRequest answered) {
-    for (AnswerListener listener : listeners) {
-      tell(listener, answered);
+    if (!ignored.test(answered)) {
+      for (AnswerListener listener : listeners) {
+        tell(listener, answered);
+      }
     }
     RequestSpan span = answered.progress().span();
     if (span != null) {
