@@ -20,12 +20,15 @@ public final class Advisor {
 
   /** Applies all rules. One thread calls this at least once a second. */
   public void update(DeploymentSnapshot snapshot, long nowNanos) {
+    NodeRules nodeRules = new NodeRules(snapshot);
     List<Advice> holding =
-        Stream.of(RegionRules.apply(snapshot), NodeRules.apply(snapshot), LoadRules.apply(snapshot))
+        Stream.of(RegionRules.apply(snapshot), nodeRules.apply(), LoadRules.apply(snapshot))
             .flatMap(findings -> findings)
             .toList();
     current =
         debouncer.update(holding, nowNanos).stream()
+            // A lingering finding must not contradict a newer one.
+            .filter(nodeRules::stands)
             .sorted(Advice.WORST_FIRST)
             .collect(groupingBy(Advice::rule, LinkedHashMap::new, toList()))
             .values()

@@ -30,7 +30,7 @@ final class NodeRules {
   private final Set<String> split;
   private final Set<String> withoutDatabase;
 
-  private NodeRules(DeploymentSnapshot snapshot) {
+  NodeRules(DeploymentSnapshot snapshot) {
     this.snapshot = snapshot;
     this.fresh = regions(snapshot, region -> region.freshness() == Freshness.FRESH);
     this.split = regions(snapshot, RegionState::split);
@@ -41,14 +41,13 @@ final class NodeRules {
     return snapshot.regions().stream().filter(test).map(RegionState::region).collect(toSet());
   }
 
-  static Stream<Advice> apply(DeploymentSnapshot snapshot) {
-    NodeRules rules = new NodeRules(snapshot);
+  Stream<Advice> apply() {
     return Stream.concat(
         snapshot.nodes().stream()
-            .filter(node -> rules.fresh.contains(node.region()))
-            .flatMap(node -> Stream.of(rules.notReady(node), rules.heap(node)))
+            .filter(node -> fresh.contains(node.region()))
+            .flatMap(node -> Stream.of(notReady(node), heap(node)))
             .flatMap(Optional::stream),
-        snapshot.findings().stream().filter(rules::stands));
+        snapshot.findings().stream().filter(this::stands));
   }
 
   private Optional<Advice> notReady(NodeState node) {
@@ -94,7 +93,7 @@ final class NodeRules {
   }
 
   /** Whether a node's own finding holds in the light of the whole deployment. */
-  private boolean stands(Advice finding) {
+  boolean stands(Advice finding) {
     if (finding.rule().equals(Rule.NODE_WITHOUT_DATABASE.toString())) {
       return snapshot.nodes().stream()
           .filter(node -> node.node().equals(finding.subject()))

@@ -77,6 +77,16 @@ class AdvisorTest {
   }
 
   @Test
+  void blameOfOneNode_endsAtOnce_whenItsPeerLosesTheDatabaseToo() {
+    us.hasSecondNode = true;
+    us.database = Condition.DOWN;
+    us.findings = List.of(Rule.NODE_WITHOUT_DATABASE.advice("us-1", "", "", ""));
+    assertThat(settled()).isEqualTo("node-without-database us-1");
+    us.findings = List.of();
+    assertThat(after(3)).isEqualTo("database-unavailable us");
+  }
+
+  @Test
   void staleRegion_isNotJudgedByItsOldFigures() {
     us.freshness = Freshness.STALE;
     us.database = Condition.DOWN;
