@@ -23,7 +23,7 @@ public record TracingConfig(URI endpoint, int queue) {
       KEYS.parsed(
               "tracing.endpoint",
               "",
-              "an http or https URL without a user, or nothing",
+              "an http or https URL without a user or query, or nothing",
               text -> Optional.of(text).filter(set -> !set.isEmpty()).map(TracingConfig::parse))
           .help(
               "The OTLP/HTTP address of an OpenTelemetry collector, such as http://127.0.0.1:4318."
@@ -38,11 +38,12 @@ public record TracingConfig(URI endpoint, int queue) {
     return settings.get(ENDPOINT).map(endpoint -> new TracingConfig(endpoint, queue));
   }
 
-  /** Refuses a user, because logs show the URL and the sender would not use the password. */
+  /** Refuses a user and a query, because logs show the URL and these may hold secrets. */
   private static URI parse(String text) {
     URI url = URI.create(text);
     boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-    if (!isHttp || url.getHost() == null || url.getUserInfo() != null || url.getPort() > MAX_PORT) {
+    boolean mayHoldSecret = url.getUserInfo() != null || url.getQuery() != null;
+    if (!isHttp || url.getHost() == null || mayHoldSecret || url.getPort() > MAX_PORT) {
       throw new IllegalArgumentException(text);
     }
     return url.getPath().length() <= 1 ? url.resolve(TRACES_PATH) : url;

@@ -38,6 +38,7 @@ class TracingConfigTest {
         "http:/v1",
         "http://a b",
         "http://127.0.0.1:70000",
+        "http://127.0.0.1/v1/traces?key=word",
         "http://user:word@127.0.0.1"
       })
   void otherText_isRefused(String given) {
