@@ -3,7 +3,6 @@ package dev.weir.node.cli;
 import dev.weir.node.advice.Advice;
 import dev.weir.node.advice.AdviceReport;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,28 +46,28 @@ final class AdviseCommand implements CliCommand {
   }
 
   private int show(Output output, AdviceReport report) {
-    List<Advice> all = report.advice().stream().map(this::withOptions).toList();
     if (output.isJson()) {
       Map<String, Object> json = new LinkedHashMap<>();
       json.put("node", report.node());
       json.put("needs_operator", report.needsOperator());
-      json.put("advice", all);
+      json.put("advice", report.advice().stream().map(this::json).toList());
       output.json(json);
     } else {
       output.line("%s, as %s sees it.".formatted(headline(report.needsOperator()), report.node()));
-      all.forEach(advice -> print(output, advice));
+      report.advice().forEach(advice -> print(output, advice));
     }
     return ExitStatus.OK;
   }
 
-  private Advice withOptions(Advice advice) {
-    return new Advice(
-        advice.rule(),
-        advice.severity(),
-        advice.subject(),
-        advice.cause(),
-        advice.evidence(),
-        adminOptions.addedTo(advice.command()));
+  private Map<String, Object> json(Advice advice) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("rule", advice.rule());
+    json.put("severity", advice.severity());
+    json.put("subject", advice.subject());
+    json.put("cause", advice.cause());
+    json.put("evidence", advice.evidence());
+    json.put("command", adminOptions.addedTo(advice.command()));
+    return json;
   }
 
   private static String headline(long count) {
@@ -79,7 +78,7 @@ final class AdviseCommand implements CliCommand {
   }
 
   /** Lines are not wrapped, so that a command can be copied in one piece. */
-  private static void print(Output output, Advice advice) {
+  private void print(Output output, Advice advice) {
     AnsiStyle style = output.style();
     String severity = "%-8s".formatted(advice.severity().name());
     output.line("");
@@ -90,6 +89,6 @@ final class AdviseCommand implements CliCommand {
                 style.bold(advice.rule() + "  " + advice.subject())));
     output.line("cause     " + advice.cause());
     output.line("evidence  " + advice.evidence());
-    output.line("next      " + style.cyan(advice.command()));
+    output.line("next      " + style.cyan(adminOptions.addedTo(advice.command())));
   }
 }
