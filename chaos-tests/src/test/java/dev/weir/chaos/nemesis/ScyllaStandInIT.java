@@ -125,6 +125,22 @@ class ScyllaStandInIT {
     return stage.toCompletableFuture().join();
   }
 
+  /** ScyllaDB cannot compact a token range, so the report has no token. */
+  @Test
+  void emptyPages_areReportedAsTombstones() {
+    scylla.divideInto(2);
+    try (CqlStore store = open("reported")) {
+      append(store, 1);
+      read(store);
+      assertThat(store.takeTombstoneScans()).isEmpty();
+      scylla.beginWithEmptyPages(2);
+      read(store);
+      assertThat(store.takeTombstoneScans())
+          .isNotEmpty()
+          .allMatch(scan -> scan.aborted() == 2 && scan.location().token().isEmpty());
+    }
+  }
+
   /** With tablets, a node cannot lease a worker number and so cannot generate message ids. */
   @Test
   void keyspaceOfANode_hasNoTablets() {

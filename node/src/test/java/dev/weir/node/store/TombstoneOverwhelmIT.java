@@ -179,6 +179,25 @@ final class TombstoneOverwhelmIT {
     }
   }
 
+  @Test
+  @Order(6)
+  void failedAndWarnedReads_areReportedOnce_andCleanOnesNever() {
+    store.takeTombstoneScans();
+    deletedButTheFirst(subject, 2_000);
+    subject.walkOlder(Slice.newest(), 50);
+    assertThat(store.takeTombstoneScans())
+        .singleElement()
+        .satisfies(scan -> {
+          assertThat(scan.channel()).isEqualTo(subject.channel());
+          assertThat(scan.aborted()).isPositive();
+          assertThat(scan.tombstones()).isGreaterThan(100);
+        });
+    StoreFixture clean = new StoreFixture(store, WALL, System::nanoTime);
+    deletedButTheFirst(clean, 50);
+    clean.walkOlder(Slice.newest(), 50);
+    assertThat(store.takeTombstoneScans()).isEmpty();
+  }
+
   /** One range tombstone a bucket, however many messages: nothing to narrow. */
   @Test
   @Order(6)
