@@ -50,8 +50,7 @@ final class TwoRegions {
         "eu-1",
         "eu",
         List.of(eu.region("eu"), region("us")),
-        List.of(eu.node("eu", 1), node("us", 1), node("us", 2))
-            .subList(0, hasSecondNode ? 3 : 2),
+        List.of(eu.node("eu", 1), node("us", 1), node("us", 2)).subList(0, hasSecondNode ? 3 : 2),
         Collections.nCopies(60, new HistoryPoint(0, total, 0, 0)),
         hot,
         List.of(),
