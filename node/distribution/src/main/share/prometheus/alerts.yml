@@ -88,7 +88,9 @@ groups:
 
       - alert: WeirCircuitBreakerOpen
         expr: |-
-          count by (home_region, region) (weir_failover_state > 0)
+          count by (home_region, region) (weir_failover_state > 0
+          and on (instance) (weir_failover_state and on (instance, region)
+            label_replace(label_replace(weir_ownership_members, "region", "$1", "home_region", "(.+)"), "region", "$1", "weir_region", "(.+)")) > 0)
         for: 1m
         labels: {severity: warning}
         annotations:

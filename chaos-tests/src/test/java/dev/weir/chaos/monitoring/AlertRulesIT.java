@@ -144,11 +144,14 @@ class AlertRulesIT {
             .firesAt("4m", EU, "1 nodes of eu have left their database."),
         breakers(left, "one of two nodes has left", "eu", "3x5", "0x5").quietAt("4m"),
         breakers(left, "a remote region fails", "us", "3x5", "3x5").quietAt("4m"),
-        breakers(open, "one node sees a failure", "us", "3x5", "0x5")
+        breakers(open, "one node has left its database", "eu", "3x5", "0x5")
             .firesAt(
                 "4m",
-                Map.of("home_region", "eu", "region", "us"),
-                "1 nodes of eu see us as failed."),
+                Map.of("home_region", "eu", "region", "eu"),
+                "1 nodes of eu see eu as failed."),
+        breakers(open, "an unused remote region stays open", "us", "3x5", "0x5")
+            .series("eu-1", BREAKER, "region='eu'", "0x5")
+            .quietAt("4m"),
         breakers(open, "a short failover", "eu", "0 3 0 0", "0 3 0 0").quietAt("1m").quietAt("2m"));
   }
 

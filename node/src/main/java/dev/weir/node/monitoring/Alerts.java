@@ -153,11 +153,14 @@ public final class Alerts {
                       + " {{ $labels.home_region }} failed.",
                   "requests-fail",
                   ADVISE)),
+          // Only requests close a remote region's breaker, and a healthy node sends none there.
           new Alert(
               "WeirCircuitBreakerOpen",
               TICKET,
-              "A node's circuit breaker for any region is open or returning",
-              "count by (home_region, region) (%s > 0)".formatted(BREAKERS),
+              "A node sees its own database as failed; it fires again for each remote region that"
+                  + " fails too",
+              "count by (home_region, region) (%s > 0\nand on (instance) %s > 0)"
+                  .formatted(BREAKERS, LOCAL_BREAKERS),
               ofMinutes(1),
               new Response(
                   "{{ $value }} nodes of {{ $labels.home_region }} see {{ $labels.region }} as"

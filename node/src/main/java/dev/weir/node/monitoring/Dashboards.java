@@ -53,7 +53,8 @@ public final class Dashboards {
               panel(
                   "Circuit breakers",
                   COUNT,
-                  "The worst node's state: 0 closed, 1 returning, 2 half-open, 3 open.",
+                  "The worst node's state: 0 closed, 1 returning, 2 half-open, 3 open. A remote"
+                      + " region keeps its state while it gets no requests.",
                   by("max", "region", of(FailoverMetrics.STATE))),
               panel(
                   "Stale regions",
