@@ -80,7 +80,7 @@ class DemoConsoleIT {
       CommandsInProcess weir = new CommandsInProcess(Map.of());
       int status = weir.run(line.substring("weir ".length()).split(" "));
       assertThat(status).as(line + "\n" + weir.err()).isIn(0, 1);
-      assertThat(weir.err()).as(line).doesNotContain("weir: ");
+      assertThat(weir.err()).as(line).doesNotContain("what to do:");
       assertThat(weir.out() + weir.err()).as(line).isNotBlank();
     }
   }
