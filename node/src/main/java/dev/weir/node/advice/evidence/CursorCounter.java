@@ -125,12 +125,13 @@ public final class CursorCounter implements AnswerListener {
     cursors.add(cursor, caller);
   }
 
+  private record Counted(ChannelId channel, Cursors cursors, long count) {}
+
   /** Ends the window, and returns its findings, the worst first. */
   public List<Advice> judge(Reporter reporter) {
     Map<ChannelId, Cursors> ended = channels;
     channels = new ConcurrentHashMap<>();
     tailStartMillis = wall.millis() - TAIL.toMillis();
-    record Counted(ChannelId channel, Cursors cursors, long count) {}
     return ended.entrySet().stream()
         .map(each -> new Counted(each.getKey(), each.getValue(), each.getValue().count()))
         .filter(each -> each.count >= MIN_CURSORS)
