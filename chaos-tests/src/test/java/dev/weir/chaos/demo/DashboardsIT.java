@@ -1,0 +1,118 @@
+package dev.weir.chaos.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.monitoring.PrometheusServer;
+import dev.weir.chaos.workload.ChatLoad;
+import dev.weir.node.monitoring.Dashboard;
+import dev.weir.node.monitoring.Dashboards;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A real Prometheus scrapes the demo, and evaluates what the dashboards ask. */
+@Tag("long")
+class DashboardsIT {
+
+  private static final int BASE_PORT = 21_000 + (int) (ProcessHandle.current().pid() % 500);
+  private static final int REQUESTS_PER_SECOND = 150;
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Pattern LEGEND_LABEL = Pattern.compile("\\{\\{(\\w+)}}");
+
+  @TempDir private static Path directory;
+  private static Demo demo;
+  private static PrometheusServer prometheus;
+
+  @BeforeAll
+  static void start() throws Exception {
+    demo =
+        Demo.start(
+            DemoTopology.together(BASE_PORT, "127.31." + BASE_PORT % 250),
+            ClusterTuning.SMALL,
+            REQUESTS_PER_SECOND,
+            directory.resolve("demo"),
+            System::nanoTime,
+            _ -> {});
+    prometheus = PrometheusServer.scraping(demo.regions(), directory.resolve("prometheus"));
+  }
+
+  @AfterAll
+  static void stop() {
+    try (var _ = demo;
+        var _ = prometheus) {
+      // Closes those that have started.
+    }
+  }
+
+  static Stream<Dashboard.Query> queries() {
+    return Dashboards.ALL.stream()
+        .flatMap(dashboard -> dashboard.panels().stream())
+        .flatMap(panel -> panel.queries().stream());
+  }
+
+  @ParameterizedTest
+  @MethodSource("queries")
+  void everyExpression_givesNumbersAndTheLabelsOfItsLegend(Dashboard.Query query) {
+    List<String> labels =
+        LEGEND_LABEL.matcher(query.legend()).results().map(label -> label.group(1)).toList();
+    await()
+        .pollDelay(Duration.ZERO)
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(prometheus.query(inEu(query)))
+                .isNotEmpty()
+                .allSatisfy(series -> {
+                  assertThat(series.at("/value/1").asString()).matches("\\d[\\d.e+-]*");
+                  assertThat(series.path("metric").propertyNames()).containsAll(labels);
+                }));
+  }
+
+  @Test
+  void hotChannel_isNamed() {
+    Dashboard.Query top =
+        queries().filter(query -> query.legend().equals("{{channel}}")).findFirst().orElseThrow();
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() ->
+            assertThat(prometheus.labels("channel", "topk(1, %s)".formatted(inEu(top))))
+                .containsExactly(Long.toString(ChatLoad.HOT.value())));
+  }
+
+  @Test
+  void commonLabels_collideWithNoOther() throws Exception {
+    String driver = "weir_database_nodes_pool_open_connections{home_region='eu'}";
+
+    assertThat(prometheus.labels("weir_node", driver)).containsExactly("eu-1", "eu-2");
+    assertThat(prometheus.labels("weir_region", driver)).containsExactly("eu");
+    assertThat(prometheus.labels("node", driver)).isNotEmpty().allMatch(at -> at.endsWith(":9042"));
+    assertThat(prometheus.query("{job='weir'}"))
+        .flatExtracting(series -> series.path("metric").propertyNames())
+        .noneMatch(label -> label.startsWith("exported_"));
+  }
+
+  @Test
+  void everyHistogram_hasTheSameThirteenBuckets() throws Exception {
+    String buckets = "{__name__=~'.+_bucket'}";
+
+    assertThat(prometheus.labels("__name__", buckets))
+        .contains(
+            "weir_requests_seconds_bucket", "weir_database_session_cql_requests_seconds_bucket");
+    assertThat(prometheus.labels("le", buckets)).hasSize(13).contains("0.001", "5.0", "+Inf");
+  }
+
+  /** Fills in Grafana's variables. */
+  private static String inEu(Dashboard.Query query) {
+    return query.expression().replace("$home_region", "eu").replace("$__rate_interval", "15s");
+  }
+}
