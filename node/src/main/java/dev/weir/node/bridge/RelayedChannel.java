@@ -63,8 +63,8 @@ final class RelayedChannel implements AutoCloseable {
     }
   }
 
-  private static RELAY3 relay(BridgeConfig config) {
-    RELAY3 relay = new RELAY3();
+  static RELAY3 relay(BridgeConfig config) {
+    RELAY3 relay = new MergingRelay();
     relay.site(config.localRegion().name());
     relay.asyncRelayCreation(true);
     relay.delaySitesDown(false);
