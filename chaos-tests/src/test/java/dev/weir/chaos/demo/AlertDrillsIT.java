@@ -29,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
  * <p>Pages during the healing are ignored: a process starts at its real pace, which is minutes on
  * the alerts' time scale.
  */
+@Tag("long")
 @Tag("longest")
 class AlertDrillsIT {
 
@@ -77,10 +78,10 @@ class AlertDrillsIT {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "owner-without-database, cut eu-1 eu-db, WeirCircuitBreakerOpen, eu-2, node-without-database",
-    "link-cut,               cut eu us,      WeirRegionStale,        eu-2, region-stale",
-    "database-loss,          kill eu-db,     WeirDatabaseLeft,       us-1, database-unavailable",
     // Of two nodes, neither is a minority, so each reports the other as absent.
     "split-region,           cut eu-1 eu-2,  WeirRegionSplit,        eu-2, node-not-ready",
+    "link-cut,               cut eu us,      WeirRegionStale,        eu-2, region-stale",
+    "database-loss,          kill eu-db,     WeirDatabaseLeft,       us-1, database-unavailable",
     "region-loss,            kill eu,        WeirRegionDown,         us-1, region-stale",
   })
   void fault_bringsItsAlertAndItsAdvice_andNoOtherPage(
