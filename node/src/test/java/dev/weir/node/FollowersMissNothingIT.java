@@ -25,9 +25,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** As {@link FollowersMissNothingTest}, on a real database. */
+@Tag("long")
 class FollowersMissNothingIT {
 
   private static final ChannelId CHANNEL = new ChannelId(7_100_000);

@@ -16,9 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rolling restart stops the next node as soon as this one is ready. */
+@Tag("long")
 class JoiningNodeIT {
 
   private static final ConditionFactory PATIENTLY =

@@ -46,10 +46,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the store against ScyllaDB's behaviour, as imitated by the stand-in. */
+@Tag("long")
 class ScyllaStandInIT {
 
   private static final ChannelId CHANNEL = new ChannelId(42);

@@ -22,12 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Two regions of two nodes, with real JGroups clusters on loopback. Each site master is a separate
  * process that the test kills. The test observes the second nodes in this process.
  */
+@Tag("long")
 class RegionBridgeIT {
 
   private static final Region EU = new Region("eu");

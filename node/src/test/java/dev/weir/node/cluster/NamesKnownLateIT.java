@@ -16,11 +16,13 @@ import java.util.concurrent.CountDownLatch;
 import org.jgroups.JChannel;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.stack.IpAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Members find each other when their names resolve only after the start, as with Kubernetes pods.
  */
+@Tag("long")
 class NamesKnownLateIT {
 
   private static final int BASE_PORT = 27_000 + (int) (ProcessHandle.current().pid() % 500) * 4;

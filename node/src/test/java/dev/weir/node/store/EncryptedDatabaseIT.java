@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database that requires TLS and a client certificate. */
+@Tag("long")
 class EncryptedDatabaseIT {
 
   private static final String PASSWORD = "changeit";

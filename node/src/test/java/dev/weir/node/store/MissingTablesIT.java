@@ -11,9 +11,11 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.SharedCassandra;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keyspaces with missing or foreign tables, or too few replicas. */
+@Tag("long")
 class MissingTablesIT {
 
   private static final Duration LONGEST = Duration.ofSeconds(30);

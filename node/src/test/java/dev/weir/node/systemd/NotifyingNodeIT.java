@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts and stops {@code weir node} as a unit with {@code Type=notify} does. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class NotifyingNodeIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(5);

@@ -26,9 +26,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes in this process exchange samples over real JGroups clusters on loopback. */
+@Tag("long")
 class TelemetryExchangeIT {
 
   private static final Duration SOON = Duration.ofSeconds(40);
