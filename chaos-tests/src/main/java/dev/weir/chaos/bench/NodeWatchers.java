@@ -18,16 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** One viewer of a node's console, and one scraper that reads its metrics every second. */
+/** One viewer of a node's console, and one scraper that reads its metrics. */
 final class NodeWatchers implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int OK = 200;
-
-  /** Half a second into the period, so that a round of n seconds holds n scrapes. */
-  private static final long FIRST_SCRAPE_MILLIS = 500;
-
-  private static final long SCRAPE_INTERVAL_MILLIS = 1_000;
 
   private final NodeAddress admin;
   private final HttpClient http =
@@ -40,11 +35,12 @@ final class NodeWatchers implements AutoCloseable {
   }
 
   /**
-   * Watches the node while {@code work} runs. Blocks.
+   * Watches the node while {@code work} runs. The first scrape comes after half an interval.
+   * Blocks.
    *
    * @throws InvalidMeasurementException if the viewer or the scraper got nothing, or failed
    */
-  void during(Runnable work) {
+  void during(Duration scrapeInterval, Runnable work) {
     AtomicInteger updates = new AtomicInteger();
     try (Stream<String> events = get("/console/events", BodyHandlers.ofLines())) {
       Iterator<String> lines = events.iterator();
@@ -57,8 +53,8 @@ final class NodeWatchers implements AutoCloseable {
       Future<?> scraper =
           threads.scheduleAtFixedRate(
               () -> get("/metrics", BodyHandlers.discarding()),
-              FIRST_SCRAPE_MILLIS,
-              SCRAPE_INTERVAL_MILLIS,
+              scrapeInterval.toMillis() / 2,
+              scrapeInterval.toMillis(),
               TimeUnit.MILLISECONDS);
       work.run();
       boolean hasFailed = viewer.isDone() || scraper.isDone();

@@ -25,7 +25,13 @@ import java.util.Map;
  */
 final class WatchedScenario implements BenchScenario {
 
-  private static final RoundPlan PLAN = new RoundPlan(20, Duration.ofSeconds(2), 10);
+  /** That of the shipped {@code prometheus.yml}. A round lasts one interval. */
+  private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(15);
+
+  /** Gets the scrape's code compiled, as on a node that has run for some hours. */
+  private static final Duration WARM_UP_SCRAPE_INTERVAL = Duration.ofMillis(50);
+
+  private static final RoundPlan PLAN = new RoundPlan(5, SCRAPE_INTERVAL, 4);
   private static final int READERS = 1_000;
   private static final int MESSAGES = 200;
   private static final int PAGE = 50;
@@ -40,14 +46,14 @@ final class WatchedScenario implements BenchScenario {
       Contender reads = SideBySideSetup.weir(_ -> setup.read(channel, Slice.newest(), PAGE));
       LoadGenerator load = new ClosedLoopLoad(READERS);
       AlternatingRounds rounds = setup.rounds();
-      watchers.during(() -> rounds.warmUp(LOAD, load, reads));
+      watchers.during(WARM_UP_SCRAPE_INTERVAL, () -> rounds.warmUp(LOAD, load, reads));
       List<RoundResult> watched = new ArrayList<>();
       List<RoundResult> alone = new ArrayList<>();
       for (int round = 0; round < options.plan(PLAN).rounds(); round++) {
         // The order changes with each round, so that a drift favours neither side.
         for (boolean isWatched : List.of(round % 2 == 0, round % 2 != 0)) {
           if (isWatched) {
-            watchers.during(() -> watched.add(rounds.sample(LOAD, load, reads)));
+            watchers.during(SCRAPE_INTERVAL, () -> watched.add(rounds.sample(LOAD, load, reads)));
           } else {
             alone.add(rounds.sample(LOAD, load, reads));
           }
