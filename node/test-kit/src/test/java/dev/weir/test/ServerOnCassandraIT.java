@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the server on the real database. */
+@Tag("long")
 final class ServerOnCassandraIT extends ServerContract {
   @RegisterExtension static WeirServer weir = WeirServer.regions("eu", "us").withCassandra();
 

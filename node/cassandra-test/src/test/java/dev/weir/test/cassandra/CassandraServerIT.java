@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the extension under JUnit 5. */
+@Tag("long")
 final class CassandraServerIT {
   @RegisterExtension static CassandraServer cassandra = CassandraServer.create();
 
