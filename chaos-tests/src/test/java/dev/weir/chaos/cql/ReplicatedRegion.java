@@ -1,5 +1,7 @@
 package dev.weir.chaos.cql;
 
+import static org.awaitility.Awaitility.await;
+
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
@@ -56,6 +58,8 @@ final class ReplicatedRegion implements AutoCloseable {
               .build();
       direct.execute(
           "CREATE KEYSPACE chat WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': 3}");
+      // The driver gives up waiting after 10 s, which a busy machine can exceed.
+      await().atMost(Duration.ofMinutes(2)).until(direct::checkSchemaAgreement);
     } catch (RuntimeException e) {
       cluster.close();
       throw e;
