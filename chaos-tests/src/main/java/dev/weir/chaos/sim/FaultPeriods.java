@@ -30,6 +30,9 @@ final class FaultPeriods {
   /** How long a healed fault may still have effects. */
   private static final Duration AFTER = Duration.ofSeconds(10);
 
+  private static final Duration LONGEST_REQUEST =
+      Duration.ofMillis(PlanGenerator.MAX_TIMEOUT_MILLIS);
+
   /** Single-node faults that must fail no request. */
   private static final Set<Fault> KILLS = EnumSet.of(Fault.NODE_KILLED, Fault.OWNER_KILLED);
 
@@ -99,6 +102,8 @@ final class FaultPeriods {
             .ifPresent(hot ->
                 observations.add(
                     new HotChannelStorm(hot, baseline.orElse(nothing(period)), period)));
+      }
+      for (Period period : startsOfRequests(planned)) {
         if (KILLS.contains(planned.fault()) && othersTakeOver) {
           observations.add(
               new SingleFaultPeriod(planned.fault().number() + " alone", period, everywhere)
@@ -153,6 +158,19 @@ final class FaultPeriods {
     return withoutFaults(whole(planned, Duration.ZERO), other -> !other.equals(planned)).stream()
         .filter(each -> each.length().compareTo(SHORTEST) >= 0)
         .toList();
+  }
+
+  /** The parts of {@link #periods} in which a new request ends before another fault begins. */
+  List<Period> startsOfRequests(PlannedFault planned) {
+    List<Period> left = periods(planned);
+    for (PlannedFault other : simFaults.keySet()) {
+      if (!other.equals(planned)) {
+        long begins = whole(other, Duration.ZERO).fromNanos();
+        Period before = new Period(begins - LONGEST_REQUEST.toNanos(), begins);
+        left = left.stream().flatMap(each -> without(each, before).stream()).toList();
+      }
+    }
+    return left;
   }
 
   /** Removes the times in which the matching faults had effects. */

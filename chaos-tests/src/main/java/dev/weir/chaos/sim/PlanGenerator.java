@@ -24,6 +24,9 @@ import java.util.TreeMap;
  */
 final class PlanGenerator {
 
+  /** The longest timeout of a client's request. */
+  static final int MAX_TIMEOUT_MILLIS = 5_000;
+
   private static final int[] REGIONS = {1, 1, 2, 2, 2, 3};
   private static final int[] NODES = {1, 2, 2, 3, 3, 4};
 
@@ -167,7 +170,7 @@ final class PlanGenerator {
   private static ClientPlan clients(SplittableRandom random, int regions) {
     return new ClientPlan(
         SeededRandom.within(random, 1, regions == 1 ? 4 : 3),
-        Duration.ofMillis(SeededRandom.logUniform(random, 1_500, 5_000)),
+        Duration.ofMillis(SeededRandom.logUniform(random, 1_500, MAX_TIMEOUT_MILLIS)),
         Duration.ofMillis(SeededRandom.logUniform(random, 200, 600)),
         SeededRandom.within(random, 2, 4),
         4_096,

@@ -38,13 +38,23 @@ class FaultPeriodsTest {
     assertThat(periods(planned(Fault.NODE_KILLED, 80, 60))).containsExactly(seconds(180, 200));
   }
 
+  @Test
+  void requestsThatTheNextFaultMayHit_areNotJudged() {
+    assertThat(run(KILLED, planned(Fault.PAUSES, 30, 5)).startsOfRequests(KILLED))
+        .containsExactly(seconds(110, 125), seconds(145, 170));
+  }
+
   private static List<Period> periods(PlannedFault one, PlannedFault... others) {
+    return run(one, others).periods(one);
+  }
+
+  private static FaultPeriods run(PlannedFault one, PlannedFault... others) {
     Map<PlannedFault, SimFault> simFaults = new LinkedHashMap<>();
     simFaults.put(one, null);
     for (PlannedFault other : others) {
       simFaults.put(other, null);
     }
-    return new FaultPeriods(simFaults, List.of(), nanos(100), nanos(200), nanos(230)).periods(one);
+    return new FaultPeriods(simFaults, List.of(), nanos(100), nanos(200), nanos(230));
   }
 
   private static PlannedFault planned(Fault fault, long begins, long lasts) {
