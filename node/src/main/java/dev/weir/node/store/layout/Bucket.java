@@ -1,0 +1,64 @@
+package dev.weir.node.store.layout;
+
+import dev.weir.messages.MessageId;
+
+/**
+ * A range of a channel's ids, stored as one partition. A higher number holds higher ids, across
+ * formats and widths.
+ *
+ * <p>Only the number identifies a bucket: a change of width can end the newest bucket early.
+ *
+ * @param number below {@link #HOME}: days since 2015-01-01, divided by ten and rounded down. From
+ *     {@link #HOME} on: that number plus the minutes from the start of format 2 to the bucket's
+ * @param first the lowest id
+ * @param last the highest id
+ */
+public record Bucket(int number, long first, long last) {
+
+  /** The number of a channel's first bucket in format 2, which also holds its layout. */
+  public static final int HOME = 1_000_000;
+
+  private static final long TEN_DAYS_MILLIS = 10L * 24 * 60 * 60 * 1_000;
+  private static final int TIME_SHIFT = 22;
+  private static final long FIRST_MILLIS = millisOf(Long.MIN_VALUE);
+  private static final long LAST_MILLIS = millisOf(Long.MAX_VALUE);
+
+  /** The bucket of an id in format 1. */
+  public static Bucket tenDaysOf(long id) {
+    return tenDays((int) Math.floorDiv(id >> TIME_SHIFT, TEN_DAYS_MILLIS));
+  }
+
+  static Bucket tenDays(int number) {
+    long start = MessageId.EPOCH_MILLIS + number * TEN_DAYS_MILLIS;
+    return between(number, start, start + TEN_DAYS_MILLIS);
+  }
+
+  /** Whether the bucket belongs to format 1. */
+  public boolean isFormat1() {
+    return number < HOME;
+  }
+
+  public boolean isHome() {
+    return number == HOME;
+  }
+
+  public boolean contains(long id) {
+    return first <= id && id <= last;
+  }
+
+  /** The bucket from one time to just before another, both in milliseconds since 1970. */
+  static Bucket between(int number, long startMillis, long endMillis) {
+    return new Bucket(
+        number, idAt(startMillis), endMillis > LAST_MILLIS ? Long.MAX_VALUE : idAt(endMillis) - 1);
+  }
+
+  /** An id's time in milliseconds since 1970. */
+  static long millisOf(long id) {
+    return (id >> TIME_SHIFT) + MessageId.EPOCH_MILLIS;
+  }
+
+  /** The lowest id of a millisecond, or of the nearest one that ids can express. */
+  static long idAt(long millis) {
+    return (Math.clamp(millis, FIRST_MILLIS, LAST_MILLIS) - MessageId.EPOCH_MILLIS) << TIME_SHIFT;
+  }
+}

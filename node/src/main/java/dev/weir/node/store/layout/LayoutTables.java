@@ -1,0 +1,30 @@
+package dev.weir.node.store.layout;
+
+import dev.weir.messages.Call;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The rows behind {@link Layouts}. No method blocks. */
+public interface LayoutTables {
+
+  /** How long the samples of buckets other than the home are kept: twice the widest bucket. */
+  Duration SAMPLE_LIFETIME = Duration.ofDays(200);
+
+  /** The log that says when format 2 starts. */
+  ChangeLog keyspace();
+
+  /** The log in the channel's home bucket. */
+  ChangeLog channel(ChannelId channel);
+
+  /**
+   * Stores an id as a sample of the channel's growth, at a local quorum.
+   *
+   * @param expires whether the row ends after {@link #SAMPLE_LIFETIME}
+   */
+  CompletionStage<?> addSample(ChannelId channel, long id, boolean expires, Call call);
+
+  /** Reads the highest sampled ids down to {@code lowestId}, highest first, at a local quorum. */
+  CompletionStage<List<Long>> samples(ChannelId channel, long lowestId, int limit, Call call);
+}

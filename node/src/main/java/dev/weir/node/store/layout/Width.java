@@ -1,0 +1,33 @@
+package dev.weir.node.store.layout;
+
+/** How long the buckets of a channel last. The constants are ordered from narrow to wide. */
+public enum Width {
+  HOUR(1),
+  DAY(24),
+  TEN_DAYS(240),
+  HUNDRED_DAYS(2_400),
+
+  /** The width of the home bucket, which lasts until the channel's first change. */
+  UNBOUNDED(0);
+
+  private final int hours;
+
+  Width(int hours) {
+    this.hours = hours;
+  }
+
+  /** The stored form; 0 for {@link #UNBOUNDED}. */
+  public int hours() {
+    return hours;
+  }
+
+  /** Reads the stored form. */
+  public static Width ofHours(int hours) {
+    for (Width width : values()) {
+      if (width.hours == hours) {
+        return width;
+      }
+    }
+    throw new IllegalArgumentException("no bucket is " + hours + " hours wide");
+  }
+}
