@@ -26,7 +26,11 @@ class SchemaStepsTest {
               6,
               "f41b32182348db1a0e652ddc18d10f30c40693443b79f013d02dc9a1c8feb272"),
           new Seal(
-              "2026-12-25", 7, "e84d188dfa0d611704e64ac4181ab1fef91b9eaad7734da8a32488d8d63cd6ee"));
+              "2026-12-25", 7, "e84d188dfa0d611704e64ac4181ab1fef91b9eaad7734da8a32488d8d63cd6ee"),
+          new Seal(
+              "2026-12-25, eighths",
+              8,
+              "e95166f51e30b945ae855584941454905c56900d69cb50d4f03678d894e8a853"));
 
   @Test
   void releasedSteps_keepEveryByte() throws IOException {

@@ -39,7 +39,8 @@ final class SchemaMigrations {
           "003-region-orders.cql",
           "004-imports.cql",
           "005-import-claims.cql",
-          "006-channel-names.cql");
+          "006-channel-names.cql",
+          "007-worker-eighths.cql");
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version
