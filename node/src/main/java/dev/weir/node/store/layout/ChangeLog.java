@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The stored changes of one channel, or of the keyspace. After a failure, a write may still be
+ * The stored changes of one channel. After a failure, a write may still be
  * applied at any time and in any region.
  */
 public interface ChangeLog {

@@ -2,6 +2,7 @@ package dev.weir.node.store.layout;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Maps a channel's ids to buckets. The buckets cover all ids without gaps or overlaps:
@@ -66,16 +67,19 @@ public final class ChannelLayout {
         (int) Math.min(number, Integer.MAX_VALUE), start, Math.min(end, start + width));
   }
 
-  /** The bucket with a number from the index. */
-  public Bucket bucket(int number) {
-    if (number < Bucket.HOME) {
-      return endingAtSwitch(Bucket.tenDays(number));
+  /** The bucket with a number from the index; empty if this layout has no such bucket. */
+  public Optional<Bucket> bucket(int number) {
+    if (number >= Bucket.HOME && !format.isSwitched()) {
+      return Optional.empty();
     }
-    if (!format.isSwitched()) {
-      throw new IllegalArgumentException("bucket " + number + " is not of format 1");
-    }
-    long start = (number - Bucket.HOME + minute(format.fromMillis())) * scale.minuteMillis();
-    return bucketOf(Bucket.idAt(Math.max(start, format.fromMillis())));
+    long first =
+        number < Bucket.HOME ? Bucket.tenDays(number).first() : Bucket.idAt(startMillis(number));
+    return Optional.of(bucketOf(first)).filter(bucket -> bucket.number() == number);
+  }
+
+  private long startMillis(int number) {
+    long minute = number - Bucket.HOME + minute(format.fromMillis());
+    return Math.max(minute * scale.minuteMillis(), format.fromMillis());
   }
 
   private Bucket endingAtSwitch(Bucket tenDays) {

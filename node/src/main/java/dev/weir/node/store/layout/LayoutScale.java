@@ -35,7 +35,6 @@ public record LayoutScale(long minuteMillis, long driftMillis, int sampleBytes) 
     return horizonMillis() + driftMillis + driftMillis / 2;
   }
 
-  /** The length of a bounded width. */
   long millis(Width width) {
     return width.hours() * (MINUTES_PER_HOUR * minuteMillis);
   }

@@ -12,9 +12,6 @@ public interface LayoutTables {
   /** How long the samples of buckets other than the home are kept: twice the widest bucket. */
   Duration SAMPLE_LIFETIME = Duration.ofDays(200);
 
-  /** The log that says when format 2 starts. */
-  ChangeLog keyspace();
-
   /** The log in the channel's home bucket. */
   ChangeLog channel(ChannelId channel);
 

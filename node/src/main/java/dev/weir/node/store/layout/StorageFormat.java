@@ -1,8 +1,5 @@
 package dev.weir.node.store.layout;
 
-import java.util.Comparator;
-import java.util.List;
-
 /**
  * Which ids of a keyspace are stored in format 2.
  *
@@ -12,18 +9,10 @@ import java.util.List;
  */
 public record StorageFormat(long fromMillis, boolean sinceCreation) {
 
-  /** A keyspace whose switch to format 2 is not committed. */
+  /** All ids are stored in format 1. */
   public static final StorageFormat ONE = new StorageFormat(Long.MAX_VALUE, false);
 
-  /** The format that a keyspace's committed changes give. The earliest one counts. */
-  public static StorageFormat of(List<Change> committed) {
-    return committed.stream()
-        .min(Comparator.comparingLong(Change::fromMillis))
-        .map(first -> new StorageFormat(first.fromMillis(), first.nonce() == Change.AT_CREATION))
-        .orElse(ONE);
-  }
-
-  /** Whether the switch is committed. It may still lie ahead. */
+  /** Whether format 2 has a start. It may still lie ahead. */
   public boolean isSwitched() {
     return fromMillis != Long.MAX_VALUE;
   }

@@ -5,10 +5,7 @@ public enum Width {
   HOUR(1),
   DAY(24),
   TEN_DAYS(240),
-  HUNDRED_DAYS(2_400),
-
-  /** The width of the home bucket, which lasts until the channel's first change. */
-  UNBOUNDED(0);
+  HUNDRED_DAYS(2_400);
 
   private final int hours;
 
@@ -16,7 +13,7 @@ public enum Width {
     this.hours = hours;
   }
 
-  /** The stored form; 0 for {@link #UNBOUNDED}. */
+  /** The stored form. */
   public int hours() {
     return hours;
   }

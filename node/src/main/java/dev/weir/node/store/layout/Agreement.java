@@ -1,0 +1,74 @@
+package dev.weir.node.store.layout;
+
+import dev.weir.messages.Call;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+
+/**
+ * Makes all regions agree on a change before it starts.
+ *
+ * <pre>
+ *   1. announce   The proposer stores the change, dated an hour ahead, in every region.
+ *   2. decide     If that was done in time, it commits the change in a transaction.
+ *   3. publish    It copies the verdict into the log, where one local read finds it.
+ * </pre>
+ *
+ * <p>A committed change was therefore visible in every region long before its start. A node that
+ * finds only the announcement asks for an abort, and the first verdict stands.
+ */
+public final class Agreement {
+
+  private final LayoutScale scale;
+  private final InstantSource wall;
+  private final RandomGenerator random;
+
+  /** Creates the protocol. It locks {@code random} while drawing from it. */
+  public Agreement(LayoutScale scale, InstantSource wall, RandomGenerator random) {
+    this.scale = scale;
+    this.wall = wall;
+    this.random = random;
+  }
+
+  /**
+   * Proposes a width.
+   *
+   * @return whether the change is committed. After a failure, it may or may not be
+   */
+  public CompletionStage<Boolean> propose(ChangeLog log, Width width, Call call) {
+    long minute = Math.ceilDiv(wall.millis() + scale.leadMillis(), scale.minuteMillis());
+    Change change = new Change(minute * scale.minuteMillis(), width, nonce());
+    return log.announce(change, call)
+        .handle((_, failure) -> failure == null && isInTime(change))
+        .thenCompose(announced ->
+            announced
+                ? log.decide(change, true, call)
+                // Only the proposer asks for a commit, so it can abort without the other regions.
+                : CompletableFuture.completedStage(false))
+        .thenCompose(committed -> publish(log, change, committed, call));
+  }
+
+  /** Aborts an announced change unless it has a verdict. Returns whether it is committed. */
+  CompletionStage<Boolean> resolve(ChangeLog log, Change change, Call call) {
+    return log.decide(change, false, call)
+        .thenCompose(committed -> publish(log, change, committed, call));
+  }
+
+  /** Whether an announcement that is complete now precedes every read that could miss it. */
+  boolean isInTime(Change change) {
+    return wall.millis() + scale.noticeMillis() <= change.fromMillis();
+  }
+
+  /** The verdict holds even if its copy fails: the next reader of the log resolves it again. */
+  private static CompletionStage<Boolean> publish(
+      ChangeLog log, Change change, boolean committed, Call call) {
+    return log.publish(change, committed, call).handle((_, _) -> committed);
+  }
+
+  private long nonce() {
+    synchronized (random) {
+      return random.nextLong();
+    }
+  }
+}
