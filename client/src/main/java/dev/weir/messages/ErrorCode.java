@@ -165,7 +165,7 @@ public enum ErrorCode {
       505,
       false,
       "A newer version of Weir has changed the database's schema.",
-      "Upgrade this node. Running nodes of older versions keep working, but cannot restart."),
+      "Upgrade this node, or run weir storage downgrade with a node of the newer version."),
   CLUSTER_UNREACHABLE(
       506,
       true,
@@ -175,7 +175,12 @@ public enum ErrorCode {
       507,
       false,
       "The file's format is not supported by import.",
-      "Convert or repair the file; weir help import lists the formats and options.");
+      "Convert or repair the file; weir help import lists the formats and options."),
+  FORMAT_CHANGE_STOPPED(
+      508,
+      false,
+      "A change of the storage format was refused, or stopped before its end.",
+      "The nodes keep serving. Remove the cause and repeat the command.");
 
   private final int number;
   private final boolean retryable;

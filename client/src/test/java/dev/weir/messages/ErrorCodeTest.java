@@ -50,7 +50,8 @@ class ErrorCodeTest {
             "504 FILE_UNREADABLE",
             "505 SCHEMA_TOO_NEW",
             "506 CLUSTER_UNREACHABLE retryable",
-            "507 FILE_FORMAT_UNKNOWN");
+            "507 FILE_FORMAT_UNKNOWN",
+            "508 FORMAT_CHANGE_STOPPED");
   }
 
   @ParameterizedTest

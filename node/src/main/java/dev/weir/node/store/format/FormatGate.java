@@ -1,0 +1,208 @@
+package dev.weir.node.store.format;
+
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.layout.StorageFormat;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/**
+ * Runs each request in the formats of the keyspace's stage. Thread-safe; no method blocks.
+ *
+ * <p>A read of the stage is a lease for {@link #LEASE}, and {@link FormatChange} outwaits all leases
+ * before it relies on a stage. Requests renew the lease, so an idle node reads nothing.
+ *
+ * <p>A request can outlast its lease:
+ *
+ * <ol>
+ *   <li>The node picks format 2 for a write, and freezes.
+ *   <li>A downgrade copies the channel and ends.
+ *   <li>The node resumes and writes format 2, which no node reads.
+ * </ol>
+ *
+ * <p>So the lease is checked again before the answer. The request repeats if the row has changed.
+ *
+ * @param <M> the messages of one format
+ */
+public final class FormatGate<M> {
+
+  /** Part of the stored format: a change relies on every node using this value. */
+  public static final Duration LEASE = Duration.ofSeconds(5);
+
+  private static final long LEASE_NANOS = LEASE.toNanos();
+
+  /**
+   * A row as it was at some time after both clocks were read.
+   *
+   * @param highest the messages of the row's highest format
+   */
+  private record Lease<M>(FormatRow row, M highest, long sinceNanos, long sinceMillis) {}
+
+  private final Function<Call, CompletionStage<FormatRow>> rows;
+  private final Function<StorageFormat, M> formats;
+  private final M one;
+  private final InstantSource wall;
+  private final Ticker ticker;
+  private final AtomicBoolean renewing = new AtomicBoolean();
+  private volatile Lease<M> lease;
+
+  /**
+   * Creates a gate whose first request reads the row.
+   *
+   * @param rows reads the row at the call's level
+   * @param formats opens a format without blocking
+   */
+  public FormatGate(
+      Function<Call, CompletionStage<FormatRow>> rows,
+      Function<StorageFormat, M> formats,
+      InstantSource wall,
+      Ticker ticker) {
+    this.rows = rows;
+    this.formats = formats;
+    this.one = formats.apply(StorageFormat.ONE);
+    this.wall = wall;
+    this.ticker = ticker;
+    this.lease = new Lease<>(FormatRow.NONE, one, ticker.nanos() - LEASE_NANOS, 0);
+  }
+
+  /** Reads the row at a local quorum, as a starting node must. */
+  public CompletionStage<FormatRow> open(Call call) {
+    long sinceNanos = ticker.nanos();
+    long sinceMillis = wall.millis();
+    return rows.apply(call.at(ReadLevel.SESSION))
+        .thenApply(row -> hold(row, sinceNanos, sinceMillis).row);
+  }
+
+  /** Runs a read in the format that the stage reads. */
+  public <A> CompletionStage<A> read(Call call, Function<M, CompletionStage<A>> read) {
+    return run(
+        call,
+        held -> read.apply(held.row.stage().readsTwo() ? held.highest : one),
+        WeirException::of);
+  }
+
+  /** Runs an idempotent write in each format that the stage writes. */
+  public <A> CompletionStage<A> write(Call call, Function<M, CompletionStage<A>> write) {
+    return write(call, write, (first, second) -> second);
+  }
+
+  /**
+   * Like {@link #write(Call, Function)}, for answers that differ between the formats.
+   *
+   * <p>Format 1 comes first. A write that fails in between is then never read in format 2 and
+   * missing after a downgrade.
+   */
+  public <A> CompletionStage<A> write(
+      Call call, Function<M, CompletionStage<A>> write, BinaryOperator<A> merge) {
+    return run(
+        call,
+        held ->
+            held.row.stage().writesBoth()
+                ? write
+                    .apply(one)
+                    .thenCompose(first ->
+                        failing(write.apply(held.highest), FormatGate::partlyStored)
+                            .thenApply(second -> merge.apply(first, second)))
+                : write.apply(held.highest),
+        FormatGate::partlyStored);
+  }
+
+  private <A> CompletionStage<A> run(
+      Call call,
+      Function<Lease<M>, CompletionStage<A>> request,
+      Function<Throwable, WeirException> lateFailure) {
+    Lease<M> held = lease;
+    long ageNanos = ageNanos(held);
+    if (ageNanos >= LEASE_NANOS) {
+      return renew(call).thenCompose(fresh -> checked(fresh, call, request, lateFailure));
+    }
+    if (ageNanos >= LEASE_NANOS / 2 && renewing.compareAndSet(false, true)) {
+      var _ =
+          renew(Call.by(Deadline.in(LEASE, ticker)))
+              .whenComplete((fresh, failure) -> renewing.set(false));
+    }
+    return checked(held, call, request, lateFailure);
+  }
+
+  /** The call's deadline bounds the repetitions. */
+  private <A> CompletionStage<A> checked(
+      Lease<M> held,
+      Call call,
+      Function<Lease<M>, CompletionStage<A>> request,
+      Function<Throwable, WeirException> lateFailure) {
+    return request
+        .apply(held)
+        .thenCompose(answer -> {
+          if (ageNanos(held) < LEASE_NANOS) {
+            return CompletableFuture.completedStage(answer);
+          }
+          return failing(
+              current(call)
+                  .thenCompose(fresh ->
+                      fresh.row.equals(held.row)
+                          ? CompletableFuture.completedStage(answer)
+                          : checked(fresh, call, request, lateFailure)),
+              lateFailure);
+        });
+  }
+
+  private CompletionStage<Lease<M>> current(Call call) {
+    Lease<M> held = lease;
+    return ageNanos(held) < LEASE_NANOS ? CompletableFuture.completedStage(held) : renew(call);
+  }
+
+  /**
+   * One replica can renew the lease, because a change waits for all replicas. Only a quorum can
+   * change the stage, because a replaced replica may have lost the row.
+   */
+  private CompletionStage<Lease<M>> renew(Call call) {
+    long sinceNanos = ticker.nanos();
+    long sinceMillis = wall.millis();
+    return rows.apply(call.at(ReadLevel.EVENTUAL))
+        .thenCompose(row ->
+            row.equals(lease.row)
+                ? CompletableFuture.completedStage(row)
+                : rows.apply(call.at(ReadLevel.SESSION)))
+        .thenApply(row -> hold(row, sinceNanos, sinceMillis));
+  }
+
+  /** Keeps the messages of an unchanged format, with their caches. */
+  private synchronized Lease<M> hold(FormatRow row, long sinceNanos, long sinceMillis) {
+    Lease<M> held = lease;
+    StorageFormat format = row.format();
+    M highest = one;
+    if (format.isSwitched()) {
+      highest = format.equals(held.row.format()) ? held.highest : formats.apply(format);
+    }
+    Lease<M> fresh = new Lease<>(row, highest, sinceNanos, sinceMillis);
+    if (sinceNanos - held.sinceNanos >= 0) {
+      lease = fresh;
+    }
+    return fresh;
+  }
+
+  /** The wall clock counts too, because the monotonic one stops while a machine is suspended. */
+  private long ageNanos(Lease<M> held) {
+    return Math.max(
+        ticker.nanos() - held.sinceNanos,
+        TimeUnit.MILLISECONDS.toNanos(wall.millis() - held.sinceMillis));
+  }
+
+  private static WeirException partlyStored(Throwable failure) {
+    return WeirException.of(failure).afterUnknown();
+  }
+
+  private static <A> CompletionStage<A> failing(
+      CompletionStage<A> stage, Function<Throwable, WeirException> as) {
+    return stage.exceptionallyCompose(failure -> CompletableFuture.failedStage(as.apply(failure)));
+  }
+}

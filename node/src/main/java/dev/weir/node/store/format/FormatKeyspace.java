@@ -1,0 +1,47 @@
+package dev.weir.node.store.format;
+
+import dev.weir.node.store.layout.StorageFormat;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * What a change of format does to a keyspace. Every method blocks, and throws a {@link
+ * dev.weir.messages.WeirException} if the database fails. Each can be repeated.
+ */
+public interface FormatKeyspace {
+
+  /** Reads the row in the local region. */
+  FormatRow row();
+
+  /** Reads the latest row of all regions, after finishing any interrupted {@link #replace}. */
+  FormatRow latestRow();
+
+  /**
+   * Replaces the row's previous revision, and waits for every replica in every region.
+   *
+   * @return false if the row has another revision
+   */
+  boolean replace(FormatRow next);
+
+  /** Whether the schema's version keeps nodes without format 2 from starting. */
+  boolean barsOlderNodes();
+
+  /** Raises or lowers the schema's version. The call with the highest revision wins. */
+  void barOlderNodes(boolean barred, long revision);
+
+  /** The number of data centres that hold replicas. */
+  int dataCentres();
+
+  /** Describes what keeps a change from starting: unreachable replicas, running imports. */
+  List<String> obstacles();
+
+  /** Gives format 1 the messages, edits and deletions of format 2, with their write times. */
+  void copyToFormatOne(StorageFormat from, Consumer<String> progress);
+
+  /**
+   * Removes the rows of format 2.
+   *
+   * @param atMillis the write time of the tombstones in the bucket index
+   */
+  void clearFormatTwo(long atMillis);
+}

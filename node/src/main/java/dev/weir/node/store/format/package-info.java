@@ -1,0 +1,11 @@
+/**
+ * Moves a keyspace between storage formats 1 and 2 while its nodes serve.
+ *
+ * <p>Start at {@link dev.weir.node.store.format.FormatStage}. {@link
+ * dev.weir.node.store.format.FormatGate} applies the stage to each request and never blocks. {@link
+ * dev.weir.node.store.format.FormatChange} steps through the stages, and blocks its own thread.
+ */
+@NullMarked
+package dev.weir.node.store.format;
+
+import org.jspecify.annotations.NullMarked;
