@@ -25,15 +25,13 @@ import java.util.function.Supplier;
  */
 public final class FormatChange {
 
-  /** Outlasts a lease, even on a clock that runs a fifth slower. */
-  public static final Duration SETTLE = FormatGate.LEASE.plusSeconds(2);
-
-  /** The time within which every node must write both formats. */
-  public static final Duration NOTICE = SETTLE.multipliedBy(3);
-
   private final FormatKeyspace keyspace;
   private final InstantSource wall;
   private final long driftMillis;
+
+  /** Outlasts a lease, even on a clock that runs a quarter slower. */
+  private final Duration settle;
+
   private final Consumer<Duration> sleep;
   private final Consumer<String> progress;
   private FormatRow row = FormatRow.NONE;
@@ -44,16 +42,19 @@ public final class FormatChange {
    * @param drift the most that two clocks differ, and that an id is ahead of its node
    * @param sleep returns after no less than the given time
    * @param progress receives a description of each step
+   * @param lease that of every node's {@link FormatGate}
    */
   public FormatChange(
       FormatKeyspace keyspace,
       InstantSource wall,
       Duration drift,
       Consumer<Duration> sleep,
-      Consumer<String> progress) {
+      Consumer<String> progress,
+      Duration lease) {
     this.keyspace = keyspace;
     this.wall = wall;
     this.driftMillis = drift.toMillis();
+    this.settle = lease.multipliedBy(7).dividedBy(5);
     this.sleep = sleep;
     this.progress = progress;
   }
@@ -72,7 +73,8 @@ public final class FormatChange {
     }
     keyspace.barOlderNodes(true, row.revision());
     if (row.stage() == ONE) {
-      long fromMillis = Math.max(row.fromMillis(), highestIdMillis() + NOTICE.toMillis());
+      // One wait for the leases, and twice as much for a slow database.
+      long fromMillis = Math.max(row.fromMillis(), highestIdMillis() + 3 * settle.toMillis());
       store(row.next(BOTH_READ_ONE, fromMillis));
       settle("write both formats");
       if (highestIdMillis() >= fromMillis) {
@@ -138,8 +140,8 @@ public final class FormatChange {
   }
 
   private void settle(String behaviour) {
-    progress.accept("waiting %d s for every node to %s".formatted(SETTLE.toSeconds(), behaviour));
-    sleep.accept(SETTLE);
+    progress.accept("waiting %d s for every node to %s".formatted(settle.toSeconds(), behaviour));
+    sleep.accept(settle);
   }
 
   /** The latest id time that any node accepts at present. */

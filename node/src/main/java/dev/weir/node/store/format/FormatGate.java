@@ -38,8 +38,6 @@ public final class FormatGate<M> {
   /** Part of the stored format: a change relies on every node using this value. */
   public static final Duration LEASE = Duration.ofSeconds(5);
 
-  private static final long LEASE_NANOS = LEASE.toNanos();
-
   /**
    * A row as it was at some time after both clocks were read.
    *
@@ -52,6 +50,7 @@ public final class FormatGate<M> {
   private final M one;
   private final InstantSource wall;
   private final Ticker ticker;
+  private final long leaseNanos;
   private final AtomicBoolean renewing = new AtomicBoolean();
   private volatile Lease<M> lease;
 
@@ -60,18 +59,21 @@ public final class FormatGate<M> {
    *
    * @param rows reads the row at the call's level
    * @param formats opens a format without blocking
+   * @param leaseTime {@link #LEASE}, or less in the simulator
    */
   public FormatGate(
       Function<Call, CompletionStage<FormatRow>> rows,
       Function<StorageFormat, M> formats,
       InstantSource wall,
-      Ticker ticker) {
+      Ticker ticker,
+      Duration leaseTime) {
     this.rows = rows;
     this.formats = formats;
     this.one = formats.apply(StorageFormat.ONE);
     this.wall = wall;
     this.ticker = ticker;
-    this.lease = new Lease<>(FormatRow.NONE, one, ticker.nanos() - LEASE_NANOS, 0);
+    this.leaseNanos = leaseTime.toNanos();
+    this.lease = new Lease<>(FormatRow.NONE, one, ticker.nanos() - leaseNanos, 0);
   }
 
   /** Reads the row at a local quorum, as a starting node must. */
@@ -122,12 +124,12 @@ public final class FormatGate<M> {
       Function<Throwable, WeirException> lateFailure) {
     Lease<M> held = lease;
     long ageNanos = ageNanos(held);
-    if (ageNanos >= LEASE_NANOS) {
+    if (ageNanos >= leaseNanos) {
       return renew(call).thenCompose(fresh -> checked(fresh, call, request, lateFailure));
     }
-    if (ageNanos >= LEASE_NANOS / 2 && renewing.compareAndSet(false, true)) {
+    if (ageNanos >= leaseNanos / 2 && renewing.compareAndSet(false, true)) {
       var _ =
-          renew(Call.by(Deadline.in(LEASE, ticker)))
+          renew(Call.by(new Deadline(ticker.nanos() + leaseNanos)))
               .whenComplete((fresh, failure) -> renewing.set(false));
     }
     return checked(held, call, request, lateFailure);
@@ -142,7 +144,7 @@ public final class FormatGate<M> {
     return request
         .apply(held)
         .thenCompose(answer -> {
-          if (ageNanos(held) < LEASE_NANOS) {
+          if (ageNanos(held) < leaseNanos) {
             return CompletableFuture.completedStage(answer);
           }
           return failing(
@@ -157,7 +159,7 @@ public final class FormatGate<M> {
 
   private CompletionStage<Lease<M>> current(Call call) {
     Lease<M> held = lease;
-    return ageNanos(held) < LEASE_NANOS ? CompletableFuture.completedStage(held) : renew(call);
+    return ageNanos(held) < leaseNanos ? CompletableFuture.completedStage(held) : renew(call);
   }
 
   /**
