@@ -16,11 +16,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Applies overrides through the admin API of two single-node regions that share a database. */
+@Tag("long")
 class BridgedNodeIT {
 
   private static final JsonMapper JSON = JsonMapper.builder().build();

@@ -10,9 +10,11 @@ import dev.weir.node.telemetry.DeploymentSnapshot;
 import dev.weir.node.telemetry.HotKey;
 import dev.weir.node.telemetry.RegionState;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real requests reach the snapshot of a lone node. */
+@Tag("long")
 class NodeTelemetryIT {
 
   private static final Duration SOON = Duration.ofSeconds(30);

@@ -37,10 +37,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two nodes authenticate each other by certificates, and their clients by access tokens. */
+@Tag("long")
 class SecuredNodesIT {
 
   /** Outside the ports of other tests and the ephemeral range. */

@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application's OpenTelemetry, the client, real nodes of two regions and Cassandra. */
+@Tag("long")
 class TracingIT {
 
   private static final Duration SOON = Duration.ofSeconds(30);

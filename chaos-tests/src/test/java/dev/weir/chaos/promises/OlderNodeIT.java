@@ -8,6 +8,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.TraceContext;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>A release's folder has the node's jar and the names of its libraries, which {@link
  * OlderLibraries} locates.
  */
+@Tag("long")
 class OlderNodeIT {
 
   private static final long TRACED_CHANNEL = 7_000_007;

@@ -28,10 +28,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS on both sides, and a database with passwords and permissions. */
+@Tag("long")
 class CqlSecurityIT {
   private static final Query READ = new Query("SELECT v FROM secret.t WHERE k = 1");
 

@@ -24,10 +24,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real clusters in one process: JGroups over loopback, Infinispan's map, the machine. */
+@Tag("long")
 class OwnershipIT {
 
   private static final Region EU = new Region("eu");

@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Cleanup removes empty buckets from the index, and never one that holds a message. */
+@Tag("long")
 final class EmptyMarkHidesInsertIT {
 
   private static final SettableClock WALL = CqlStores.wall();

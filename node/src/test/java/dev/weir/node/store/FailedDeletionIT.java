@@ -10,12 +10,14 @@ import dev.weir.messages.MessageId;
 import dev.weir.node.embedded.SharedCassandra;
 import java.time.Duration;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A failed range deletion must not record its bound, or later imports would skip the messages below
  * it.
  */
+@Tag("long")
 final class FailedDeletionIT {
 
   private static final String KEYSPACE = "failed_deletion_test";

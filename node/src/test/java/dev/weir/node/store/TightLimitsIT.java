@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Under the tightest limits pages are cut everywhere, and their cursors still lose nothing. */
+@Tag("long")
 final class TightLimitsIT {
 
   private static final SettableClock WALL = CqlStores.wall();
