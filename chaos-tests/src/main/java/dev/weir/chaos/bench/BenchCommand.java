@@ -12,16 +12,21 @@ import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.logging.LogSetup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code weir bench}: measures Weir side by side with its alternatives. */
 @Command(
@@ -84,11 +89,14 @@ public final class BenchCommand extends CommandGroup {
       name = "run",
       header = "Runs a scenario, and prints both sides and their ratio.",
       description =
-          "Exits with 1 if a target is missed. If any request fails, exits with 1 and prints no"
-              + " figures.",
+          "A target is met or missed if the ratio's confidence interval lies on one side of it, and"
+              + " otherwise undecided. Exits with 1 if an estimate misses its target, or a side"
+              + " does not carry a load. If a request fails or gets a wrong answer, exits with 1"
+              + " and prints no figures.",
       footer = {
         "  weir bench run storm",
         "  weir bench run cold --rate 500 -o json",
+        "  weir bench run cold,append,edit --save results",
         "  weir bench run cql --case hot,hop",
         "  weir bench run import --messages 200000 --rounds 5 --concurrency 64",
         "  weir bench run flights --operations 1000000 --rounds 5 -o json",
@@ -96,7 +104,16 @@ public final class BenchCommand extends CommandGroup {
       })
   static final class RunCommand implements CliCommand {
 
-    @Parameters(paramLabel = "SCENARIO", description = "A name from weir bench ls.")
+    /** These leave the measurement as the scenario plans it. */
+    private static final Set<String> NEUTRAL = Set.of("--save", "--output", "--debug");
+
+    @Spec private CommandSpec spec = CommandSpec.create();
+
+    @Parameters(
+        paramLabel = "SCENARIO",
+        description =
+            "A name from weir bench ls. Several of storm, spread, cold, append, edit and poll,"
+                + " separated by commas, share one database and node.")
     private String scenario = "";
 
     @Option(
@@ -108,15 +125,15 @@ public final class BenchCommand extends CommandGroup {
     @Option(
         names = "--rounds",
         paramLabel = "N",
-        description = "Rounds per side (default: 3 or 5, by scenario).")
+        description = "Rounds per side; a verdict needs 5 (default: by scenario).")
     private @Nullable Integer rounds;
 
     @Option(
         names = "--warm-up",
         paramLabel = "N",
         description =
-            "The most warm-up rounds per side in storm, watched, spread, cold, append, edit,"
-                + " poll, scale and cql (default: by scenario).")
+            "The most warm-up rounds per side in storm, watched, fanout, spread, cold, append,"
+                + " edit, poll, scale and cql (default: by scenario).")
     private @Nullable Integer warmUp;
 
     @Option(
@@ -165,6 +182,14 @@ public final class BenchCommand extends CommandGroup {
         description = "Extra JVM flags for the scenario's node, such as -XX:+UseZGC.")
     private List<String> nodeJvm = List.of();
 
+    @Option(
+        names = "--save",
+        paramLabel = "DIRECTORY",
+        description =
+            "Also writes each report to SCENARIO.json in this directory. The scenarios flights,"
+                + " overload and failover write none.")
+    private @Nullable Path save;
+
     @Override
     public int run(CommandContext context) throws IOException, InterruptedException {
       LogSetup.configure(LogFormat.TEXT, LogLevel.WARN);
@@ -178,12 +203,27 @@ public final class BenchCommand extends CommandGroup {
               operations,
               drills,
               cases,
-              nodeJvm);
+              nodeJvm,
+              Optional.ofNullable(save),
+              overrides());
+      BenchScenario chosen = BenchScenarios.of(scenario);
+      if (save != null) {
+        Files.createDirectories(save);
+      }
       try {
-        return BenchScenarios.of(scenario).run(context, options);
+        return chosen.run(context, options);
       } catch (InvalidMeasurementException e) {
         return reportInvalid(context.output(), String.valueOf(e.getMessage()));
       }
+    }
+
+    private List<String> overrides() {
+      return spec.options().stream()
+          .filter(option -> !NEUTRAL.contains(option.longestName()))
+          .flatMap(option ->
+              option.originalStringValues().stream()
+                  .map(value -> option.longestName() + "=" + value))
+          .toList();
     }
 
     /** Bypasses the usual error handling, whose exit status could suggest a retry. */

@@ -1,7 +1,9 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.RoundPlan;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 
@@ -12,6 +14,8 @@ import java.util.OptionalInt;
  * @param warmUp maximum warm-up windows per contender; empty for the scenario's default
  * @param perSecond rate of open-loop loads; empty for the scenario's default
  * @param nodeJvm extra JVM flags for the node
+ * @param save the directory for the reports
+ * @param overrides the options, as typed, that change what is measured
  */
 record BenchOptions(
     int messages,
@@ -22,17 +26,20 @@ record BenchOptions(
     long operations,
     List<String> drills,
     List<String> cases,
-    List<String> nodeJvm) {
+    List<String> nodeJvm,
+    Optional<Path> save,
+    List<String> overrides) {
 
   BenchOptions {
     drills = List.copyOf(drills);
     cases = List.copyOf(cases);
     nodeJvm = List.copyOf(nodeJvm);
+    overrides = List.copyOf(overrides);
   }
 
-  /** Applies the options to a scenario's own plan. */
+  /** Applies the options to a scenario's own plan. A plan without a warm-up gets none. */
   RoundPlan plan(RoundPlan defaults) {
-    return new RoundPlan(
-        rounds.orElse(defaults.rounds()), defaults.window(), warmUp.orElse(defaults.warmUp()));
+    int windows = defaults.warmUp() == 0 ? 0 : warmUp.orElse(defaults.warmUp());
+    return new RoundPlan(rounds.orElse(defaults.rounds()), defaults.window(), windows);
   }
 }

@@ -1,5 +1,7 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.report.RunOrigin;
 import dev.weir.node.cli.CommandContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +16,18 @@ interface BenchScenario {
    * status.
    */
   int run(CommandContext context, BenchOptions options) throws IOException, InterruptedException;
+
+  /** Prints a report with its origin, saves it if asked to, and returns the exit status. */
+  static int report(CommandContext context, BenchOptions options, BenchReport report)
+      throws IOException {
+    RunOrigin origin = RunOrigin.of(context.home(), context.clock().instant(), options.overrides());
+    report.print(context.output(), origin);
+    context.output().flush();
+    if (options.save().isPresent()) {
+      report.save(options.save().get(), origin);
+    }
+    return report.exitStatus();
+  }
 
   /** Creates a directory for the data and logs of the processes. */
   static Path directory() throws IOException {

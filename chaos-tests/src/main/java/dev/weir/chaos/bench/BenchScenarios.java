@@ -1,6 +1,7 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.messages.WeirException;
+import java.util.Arrays;
 import java.util.List;
 
 /** All scenarios, in the order of {@code weir bench ls}. */
@@ -11,14 +12,14 @@ final class BenchScenarios {
 
   static final List<Entry> ALL =
       List.of(
-          new Entry("storm", ReadScenarios::storm, "1 to 10,000 readers of one channel"),
+          sideBySide("storm", StormScenario::measure, "a hot channel, read by 1, 50 and 200 clients"),
           new Entry("watched", new WatchedScenario(), "a storm with console and scraper"),
           new Entry("fanout", new FanoutScenario(), "CPU per answer: Weir, Netty, gRPC, Redis"),
-          new Entry("spread", WriteScenarios::spread, "Zipf over 100,000 channels, 95 % reads"),
-          new Entry("cold", ReadScenarios::cold, "overhead of reads that cannot be coalesced"),
-          new Entry("append", WriteScenarios::append, "latency of single appends"),
-          new Entry("edit", WriteScenarios::edit, "latency of single edits"),
-          new Entry("poll", ReadScenarios::poll, "1,000 pollers of one channel, at different ids"),
+          sideBySide("spread", WriteScenarios::spread, "Zipf over 100,000 channels, 95 % reads"),
+          sideBySide("cold", ReadScenarios::cold, "overhead of reads that cannot be coalesced"),
+          sideBySide("append", WriteScenarios::append, "latency of single appends"),
+          sideBySide("edit", WriteScenarios::edit, "latency of single edits"),
+          sideBySide("poll", ReadScenarios::poll, "1,000 pollers of one channel, at different ids"),
           new Entry("cql", new CqlScenario(), "one driver, with and without the CQL endpoint"),
           new Entry("scale", new ScaleScenario(), "cost of more channels, connections and ranges"),
           new Entry("import", new ImportScenario(), "an import against the driver's inserts"),
@@ -31,7 +32,28 @@ final class BenchScenarios {
 
   private BenchScenarios() {}
 
-  static BenchScenario of(String name) {
+  private static Entry sideBySide(String name, SideBySideScenario scenario, String description) {
+    return new Entry(name, scenario, description);
+  }
+
+  /** Finds one scenario, or joins several whose names are separated by commas. */
+  static BenchScenario of(String names) {
+    if (!names.contains(",")) {
+      return named(names);
+    }
+    List<SideBySideScenario> all =
+        Arrays.stream(names.split(",", -1)).map(BenchScenarios::sharing).toList();
+    return (context, options) -> SideBySideScenario.runAll(all, context, options);
+  }
+
+  private static SideBySideScenario sharing(String name) {
+    if (named(name) instanceof SideBySideScenario scenario) {
+      return scenario;
+    }
+    throw WeirException.invalid("%s needs processes of its own; run it alone".formatted(name));
+  }
+
+  private static BenchScenario named(String name) {
     return ALL.stream()
         .filter(each -> each.name().equals(name))
         .map(Entry::scenario)

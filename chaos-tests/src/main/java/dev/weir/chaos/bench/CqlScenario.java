@@ -1,6 +1,5 @@
 package dev.weir.chaos.bench;
 
-import static dev.weir.chaos.bench.SidesTable.percentile;
 import static dev.weir.chaos.bench.report.Threshold.atLeast;
 import static dev.weir.chaos.bench.report.Threshold.atMost;
 
@@ -14,9 +13,7 @@ import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
 import dev.weir.chaos.bench.report.BenchReport;
-import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
-import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CommandContext;
@@ -29,7 +26,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.ToDoubleFunction;
 
 /** Compares one application's requests through the CQL endpoint with its direct requests. */
 final class CqlScenario implements BenchScenario {
@@ -48,12 +44,12 @@ final class CqlScenario implements BenchScenario {
           new Case("measure", Run::measureMode),
           new Case("hop", Run::hop));
 
-  private static final RoundPlan SATURATED = new RoundPlan(3, Duration.ofSeconds(2), 10);
-  private static final RoundPlan HOT = new RoundPlan(3, Duration.ofSeconds(2), 6);
-  private static final RoundPlan WRITES = new RoundPlan(3, Duration.ofSeconds(4), 8);
+  private static final RoundPlan SATURATED = new RoundPlan(6, Duration.ofSeconds(2), 10);
+  private static final RoundPlan HOT = new RoundPlan(6, Duration.ofSeconds(2), 6);
+  private static final RoundPlan WRITES = new RoundPlan(6, Duration.ofSeconds(4), 8);
 
   /** For a load whose code an earlier load has warmed. */
-  private static final RoundPlan WARM = new RoundPlan(3, Duration.ofSeconds(2), 1);
+  private static final RoundPlan WARM = new RoundPlan(6, Duration.ofSeconds(2), 1);
 
   private static final int READERS = 1_000;
   private static final int FEW_READERS = 30;
@@ -81,7 +77,7 @@ final class CqlScenario implements BenchScenario {
       CASES.stream()
           .filter(each -> options.cases().contains(each.name()))
           .forEach(each -> each.body().accept(run));
-      return run.report().print(context.output());
+      return BenchScenario.report(context, options, run.report());
     }
   }
 
@@ -95,10 +91,8 @@ final class CqlScenario implements BenchScenario {
   /** The cases and their results. */
   private static final class Run {
 
-    private final SidesTable sides = new SidesTable();
+    private final ReportBuilder report = new ReportBuilder("cql");
     private final List<List<Object>> queries = new ArrayList<>();
-    private final List<MeasuredRatio> ratios = new ArrayList<>();
-    private final List<String> warnings = new ArrayList<>();
     private final CommandContext context;
     private final BenchOptions options;
     private final CqlSetup setup;
@@ -118,7 +112,7 @@ final class CqlScenario implements BenchScenario {
       setup.fill(CHANNELS);
       Load saturated = unsharedReads();
       Comparison capacity = new Comparison(saturated, setup.bare(), weir);
-      capacity.judge(
+      capacity.ratios.judge(
           "unshared_throughput", "reads per CPU second", RoundResult::perCpuSecond, atLeast(0.85));
       capacity.countQueries();
 
@@ -130,7 +124,7 @@ final class CqlScenario implements BenchScenario {
               new OpenLoopLoad(rate),
               saturated.request());
       new Comparison(paced, setup.bare(), weir)
-          .judge("unshared_p50", "p50", percentile(50), atMost(1.3));
+          .ratios.judgePercentile("unshared_p50", 50, atMost(1.3));
     }
 
     /**
@@ -151,8 +145,8 @@ final class CqlScenario implements BenchScenario {
 
     private void judgeHot(String id, Load load) {
       Comparison hot = new Comparison(load, setup.bare(), weir);
-      hot.judge(id + "_throughput", "reads/s", RoundResult::perSecond, atLeast(15));
-      hot.judge(id + "_p99", "p99", percentile(99), atMost(0.15));
+      hot.ratios.judge(id + "_throughput", "reads/s", RoundResult::perSecond, atLeast(15));
+      hot.ratios.judgePercentile(id + "_p99", 99, atMost(0.15));
       hot.countQueries();
     }
 
@@ -167,7 +161,7 @@ final class CqlScenario implements BenchScenario {
               new OpenLoopLoad(rate),
               (application, n) -> application.write(n % CHANNELS, ids.incrementAndGet()));
       new Comparison(load, setup.bare(), weir)
-          .judge("writes_p99", "p99", percentile(99), atMost(1.3));
+          .ratios.judgePercentile("writes_p99", 99, atMost(1.3));
     }
 
     /** The cost of {@code cql.share: measure}. Both nodes are new, so that neither is warmer. */
@@ -176,7 +170,7 @@ final class CqlScenario implements BenchScenario {
       Endpoint off = setup.start("off");
       Endpoint measure = setup.start("measure");
       new Comparison(unsharedReads(), setup.through("off", off), setup.through("measure", measure))
-          .judge(
+          .ratios.judge(
               "measure_cost",
               "total CPU per read",
               each -> each.microsPerAnswer(each.cpu().total()),
@@ -224,55 +218,41 @@ final class CqlScenario implements BenchScenario {
               "queries",
               List.of("load", "side", "queries_per_second", "queries_per_read"),
               queries);
-      return new BenchReport("cql", ratios, List.of(sides.table(), counts), warnings);
+      report.add(counts);
+      return report.build();
     }
 
     /** The rounds of two sides under one load. */
     private final class Comparison {
 
       private final Load load;
-      private final Contender baseline;
-      private final Contender candidate;
-      private final AlternatingRounds rounds;
       private final Map<String, List<RoundResult>> results;
+      private final ReportBuilder.Pair ratios;
 
-      /** Runs the rounds and adds their medians to the report. Blocks. */
+      /** Runs the rounds and adds both sides to the report. Blocks. */
       Comparison(Load load, Side baseline, Side candidate) {
         this.load = load;
-        this.baseline = baseline.sending(load.request());
-        this.candidate = candidate.sending(load.request());
-        rounds =
+        AlternatingRounds rounds =
             new AlternatingRounds(
                 options.plan(load.plan()),
                 each -> each.name().equals(baseline.name()) ? baseline.meter() : candidate.meter(),
+                setup::databaseQueries,
                 context.ticker(),
                 BenchScenario.progress(context));
-        results =
-            rounds.run(load.label(), load.generator(), List.of(this.baseline, this.candidate));
-        sides.add(load.label(), results);
-        warnings.addAll(rounds.warnings());
+        List<Contender> sides =
+            List.of(baseline.sending(load.request()), candidate.sending(load.request()));
+        results = rounds.run(load.label(), load.generator(), sides);
+        ratios = report.add(load.label(), results).divide(candidate.name(), baseline.name());
+        report.warn(rounds.warnings());
       }
 
-      /** Adds the ratio of the candidate's value to the baseline's. */
-      void judge(String id, String what, ToDoubleFunction<RoundResult> value, Threshold target) {
-        ratios.add(
-            MeasuredRatio.of(
-                id,
-                "%s: %s, %s ÷ %s".formatted(load.label(), what, candidate.name(), baseline.name()),
-                SidesTable.values(results, candidate.name(), value),
-                SidesTable.values(results, baseline.name(), value),
-                target));
-      }
-
-      /** Runs one more round per side, in which the database counts its queries. */
+      /** Lists the queries that the database counted for each side. */
       void countQueries() {
-        for (Contender contender : List.of(baseline, candidate)) {
-          long before = setup.databaseQueries();
-          RoundResult round = rounds.sample(load.label(), load.generator(), contender);
-          double perRead = (double) (setup.databaseQueries() - before) / round.answers();
-          queries.add(
-              List.of(load.label(), contender.name(), perRead * round.perSecond(), perRead));
-        }
+        results.forEach((side, rounds) -> {
+          RoundResult total = RoundResult.total(rounds);
+          double perRead = total.queriesPerAnswer();
+          queries.add(List.of(load.label(), side, perRead * total.perSecond(), perRead));
+        });
       }
     }
   }

@@ -74,7 +74,7 @@ final class FlightsScenario implements BenchScenario {
     var storm = result.storm();
     table.row(
         "storm",
-        "p99 %.1f ms before, %.1f during, %.1f after: ratio %.2f, errors %.2f %%, try %d"
+        "p99 %.1f ms before, %.1f during, %.1f after: ratio %.2f, errors %.2f %%, %d tries"
             .formatted(
                 storm.beforeMillis(),
                 storm.duringMillis(),

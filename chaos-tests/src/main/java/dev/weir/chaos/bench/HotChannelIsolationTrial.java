@@ -7,10 +7,13 @@ import dev.weir.chaos.workload.LoadStats;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Ticker;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Checks that a hot channel does not slow down other channels. Measures their read p99 before,
@@ -30,7 +33,7 @@ final class HotChannelIsolationTrial {
   private static final Duration MEASURED = Duration.ofSeconds(10);
 
   /**
-   * The best of up to three comparisons.
+   * One comparison, or the summary of all.
    *
    * @param beforeMillis read p99 of the other channels before the storm
    * @param duringMillis their p99 during the storm
@@ -48,6 +51,19 @@ final class HotChannelIsolationTrial {
 
     private static final double MAX_RATIO = 2;
     private static final double MAX_ERRORS = 0.001;
+
+    /** Takes the latencies of the comparison with the median ratio, and the most errors of any. */
+    static Result of(List<Result> all) {
+      List<Result> sorted = all.stream().sorted(Comparator.comparing(Result::ratio)).toList();
+      Result median = sorted.get(all.size() / 2);
+      return new Result(
+          median.beforeMillis,
+          median.duringMillis,
+          median.afterMillis,
+          all.stream().mapToDouble(Result::errors).max().orElseThrow(),
+          median.stormPerSecond,
+          all.size());
+    }
 
     double ratio() {
       return duringMillis / ((beforeMillis + afterMillis) / 2);
@@ -78,18 +94,13 @@ final class HotChannelIsolationTrial {
         ChatLoad others = new ChatLoad(calm, others(), new SplittableRandom(1), ticker)) {
       others.start(scheduler);
       Eventually.sleep(SETTLING.multipliedBy(3), ticker);
-      Result best = compare(others, scheduler, 1);
-      for (int tries = 2; tries <= TRIES && !best.isMet(); tries++) {
-        Result again = compare(others, scheduler, tries);
-        best = again.ratio() < best.ratio() || again.isMet() ? again : best;
-      }
-      return best;
+      return Result.of(Stream.generate(() -> compare(others, scheduler)).limit(TRIES).toList());
     } finally {
       scheduler.shutdownNow();
     }
   }
 
-  private Result compare(ChatLoad others, ScheduledExecutorService scheduler, int tries) {
+  private Result compare(ChatLoad others, ScheduledExecutorService scheduler) {
     LoadStats before = measured(others);
     LoadStats during;
     double stormPerSecond;
@@ -112,7 +123,7 @@ final class HotChannelIsolationTrial {
             after.readMillis(99),
             errors,
             stormPerSecond,
-            tries);
+            1);
     progress.accept(
         "storm: p99 %.1f ms before, %.1f during, %.1f after; %.0f reads/s of the storm"
             .formatted(

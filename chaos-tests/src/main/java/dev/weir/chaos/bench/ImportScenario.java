@@ -1,6 +1,7 @@
 package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.SideOrder;
 import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
@@ -45,6 +46,12 @@ final class ImportScenario implements BenchScenario {
   private static final String DATABASE = "127.0.1.9";
   private static final Region REGION = new Region("eu");
 
+  private enum Way {
+    BARE,
+    DENSE,
+    SPARSE
+  }
+
   /** The figures of one way to store a history, per round. */
   private record Results(String name, List<Double> rates, List<Double> cpuMicros) {
     Results(String name) {
@@ -66,7 +73,7 @@ final class ImportScenario implements BenchScenario {
             LocalCluster.start(
                 List.of(region), ClusterTuning.FAST, BenchScenario.directory(), progress);
         WeirClient client = WeirClient.connect(ClientConfig.of(NODE.toString()));
-        BareDriver driver = new BareDriver(database, REGION.name())) {
+        BareDriver driver = new BareDriver(database, REGION.name(), BareDriver.Format.ONE)) {
       var cpu = new CpuTime.Meter(cluster.pid(node.id()), cluster.databasePid(region));
       Runner runner = new Runner(client, driver, options.concurrency(), context.ticker(), cpu);
       progress.accept("warming up");
@@ -91,7 +98,8 @@ final class ImportScenario implements BenchScenario {
             "sides",
             List.of("side", "messages", "concurrency", "messages_per_second", "cpu_us_per_message"),
             List.of(row(bare, options), row(dense, options), row(sparse, options)));
-    return new BenchReport("import", ratios, List.of(figures), List.of()).print(context.output());
+    return BenchScenario.report(
+        context, options, new BenchReport("import", ratios, List.of(figures), List.of()));
   }
 
   private static List<Object> row(Results side, BenchOptions options) {
@@ -109,9 +117,13 @@ final class ImportScenario implements BenchScenario {
 
     void round(int round, int messages, Results bare, Results dense, Results sparse)
         throws InterruptedException {
-      insert(bare, GeneratedHistory.dense("d" + round, messages, round));
-      runImport(dense, GeneratedHistory.dense("w" + round, messages, round));
-      runImport(sparse, GeneratedHistory.sparse("s" + round, messages, round));
+      for (Way way : SideOrder.of(List.of(Way.values()), round)) {
+        switch (way) {
+          case BARE -> insert(bare, GeneratedHistory.dense("d" + round, messages, round));
+          case DENSE -> runImport(dense, GeneratedHistory.dense("w" + round, messages, round));
+          case SPARSE -> runImport(sparse, GeneratedHistory.sparse("s" + round, messages, round));
+        }
+      }
     }
 
     private void insert(Results side, GeneratedHistory history) throws InterruptedException {

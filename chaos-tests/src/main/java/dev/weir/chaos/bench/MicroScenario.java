@@ -37,7 +37,8 @@ final class MicroScenario implements BenchScenario {
     }
     ResultTable figures =
         new ResultTable("micro", List.of("benchmark", "of", "nanos", "error_nanos", "bytes"), rows);
-    return new BenchReport("micro", List.of(), List.of(figures), List.of()).print(context.output());
+    return BenchScenario.report(
+        context, options, new BenchReport("micro", List.of(), List.of(figures), List.of()));
   }
 
   private static Options options(int rounds, Path log) {

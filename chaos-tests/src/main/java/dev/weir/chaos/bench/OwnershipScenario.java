@@ -51,7 +51,7 @@ final class OwnershipScenario implements BenchScenario {
           });
       trial.stopLoad();
       progress.accept("errors: %s; reading the acknowledged messages".formatted(trial.errors()));
-      return report(trial, impacts).print(context.output());
+      return BenchScenario.report(context, options, report(trial, impacts));
     }
   }
 

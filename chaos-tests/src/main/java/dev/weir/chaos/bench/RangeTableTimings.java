@@ -12,6 +12,7 @@ import dev.weir.topology.ChannelId;
 import dev.weir.topology.Placement;
 import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class RangeTableTimings {
   private RangeTableTimings() {}
 
   /** Plans the largest region's table while one node alternately leaves and returns. */
-  static int placement(CommandContext context, BenchOptions options) {
+  static int placement(CommandContext context, BenchOptions options) throws IOException {
     Placement placement = new Placement(REGION, MAX_RANGES);
     List<Candidate> all = TableBenchmark.candidates(MAX_NODES);
     Optional<RangeTable> table = Optional.empty();
@@ -48,8 +49,8 @@ final class RangeTableTimings {
     var size =
         new ResultTable(
             "size", List.of("ranges", "nodes"), List.of(List.of(MAX_RANGES, MAX_NODES)));
-    return new BenchReport("placement", List.of(time), List.of(size), List.of())
-        .print(context.output());
+    return BenchScenario.report(
+        context, options, new BenchReport("placement", List.of(time), List.of(size), List.of()));
   }
 
   /** Times lookups and first plans for several table sizes. */

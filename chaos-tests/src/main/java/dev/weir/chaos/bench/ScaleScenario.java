@@ -1,12 +1,13 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.bench.load.ClosedLoopLoad;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.RoundPlan;
-import dev.weir.chaos.bench.load.RoundResult;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
 import dev.weir.chaos.cluster.Eventually;
+import dev.weir.messages.History;
 import dev.weir.messages.Slice;
 import dev.weir.node.cli.CommandContext;
 import dev.weir.topology.ChannelId;
@@ -14,37 +15,33 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Measures how a node's cost grows with channels, connections, ranges and members. */
 final class ScaleScenario implements BenchScenario {
 
   private static final Duration WINDOW = Duration.ofSeconds(3);
+  private static final RoundPlan PLAN = new RoundPlan(8, WINDOW, 6);
   private static final List<Long> CHANNELS = List.of(1_000L, 100_000L, 10_000_000L);
   private static final List<Integer> CONNECTIONS = List.of(10, 1_000, 10_000);
   private static final double MEGABYTE = 1 << 20;
 
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
-    try (var setup = new SideBySideSetup(context, options, new RoundPlan(5, WINDOW, 6))) {
-      Contender[] sizes =
-          CHANNELS.stream().map(each -> side(setup, each)).toArray(Contender[]::new);
-      var results = setup.measureCallers(options.concurrency(), sizes);
-      setup.add(
-          MeasuredRatio.of(
-              "P11",
-              "node CPU per read, 10^7 channels ÷ 10^3",
-              costs(results, CHANNELS.getLast()),
-              costs(results, CHANNELS.getFirst()),
-              Threshold.atMost(1.1)));
+    try (var setup = new SideBySideSetup(context, options)) {
+      ReportBuilder report = setup.report("scale");
+      List<Contender> sizes = CHANNELS.stream().map(each -> side(setup, each)).toList();
+      int callers = options.concurrency();
+      setup
+          .measure(report, callers + " callers", PLAN, new ClosedLoopLoad(callers), sizes)
+          .divide(sizes.getLast().name(), sizes.getFirst().name())
+          .judge("P11", "node CPU per read", ReportBuilder::nodeMicros, Threshold.atMost(1.1));
       List<List<Object>> idle = new ArrayList<>();
       double extra = connect(setup, context, idle);
-      setup.add(MeasuredRatio.single("P12", "10,000 idle connections: extra RSS, MB", extra, 200));
-      return setup.report(
-          "scale",
-          new ResultTable("idle", List.of("connections", "node_rss_megabytes"), idle),
-          RangeTableTimings.bySize(context.ticker()));
+      report.add(MeasuredRatio.single("P12", "10,000 idle connections: extra RSS, MB", extra, 200));
+      report.add(new ResultTable("idle", List.of("connections", "node_rss_megabytes"), idle));
+      report.add(RangeTableTimings.bySize(context.ticker()));
+      return BenchScenario.report(context, options, report.build());
     }
   }
 
@@ -52,16 +49,17 @@ final class ScaleScenario implements BenchScenario {
   private static Contender side(SideBySideSetup setup, long channels) {
     return new Contender(
         channels + " channels",
-        number ->
-            setup.read(
-                new ChannelId(new SplittableRandom(number).nextLong(channels)),
-                Slice.newest(),
-                10));
-  }
-
-  private static List<Double> costs(Map<String, List<RoundResult>> results, long channels) {
-    return SidesTable.values(
-        results, channels + " channels", each -> each.microsPerAnswer(each.cpu().nodeNanos()));
+        number -> {
+          ChannelId channel = new ChannelId(new SplittableRandom(number).nextLong(channels));
+          return setup
+              .client()
+              .history(new History(channel, Slice.newest(), 10), setup.call())
+              .thenAccept(page -> {
+                if (!page.messages().isEmpty() || page.partial()) {
+                  throw new IllegalStateException("an empty channel gave " + page);
+                }
+              });
+        });
   }
 
   private static double connect(

@@ -6,13 +6,11 @@ import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.LoadGenerator;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
-import dev.weir.chaos.bench.report.BenchReport;
+import dev.weir.chaos.bench.load.SideOrder;
 import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.report.Threshold;
-import dev.weir.messages.Slice;
 import dev.weir.node.cli.CommandContext;
-import dev.weir.topology.ChannelId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +40,6 @@ final class WatchedScenario implements BenchScenario {
   private static final Threshold TARGET = Threshold.atMost(1.02);
   private static final int READERS = 1_000;
   private static final int MESSAGES = 200;
-  private static final int PAGE = 50;
   private static final String LOAD = "1,000 readers";
   private static final String SERVING_POOL = "weir-server";
   private static final double NANOS_PER_MILLI = 1e6;
@@ -57,7 +54,7 @@ final class WatchedScenario implements BenchScenario {
     }
 
     double microsPerRead() {
-      return result.microsPerAnswer(result.cpu().nodeNanos());
+      return ReportBuilder.nodeMicros(result);
     }
 
     double allPerServing() {
@@ -76,20 +73,23 @@ final class WatchedScenario implements BenchScenario {
 
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
-    try (SideBySideSetup setup = new SideBySideSetup(context, options, PLAN);
+    try (SideBySideSetup setup = new SideBySideSetup(context, options);
         NodeWatchers watchers = new NodeWatchers(setup.node().admin())) {
-      setup.fill(1, MESSAGES);
-      ChannelId channel = SideBySideSetup.channel(0);
-      Contender reads = SideBySideSetup.weir(_ -> setup.read(channel, Slice.newest(), PAGE));
+      FilledChannels filled = setup.fill(1, MESSAGES);
+      ExpectedPage expected = filled.newestPage();
+      Contender reads =
+          SideBySideSetup.weir(n ->
+              filled
+                  .read(setup.client(), 0, setup.call())
+                  .thenAccept(page -> expected.check(page.messages(), n)));
       LoadGenerator load = new ClosedLoopLoad(READERS);
-      AlternatingRounds rounds = setup.rounds();
-      watchers.during(WARM_UP_SCRAPE_INTERVAL, () -> rounds.warmUp(LOAD, load, reads));
+      AlternatingRounds rounds = setup.rounds(PLAN);
+      watchers.during(WARM_UP_SCRAPE_INTERVAL, () -> rounds.warmUp(LOAD, load, List.of(reads)));
       Supplier<Round> sample = () -> Round.of(setup.pid(), () -> rounds.sample(LOAD, load, reads));
       List<Round> watched = new ArrayList<>();
       List<Round> alone = new ArrayList<>();
       for (int round = 0; round < options.plan(PLAN).rounds(); round++) {
-        // The order changes with each round, so that a drift favours neither side.
-        for (boolean isWatched : List.of(round % 2 == 0, round % 2 != 0)) {
+        for (boolean isWatched : SideOrder.of(List.of(true, false), round)) {
           if (isWatched) {
             watchers.during(SCRAPE_INTERVAL, () -> watched.add(sample.get()));
           } else {
@@ -104,32 +104,29 @@ final class WatchedScenario implements BenchScenario {
                         watched.getLast().microsPerRead(),
                         alone.getLast().microsPerRead()));
       }
-      return report(watched, alone, rounds.warnings()).print(context.output());
+      ReportBuilder report = setup.report("watched");
+      report.warn(rounds.warnings());
+      judge(report, watched, alone);
+      return BenchScenario.report(context, options, report.build());
     }
   }
 
-  private static BenchReport report(List<Round> watched, List<Round> alone, List<String> warnings) {
+  private static void judge(ReportBuilder report, List<Round> watched, List<Round> alone) {
     Map<String, List<RoundResult>> results = new LinkedHashMap<>();
     results.put("watched", watched.stream().map(Round::result).toList());
     results.put("alone", alone.stream().map(Round::result).toList());
-    SidesTable sides = new SidesTable();
-    sides.add(LOAD, results);
-    List<MeasuredRatio> ratios =
-        List.of(
-            MeasuredRatio.of(
-                "watched",
-                "node CPU per read, with a viewer and a scraper ÷ without",
-                values(watched, Round::microsPerRead),
-                values(alone, Round::microsPerRead),
-                TARGET),
-            MeasuredRatio.of(
-                "watched_threads",
-                "node CPU per CPU of its serving threads, with a viewer and a scraper ÷ without",
-                values(watched, Round::allPerServing),
-                values(alone, Round::allPerServing),
-                TARGET));
-    return new BenchReport(
-        "watched", ratios, List.of(sides.table(), pools(watched, alone)), warnings);
+    report
+        .add(LOAD, results)
+        .divide("watched", "alone")
+        .judge("watched", "node CPU per read", ReportBuilder::nodeMicros, TARGET);
+    report.add(
+        MeasuredRatio.of(
+            "watched_threads",
+            "node CPU per CPU of its serving threads, with a viewer and a scraper ÷ without",
+            values(watched, Round::allPerServing),
+            values(alone, Round::allPerServing),
+            TARGET));
+    report.add(pools(watched, alone));
   }
 
   /** Lists the pools that take a millisecond or more of a watched round. */

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.WeirException;
+import dev.weir.node.cli.CommandsInProcess;
+import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class BenchScenariosTest {
 
@@ -21,6 +27,25 @@ class BenchScenariosTest {
         .isInstanceOf(WeirException.class)
         .hasMessageContaining("strom")
         .hasMessageContaining("weir bench ls");
+  }
+
+  @Test
+  void severalNames_mustAllShareTheSetup() {
+    assertThat(BenchScenarios.of("cold,storm,append,edit,spread,poll")).isNotNull();
+    assertThatThrownBy(() -> BenchScenarios.of("cold,fanout")).hasMessageContaining("run it alone");
+    assertThatThrownBy(() -> BenchScenarios.of("cold,")).hasMessageContaining("no scenario ''");
+  }
+
+  @Test
+  void savedReport_namesItsOrigin(@TempDir Path folder) {
+    Path results = folder.resolve("results");
+    CommandsInProcess weir = new CommandsInProcess(Map.of());
+    weir.run("bench", "run", "placement", "--rounds", "1", "--save", "" + results, "-o", "json");
+    JsonNode saved = JsonMapper.shared().readTree(results.resolve("placement.json"));
+    assertThat(saved).isEqualTo(JsonMapper.shared().readTree(weir.out()));
+    assertThat(saved.at("/run/options").toString()).isEqualTo("[\"--rounds=1\"]");
+    assertThat(saved.at("/run/machine").asString()).contains("CPUs", "Java");
+    assertThat(saved.at("/run/commit").asString()).isNotEmpty();
   }
 
   @Test

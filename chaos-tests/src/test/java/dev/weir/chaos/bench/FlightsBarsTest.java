@@ -30,6 +30,16 @@ class FlightsBarsTest {
   }
 
   @Test
+  void storm_isJudgedByItsMedianTry_andItsWorstErrors() {
+    var calm = storm(10, 10, 10, 0);
+    var slow = storm(10, 30, 10, 0);
+    var failing = storm(10, 50, 10, 0.01);
+    assertThat(HotChannelIsolationTrial.Result.of(List.of(slow, calm, slow)).isMet()).isFalse();
+    assertThat(HotChannelIsolationTrial.Result.of(List.of(calm, slow, calm)).isMet()).isTrue();
+    assertThat(HotChannelIsolationTrial.Result.of(List.of(calm, calm, failing)).isMet()).isFalse();
+  }
+
+  @Test
   void sessions_mustBeChecked_withoutViolations() {
     assertThat(sessions(0, 0, ENOUGH).isMet()).isTrue();
     assertThat(sessions(1, 0, ENOUGH).isMet()).isFalse();

@@ -50,7 +50,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25, advice",
               864,
-              "885c55245944322d03d9f9b3be51f3fa9fc900c7a565f34b25fc104ca418e0d3"));
+              "885c55245944322d03d9f9b3be51f3fa9fc900c7a565f34b25fc104ca418e0d3"),
+          new Seal(
+              "2026-12-25, saved reports",
+              865,
+              "eba5360baf01ebe96f3faffb1ca98153bbeedbc01dda83f47f6bfb3fef8b7ea6"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

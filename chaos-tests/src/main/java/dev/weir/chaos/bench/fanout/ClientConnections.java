@@ -3,8 +3,7 @@ package dev.weir.chaos.bench.fanout;
 /** Connections that each keep a fixed number of requests in flight until closed. */
 interface ClientConnections extends AutoCloseable {
 
-  /** Returns the number of answers so far. */
-  long answers();
+  AnswerCounts counts();
 
   @Override
   void close();

@@ -7,14 +7,13 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 
 /** Connections of grpc-java's own client. */
 final class GrpcConnections implements ClientConnections {
 
   private final byte[] request;
   private final List<ManagedChannel> channels = new ArrayList<>();
-  private final LongAdder answers = new LongAdder();
+  private final AnswerCounts counts = new AnswerCounts();
 
   GrpcConnections(int port, int connections, int depth, int requestBytes) {
     request = new byte[requestBytes];
@@ -35,12 +34,16 @@ final class GrpcConnections implements ClientConnections {
         new StreamObserver<>() {
           @Override
           public void onNext(byte[] answer) {
-            answers.increment();
+            counts.received(1, answer.length);
+            if (answer.length < ServerUnderTest.MIN_PAGE_BYTES) {
+              counts.wrong();
+            }
           }
 
           @Override
           public void onError(Throwable failure) {
-            // The channel was closed. A measurement without answers is rejected later.
+            // Closing fails the calls too, but only after the measurement.
+            counts.wrong();
           }
 
           @Override
@@ -51,8 +54,8 @@ final class GrpcConnections implements ClientConnections {
   }
 
   @Override
-  public long answers() {
-    return answers.sum();
+  public AnswerCounts counts() {
+    return counts;
   }
 
   @Override

@@ -10,19 +10,22 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
 
-/** Connections that read only the ids of each answer and send those requests again. */
+/**
+ * Connections that read the ids of each answer and send those requests again. They check the size
+ * of every page and the content of some, so that they leave the CPUs to the server.
+ */
 final class PipelinedConnections implements ClientConnections {
 
   private static final Duration CLOSING = Duration.ofSeconds(2);
 
+  /** A connection decodes its first page, and then one in this many. */
+  private static final int PAGES_PER_CHECK = 1_024;
+
   private final WireProtocol protocol;
   private final int depth;
   private final ByteBuf[] requests;
-  private final LongAdder answers = new LongAdder();
-  private final AtomicInteger minAnswerBytes = new AtomicInteger(Integer.MAX_VALUE);
+  private final AnswerCounts counts = new AnswerCounts();
   private final EventLoopGroup loops = ServerBootstraps.loops(1);
 
   PipelinedConnections(int port, WireProtocol protocol, int connections, int depth) {
@@ -49,13 +52,8 @@ final class PipelinedConnections implements ClientConnections {
   }
 
   @Override
-  public long answers() {
-    return answers.sum();
-  }
-
-  /** Returns the size of the smallest answer. An error response is smaller than a page. */
-  int minAnswerBytes() {
-    return minAnswerBytes.get();
+  public AnswerCounts counts() {
+    return counts;
   }
 
   @Override
@@ -67,6 +65,7 @@ final class PipelinedConnections implements ClientConnections {
 
     private boolean greeted;
     private int next = 1;
+    private long pages;
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
@@ -77,11 +76,11 @@ final class PipelinedConnections implements ClientConnections {
     public void channelRead(ChannelHandlerContext context, Object message) {
       ByteBuf answer = (ByteBuf) message;
       if (greeted) {
-        if (!protocol.isDitto(answer) && answer.readableBytes() < minAnswerBytes.get()) {
-          minAnswerBytes.set(answer.readableBytes());
+        if (!protocol.isDitto(answer) && !isPage(answer)) {
+          counts.wrong();
         }
         long[] ids = protocol.idsOf(answer);
-        answers.add(ids.length);
+        counts.received(ids.length, answer.readableBytes());
         for (long id : ids) {
           send(context, id);
         }
@@ -92,6 +91,16 @@ final class PipelinedConnections implements ClientConnections {
         }
       }
       answer.release();
+    }
+
+    private boolean isPage(ByteBuf answer) {
+      return answer.readableBytes() >= ServerUnderTest.MIN_PAGE_BYTES
+          && (pages++ % PAGES_PER_CHECK != 0 || protocol.isPage(answer));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+      counts.wrong();
     }
 
     private void send(ChannelHandlerContext context, long id) {

@@ -15,9 +15,6 @@ record RedisProtocol(int size) implements WireProtocol {
   private static final String KEY = "page";
   private static final String LINE = "\r\n";
 
-  /** Redis answers in order and without request ids. */
-  private static final long[] ONE = {1};
-
   /** Stores the value. Blocks. */
   void store(int port) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -47,8 +44,10 @@ record RedisProtocol(int size) implements WireProtocol {
   }
 
   @Override
-  public long[] idsOf(ByteBuf answer) {
-    return ONE;
+  public boolean isPage(ByteBuf answer) {
+    return answer
+        .toString(StandardCharsets.US_ASCII)
+        .equals("$" + size + LINE + "x".repeat(size) + LINE);
   }
 
   private static byte[] bytes(String... words) {

@@ -1,6 +1,7 @@
 package dev.weir.chaos.bench.fanout;
 
 import dev.weir.chaos.bench.load.CpuTime;
+import dev.weir.chaos.bench.load.JitActivity;
 import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.node.embedded.SigintShield;
 import java.io.BufferedReader;
@@ -86,6 +87,11 @@ final class ServerProcess implements AutoCloseable {
   /** Returns the CPU time since the process started. */
   long cpuNanos() {
     return CpuTime.nanos(process.pid());
+  }
+
+  /** Returns the part of that time that JIT compilers took. */
+  long compilerNanos() {
+    return JitActivity.nanos(process.pid());
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.weir.chaos.bench.fanout;
 
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
+import dev.weir.chaos.bench.load.JitActivity;
+import dev.weir.chaos.cluster.Eventually;
 import dev.weir.messages.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +24,9 @@ public final class ServerUnderTest implements AutoCloseable {
   /** Allows for the frame and for rounding the texts to equal lengths. */
   private static final int FRAME_BYTES = 100;
 
+  /** An error response is smaller. */
+  static final int MIN_PAGE_BYTES = BYTES - 2 * FRAME_BYTES;
+
   private static final int REQUEST_BYTES = 40;
 
   private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(10);
@@ -36,8 +41,10 @@ public final class ServerUnderTest implements AutoCloseable {
    * The result of one window.
    *
    * @param cpuMicros server CPU time per answer
+   * @param isCompiling whether the server's JIT compilers were busy
    */
-  public record Measurement(double perSecond, double cpuMicros) {}
+  public record Measurement(
+      double perSecond, double cpuMicros, double bytesPerAnswer, boolean isCompiling) {}
 
   private final String name;
   private final ServerProcess server;
@@ -59,7 +66,7 @@ public final class ServerUnderTest implements AutoCloseable {
 
   /**
    * Returns the same node with a different channel for each request of a connection. Every answer
-   * then carries its bytes.
+   * then carries its bytes, as those of the other servers do.
    */
   public ServerUnderTest withDistinctChannels() {
     return new ServerUnderTest(name + ", 16 channels", server, port -> frames(port, DEPTH));
@@ -68,7 +75,9 @@ public final class ServerUnderTest implements AutoCloseable {
   /** Starts the Netty echo server. */
   public static ServerUnderTest echo() throws IOException {
     return new ServerUnderTest(
-        "netty echo", ServerProcess.java(EchoServer.class, BYTES), port -> frames(port, 1));
+        "netty echo",
+        ServerProcess.java(EchoServer.class, BYTES),
+        port -> new PipelinedConnections(port, new EchoProtocol(BYTES), CONNECTIONS, DEPTH));
   }
 
   /** Starts the grpc-java server. */
@@ -111,28 +120,33 @@ public final class ServerUnderTest implements AutoCloseable {
    */
   public Measurement measure(Duration window, Ticker ticker) {
     try (ClientConnections clients = connector.callers(server.port())) {
-      awaitFirst(clients, ticker);
-      LockSupport.parkNanos(window.toNanos() / 4);
-      long begun = ticker.nanos();
+      AnswerCounts counts = clients.counts();
+      awaitFirst(counts, ticker);
+      Eventually.sleep(window.dividedBy(4), ticker);
+      long compilers = server.compilerNanos();
       long cpu = server.cpuNanos();
-      long answers = clients.answers();
-      LockSupport.parkNanos(window.toNanos());
-      long more = clients.answers() - answers;
+      long begun = ticker.nanos();
+      long answers = counts.answers();
+      long bytes = counts.bytes();
+      Eventually.sleep(window, ticker);
+      double more = counts.answers() - answers;
+      double moreBytes = counts.bytes() - bytes;
       long took = ticker.nanos() - begun;
-      double used = server.cpuNanos() - cpu;
-      boolean whole =
-          !(clients instanceof PipelinedConnections some)
-              || some.minAnswerBytes() > BYTES - 2 * FRAME_BYTES;
-      if (more == 0 || !whole) {
-        throw new InvalidMeasurementException(name + " did not return the requested bytes");
+      long used = server.cpuNanos() - cpu;
+      if (more == 0 || counts.isWrong()) {
+        throw new InvalidMeasurementException(name + " did not return the requested page");
       }
-      return new Measurement(more * 1e9 / took, used / 1e3 / more);
+      return new Measurement(
+          more * 1e9 / took,
+          used / 1e3 / more,
+          moreBytes / more,
+          JitActivity.isBusy(server.compilerNanos() - compilers, used));
     }
   }
 
-  private static void awaitFirst(ClientConnections clients, Ticker ticker) {
+  private static void awaitFirst(AnswerCounts counts, Ticker ticker) {
     long begun = ticker.nanos();
-    while (clients.answers() == 0 && ticker.nanos() - begun < FIRST_ANSWER_TIMEOUT.toNanos()) {
+    while (counts.answers() == 0 && ticker.nanos() - begun < FIRST_ANSWER_TIMEOUT.toNanos()) {
       LockSupport.parkNanos(PAUSE_NANOS);
     }
   }

@@ -7,6 +7,7 @@ import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
 import dev.weir.messages.History;
+import dev.weir.messages.Page;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
@@ -18,7 +19,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
 
-/** Weir's wire protocol. The echo server receives the same frames. */
+/** Weir's wire protocol. */
 final class WeirProtocol implements WireProtocol {
 
   static final int PAGE = 50;
@@ -65,10 +66,21 @@ final class WeirProtocol implements WireProtocol {
     if (!isDitto(answer)) {
       return new long[] {answer.getLong(answer.readerIndex() + ID_AT)};
     }
+    Reply.Ditto ditto = (Reply.Ditto) decoded(answer);
+    return ditto.ids().stream().mapToLong(Long::longValue).toArray();
+  }
+
+  @Override
+  public boolean isPage(ByteBuf answer) {
+    return decoded(answer) instanceof Reply.Answered answered
+        && answered.answer() instanceof Page page
+        && page.messages().size() == PAGE;
+  }
+
+  private static Reply decoded(ByteBuf answer) {
     ByteBuffer frame = answer.nioBuffer();
     frame.getInt();
-    Reply.Ditto ditto = (Reply.Ditto) Codec.decodeResponse(frame).reply();
-    return ditto.ids().stream().mapToLong(Long::longValue).toArray();
+    return Codec.decodeResponse(frame).reply();
   }
 
   private static ByteBuf encoded(long id, Query query) {

@@ -15,8 +15,13 @@ interface WireProtocol {
   /** Encodes a request. Concurrent requests have distinct ids, starting at 1. */
   ByteBuf request(long id);
 
-  /** Returns the ids of the requests that an answer completes. */
-  long[] idsOf(ByteBuf answer);
+  /** Returns the ids of the requests that an answer completes; any one for a server without ids. */
+  default long[] idsOf(ByteBuf answer) {
+    return new long[] {1};
+  }
+
+  /** Whether the answer carries the whole page. May be slow, and leaves the buffer unchanged. */
+  boolean isPage(ByteBuf answer);
 
   /** Whether the answer refers to the previous answer instead of carrying the bytes. */
   default boolean isDitto(ByteBuf answer) {

@@ -5,68 +5,73 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jgroups.protocols.pbcast.STABLE;
+import java.util.function.LongSupplier;
 
 /**
- * Measures contenders in turns (A B A B), so that noise longer than a round affects all. Each
- * contender is warmed up until it stops getting faster and its JIT compilers are idle. A failed
- * request after the warm-up invalidates the measurement.
+ * Measures contenders in turns, so that noise longer than a round affects all. The number of rounds
+ * is fixed beforehand, and the {@link SideOrder} changes with each. A failed request after the
+ * warm-up invalidates the measurement.
  */
 public final class AlternatingRounds {
 
   private static final double STABLE = 1.05;
 
-  /** Above this share of all CPU time, JIT compilation is still in progress. */
-  private static final double COMPILING = 0.05;
+  /** Fewer windows cannot show that a cost has stopped falling. */
+  private static final int STABLE_WINDOWS = 3;
 
   private final RoundPlan plan;
   private final Function<Contender, CpuTime.Meter> meters;
+  private final LongSupplier queries;
   private final Ticker ticker;
   private final Consumer<String> progress;
   private final List<String> warnings = new ArrayList<>();
 
-  public AlternatingRounds(
-      RoundPlan plan, CpuTime.Meter meter, Ticker ticker, Consumer<String> progress) {
-    this(plan, _ -> meter, ticker, progress);
-  }
-
-  /** Measures contenders that use different processes. */
+  /**
+   * Prepares a measurement.
+   *
+   * @param meters gives the processes that a contender uses
+   * @param queries gives the database's count of its reads; called between rounds
+   */
   public AlternatingRounds(
       RoundPlan plan,
       Function<Contender, CpuTime.Meter> meters,
+      LongSupplier queries,
       Ticker ticker,
       Consumer<String> progress) {
     this.plan = plan;
     this.meters = meters;
+    this.queries = queries;
     this.ticker = ticker;
     this.progress = progress;
   }
 
   /**
-   * Applies a load to each contender in turns. Blocks.
+   * Warms the contenders up, and then applies a load to each in turns. Blocks.
    *
    * @param what the load's name
-   * @return one result per round, by contender name
+   * @return one result per round, by contender name, in the order of {@code contenders}
    * @throws InvalidMeasurementException if a request fails after the warm-up
    */
   public Map<String, List<RoundResult>> run(
       String what, LoadGenerator load, List<Contender> contenders) {
-    contenders.forEach(contender -> warmUp(what, load, contender));
+    warmUp(what, load, contenders);
     Map<String, List<RoundResult>> results = new LinkedHashMap<>();
-    for (int round = 1; round <= plan.rounds(); round++) {
+    contenders.forEach(contender -> results.put(contender.name(), new ArrayList<>()));
+    for (int round = 0; round < plan.rounds(); round++) {
       List<String> words = new ArrayList<>();
-      for (Contender contender : contenders) {
-        RoundResult result = sample(what, load, contender);
-        results.computeIfAbsent(contender.name(), _ -> new ArrayList<>()).add(result);
+      for (Contender contender : SideOrder.of(contenders, round)) {
+        RoundResult result = sample(what, load.inRound(round), contender);
+        Objects.requireNonNull(results.get(contender.name())).add(result);
         words.add(
             "%s %.0f/s p99 %.1f ms"
                 .formatted(contender.name(), result.perSecond(), result.latencies().millis(99)));
-        warn(what, contender, round, result);
       }
-      progress.accept("%s, round %d: %s".formatted(what, round, String.join(", ", words)));
+      progress.accept("%s, round %d: %s".formatted(what, round + 1, String.join("; ", words)));
     }
+    results.forEach((name, rounds) -> warnUnlessCarried(what, name, RoundResult.total(rounds)));
     return results;
   }
 
@@ -74,40 +79,68 @@ public final class AlternatingRounds {
     return List.copyOf(warnings);
   }
 
-  private void warn(String what, Contender contender, int round, RoundResult result) {
-    if (!result.isReached()) {
+  private void warnUnlessCarried(String what, String name, RoundResult total) {
+    if (!total.isReached()) {
       warnings.add(
-          "%s, round %d: %s carried %.0f/s of %.0f/s"
-              .formatted(
-                  what, round, contender.name(), result.perSecond(), result.offeredPerSecond()));
+          "%s: %s carried %.0f/s of %.0f/s"
+              .formatted(what, name, total.perSecond(), total.offeredPerSecond()));
     }
   }
 
-  /** Warms one contender up. A window in which a cold server rejects requests does not count. */
-  public void warmUp(String what, LoadGenerator load, Contender contender) {
-    CpuTime.Meter meter = meters.apply(contender);
-    List<Double> costs = new ArrayList<>();
-    boolean compiling = true;
-    for (int i = 0; i < plan.warmUp() && (compiling || !isStable(costs)); i++) {
+  /**
+   * Runs the contenders in turns until each has stopped getting cheaper and the JIT compilers are
+   * idle. A contender that is not warm after the plan's last window gets a warning. Blocks.
+   */
+  public void warmUp(String what, LoadGenerator load, List<Contender> contenders) {
+    List<WarmUp> cold = new ArrayList<>(contenders.stream().map(WarmUp::new).toList());
+    for (int window = 1; window <= plan.warmUp() && !cold.isEmpty(); window++) {
+      cold.forEach(each -> each.runWindow(what, load.warming()));
+      cold.removeIf(WarmUp::isWarm);
+    }
+    if (plan.warmUp() > 0 && !cold.isEmpty()) {
+      warnings.add(
+          "%s: not warm after %d windows: %s"
+              .formatted(
+                  what,
+                  plan.warmUp(),
+                  String.join("; ", cold.stream().map(each -> each.contender.name()).toList())));
+    }
+  }
+
+  /** The warm-up of one contender. */
+  private final class WarmUp {
+
+    private final Contender contender;
+    private final List<Double> costs = new ArrayList<>();
+    private boolean isCompiling;
+
+    WarmUp(Contender contender) {
+      this.contender = contender;
+    }
+
+    /** A window in which a cold server rejects requests does not count. */
+    void runWindow(String what, LoadGenerator load) {
+      CpuTime.Meter meter = meters.apply(contender);
       long compilers = meter.compilerNanos();
-      RoundResult result = measure(load.warming(), contender);
-      compiling = meter.compilerNanos() - compilers > COMPILING * result.cpu().total();
+      RoundResult result = measure(load, contender);
+      isCompiling = JitActivity.isBusy(meter.compilerNanos() - compilers, result.cpu().total());
       if (result.errors() == 0) {
         costs.add(1 / result.perCpuSecond());
       } else {
         warnings.add(what + ", during the warm-up: " + failures(contender, result));
       }
     }
-    if (compiling) {
-      progress.accept(
-          "%s: the warm-up of %s ends with busy JIT compilers".formatted(what, contender.name()));
+
+    /** A short plan is for code that an earlier load has warmed, so only the compilers count. */
+    boolean isWarm() {
+      return !isCompiling && (plan.warmUp() < STABLE_WINDOWS ? !costs.isEmpty() : isStable(costs));
     }
   }
 
   /** Whether the last two windows are at most 5 % cheaper than the one before them. */
   static boolean isStable(List<Double> costs) {
     int size = costs.size();
-    return size >= 3
+    return size >= STABLE_WINDOWS
         && Math.min(costs.get(size - 1), costs.get(size - 2)) * STABLE >= costs.get(size - 3);
   }
 
@@ -135,8 +168,10 @@ public final class AlternatingRounds {
 
   private RoundResult measure(LoadGenerator load, Contender contender) {
     CpuTime.Meter meter = meters.apply(contender);
+    long queriesBefore = queries.getAsLong();
     CpuTime before = meter.read();
     RoundResult result = load.run(contender.requests(), plan.window(), ticker);
-    return result.with(meter.read().since(before));
+    CpuTime used = meter.read().since(before);
+    return result.with(used, queries.getAsLong() - queriesBefore);
   }
 }

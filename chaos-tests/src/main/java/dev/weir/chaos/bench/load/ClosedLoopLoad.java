@@ -14,26 +14,24 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
 
   @Override
   public RoundResult run(RequestSender requests, Duration time, Ticker ticker) {
-    Run run = new Run(requests, ticker, ticker.nanos() + time.toNanos());
+    Run run = new Run(ticker, ticker.nanos() + time.toNanos());
     long begun = ticker.nanos();
     for (int i = 0; i < callers; i++) {
-      run.sendNext();
+      run.sendNext(requests.forCaller(i));
     }
     run.awaitEnd(callers);
-    return run.counts.sample(begun, ticker, 0);
+    return run.counts.sample(ticker.nanos() - begun, 0);
   }
 
   private static final class Run {
 
-    private final RequestSender requests;
     private final Ticker ticker;
     private final long endNanos;
     private final RequestCounts counts = new RequestCounts();
     private final RequestCounts callersGone = new RequestCounts();
     private final AtomicLong sent = new AtomicLong();
 
-    Run(RequestSender requests, Ticker ticker, long endNanos) {
-      this.requests = requests;
+    Run(Ticker ticker, long endNanos) {
       this.ticker = ticker;
       this.endNanos = endNanos;
     }
@@ -42,7 +40,7 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
      * Sends one caller's requests until one is pending. The thread that completes it continues the
      * loop.
      */
-    void sendNext() {
+    void sendNext(RequestSender requests) {
       while (ticker.nanos() - endNanos < 0) {
         long begun = ticker.nanos();
         CompletableFuture<?> answer = requests.send(sent.getAndIncrement()).toCompletableFuture();
@@ -50,7 +48,7 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
           var _ =
               answer.whenComplete((value, failure) -> {
                 count(begun, failure);
-                sendNext();
+                sendNext(requests);
               });
           return;
         }

@@ -9,6 +9,8 @@ import java.util.List;
  */
 public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
 
+  static final CpuTime ZERO = new CpuTime(0, 0, 0);
+
   /**
    * Reads the CPU time of the processes.
    *
@@ -51,6 +53,13 @@ public record CpuTime(long clientNanos, long nodeNanos, long databaseNanos) {
 
   public long total() {
     return clientNanos + nodeNanos + databaseNanos;
+  }
+
+  CpuTime plus(CpuTime other) {
+    return new CpuTime(
+        clientNanos + other.clientNanos,
+        nodeNanos + other.nodeNanos,
+        databaseNanos + other.databaseNanos);
   }
 
   CpuTime since(CpuTime before) {

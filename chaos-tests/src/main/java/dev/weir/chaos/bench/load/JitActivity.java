@@ -10,12 +10,20 @@ import java.util.stream.Stream;
  * Measures the CPU time of a JVM's compiler threads. A server is not warm while they are busy, even
  * at steady throughput. Linux only.
  */
-final class JitActivity {
+public final class JitActivity {
+
+  /** Above this share of all CPU time, compilation is still in progress. */
+  private static final double BUSY = 0.05;
 
   private JitActivity() {}
 
+  /** Whether compilers that took this part of the CPU time are still at work. */
+  public static boolean isBusy(long compilerNanos, long cpuNanos) {
+    return compilerNanos > BUSY * cpuNanos;
+  }
+
   /** Returns the compiler threads' CPU time since the process started; 0 if unknown. */
-  static long nanos(long pid) {
+  public static long nanos(long pid) {
     Path threads = Path.of("/proc", Long.toString(pid), "task");
     if (!Files.isDirectory(threads)) {
       return 0;

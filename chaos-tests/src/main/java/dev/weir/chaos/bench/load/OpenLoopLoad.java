@@ -3,6 +3,7 @@ package dev.weir.chaos.bench.load;
 import dev.weir.messages.Ticker;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Sends requests at a fixed rate, regardless of answers. The sender sleeps between requests,
@@ -16,18 +17,24 @@ public record OpenLoopLoad(double perSecond) implements LoadGenerator {
 
   @Override
   public RoundResult run(RequestSender requests, Duration time, Ticker ticker) {
+    return run(requests, time, ticker, this::dueNanos);
+  }
+
+  /** Sends each request at the time that {@code schedule} gives for its number. */
+  RoundResult run(
+      RequestSender requests, Duration time, Ticker ticker, LongUnaryOperator schedule) {
     RequestCounts counts = new RequestCounts();
+    long all = requestsIn(time);
     long begun = ticker.nanos();
-    long all = (long) (perSecond * time.toNanos() / SECOND);
-    for (long sent = 0; sent < all; ) {
-      long due = Math.min(all, dueBy(ticker.nanos() - begun));
-      for (; sent < due; sent++) {
-        send(requests, sent, begun + dueNanos(sent), counts, ticker);
+    for (long number = 0; number < all; number++) {
+      long due = begun + schedule.applyAsLong(number);
+      for (long left = due - ticker.nanos(); left > 0; left = due - ticker.nanos()) {
+        LockSupport.parkNanos(left);
       }
-      LockSupport.parkNanos(begun + dueNanos(sent) - ticker.nanos());
+      send(requests, number, due, counts, ticker);
     }
     counts.await(all);
-    return counts.sample(begun, ticker, perSecond);
+    return counts.sample(Math.max(time.toNanos(), ticker.nanos() - begun), perSecond);
   }
 
   /** At a low rate the JIT compiler would need minutes to find the hot code. */
@@ -36,9 +43,8 @@ public record OpenLoopLoad(double perSecond) implements LoadGenerator {
     return WARMING;
   }
 
-  /** Returns how many requests are due within {@code nanos}. */
-  long dueBy(long nanos) {
-    return (long) (nanos * perSecond / SECOND) + 1;
+  long requestsIn(Duration time) {
+    return Math.max(1, (long) (perSecond * time.toNanos() / SECOND));
   }
 
   /** Returns when a request is due, relative to the first. */
@@ -48,12 +54,14 @@ public record OpenLoopLoad(double perSecond) implements LoadGenerator {
 
   private static void send(
       RequestSender requests, long number, long dueNanos, RequestCounts counts, Ticker ticker) {
+    long sentNanos = ticker.nanos();
     var _ =
         requests
             .send(number)
             .whenComplete((value, failure) -> {
               if (failure == null) {
-                counts.answered(ticker.nanos() - dueNanos);
+                long now = ticker.nanos();
+                counts.answered(now - dueNanos, now - sentNanos);
               } else {
                 counts.failed(failure);
               }

@@ -1,6 +1,5 @@
 package dev.weir.chaos.bench.load;
 
-import dev.weir.messages.Ticker;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,15 +10,22 @@ final class RequestCounts {
 
   private static final long PAUSE_NANOS = 200_000;
 
-  private final LatencyHistogram latencies = new LatencyHistogram();
+  private final LatencyHistogram.Recorder fromDue = new LatencyHistogram.Recorder();
+  private final LatencyHistogram.Recorder fromSend = new LatencyHistogram.Recorder();
   private final AtomicLong ended = new AtomicLong();
   private final AtomicLong errors = new AtomicLong();
   private final AtomicReference<Optional<Throwable>> first =
       new AtomicReference<>(Optional.empty());
 
+  /** Counts an answer to a request that was sent when it was due. */
   void answered(long nanos) {
-    latencies.record(nanos);
+    fromDue.record(nanos);
     ended.incrementAndGet();
+  }
+
+  void answered(long nanosFromDue, long nanosFromSend) {
+    fromSend.record(nanosFromSend);
+    answered(nanosFromDue);
   }
 
   void failed(Throwable failure) {
@@ -35,14 +41,17 @@ final class RequestCounts {
     }
   }
 
-  RoundResult sample(long begunNanos, Ticker ticker, double offeredPerSecond) {
+  RoundResult sample(long nanos, double offeredPerSecond) {
+    LatencyHistogram latencies = fromDue.histogram();
     return new RoundResult(
         latencies.count(),
         errors.get(),
         first.get().map(Throwable::toString).orElse(""),
-        ticker.nanos() - begunNanos,
+        nanos,
         offeredPerSecond,
         latencies,
-        new CpuTime(0, 0, 0));
+        offeredPerSecond == 0 ? latencies : fromSend.histogram(),
+        CpuTime.ZERO,
+        0);
   }
 }

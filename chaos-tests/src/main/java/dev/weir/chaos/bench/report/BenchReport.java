@@ -3,70 +3,104 @@ package dev.weir.chaos.bench.report;
 import dev.weir.node.cli.ExitStatus;
 import dev.weir.node.cli.Output;
 import dev.weir.node.cli.TextTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The results of a scenario.
  *
+ * @param withheld ids of the ratios without a figure, because a side did not carry the load
  * @param warnings conditions that may have distorted the results
  */
 public record BenchReport(
-    String scenario, List<MeasuredRatio> ratios, List<ResultTable> figures, List<String> warnings) {
+    String scenario,
+    List<MeasuredRatio> ratios,
+    List<String> withheld,
+    List<ResultTable> figures,
+    List<String> warnings) {
 
   public BenchReport {
     ratios = List.copyOf(ratios);
+    withheld = List.copyOf(withheld);
     figures = List.copyOf(figures);
     warnings = List.copyOf(warnings);
   }
 
-  /** Whether all targets are met. */
-  public boolean isMet() {
-    return ratios.stream().allMatch(MeasuredRatio::isMet);
+  public BenchReport(
+      String scenario,
+      List<MeasuredRatio> ratios,
+      List<ResultTable> figures,
+      List<String> warnings) {
+    this(scenario, ratios, List.of(), figures, warnings);
   }
 
-  /** Prints tables, or one object with {@code -o json}. Returns the exit status. */
-  public int print(Output output) {
+  /** Returns 1 if an estimate misses its target, or a ratio has no figure. */
+  public int exitStatus() {
+    return withheld.isEmpty() && ratios.stream().allMatch(MeasuredRatio::isOnTarget)
+        ? ExitStatus.OK
+        : ExitStatus.FAILED;
+  }
+
+  /** Prints tables, or one object with {@code -o json}. */
+  public void print(Output output, RunOrigin origin) {
     warnings.forEach(warning -> output.note("warning: " + warning));
     if (output.isJson()) {
-      output.json(json());
-    } else {
-      for (ResultTable each : figures) {
-        if (!each.rows().isEmpty()) {
-          each.print(output);
-          output.line("");
-        }
-      }
-      if (!ratios.isEmpty()) {
-        table().print(output);
+      output.json(json(origin));
+      return;
+    }
+    for (ResultTable each : figures) {
+      if (!each.rows().isEmpty()) {
+        each.print(output);
+        output.line("");
       }
     }
-    return isMet() ? ExitStatus.OK : ExitStatus.FAILED;
+    if (!ratios.isEmpty()) {
+      table().print(output);
+    }
+    withheld.forEach(id -> output.line(id + " has no figure: a side did not carry the load"));
   }
 
-  Map<String, Object> json() {
+  /** Writes the object of {@code -o json} to {@code SCENARIO.json} in an existing directory. */
+  public void save(Path directory, RunOrigin origin) throws IOException {
+    String text =
+        JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(json(origin));
+    Files.writeString(directory.resolve(scenario + ".json"), text + "\n");
+  }
+
+  Map<String, Object> json(RunOrigin origin) {
     Map<String, Object> byId = new LinkedHashMap<>();
     ratios.forEach(ratio -> byId.put(ratio.id(), ratio.json()));
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("scenario", scenario);
+    json.put("run", origin.json());
     json.put("ratios", byId);
+    json.put("withheld", withheld);
     figures.forEach(each -> json.put(each.name(), each.json()));
     json.put("warnings", warnings);
     return json;
   }
 
   private TextTable table() {
-    TextTable table = TextTable.of("RATIO", "OF", "MEDIAN", "MIN", "MAX", "TARGET", "MET");
+    TextTable table =
+        TextTable.of("RATIO", "OF", "ESTIMATE", "90 % INTERVAL", "MIN", "MAX", "TARGET", "MET");
     for (MeasuredRatio ratio : ratios) {
       table.row(
           ratio.id(),
           ratio.meaning(),
-          ResultTable.text(ratio.median()),
+          ResultTable.text(ratio.estimate()),
+          ratio
+              .interval()
+              .map(range -> ResultTable.text(range.low()) + " to " + ResultTable.text(range.high()))
+              .orElse("needs %d rounds".formatted(Interval.MIN_ROUNDS)),
           ResultTable.text(ratio.min()),
           ResultTable.text(ratio.max()),
           ratio.target(),
-          met(ratio.isMet()));
+          ratio.verdict());
     }
     return table;
   }

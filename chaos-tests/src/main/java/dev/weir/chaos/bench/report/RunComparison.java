@@ -27,6 +27,8 @@ public record RunComparison(String scenario, List<Change> changes) {
    *
    * @param apart whether the two runs' ranges are disjoint, so that the change exceeds the noise;
    *     false for a run of one round
+   * @param metAfter whether the later figure reaches the earlier run's target, so that a raised
+   *     target does not count as a loss
    */
   public record Change(
       String id, double before, double after, boolean apart, boolean metBefore, boolean metAfter) {
@@ -78,13 +80,18 @@ public record RunComparison(String scenario, List<Change> changes) {
             && isRange(after)
             && (after.path("min").asDouble() > before.path("max").asDouble()
                 || after.path("max").asDouble() < before.path("min").asDouble());
+    // Older reports have only the median of the rounds.
+    String figure = before.has("estimate") && after.has("estimate") ? "estimate" : "median";
+    double later = after.path(figure).asDouble();
     return new Change(
         id,
-        before.path("median").asDouble(),
-        after.path("median").asDouble(),
+        before.path(figure).asDouble(),
+        later,
         apart,
         before.path("met").asBoolean(),
-        after.path("met").asBoolean());
+        Threshold.parse(before.path("target").asString(""))
+            .map(target -> target.isMetBy(later))
+            .orElseGet(() -> after.path("met").asBoolean()));
   }
 
   private static boolean isRange(JsonNode ratio) {

@@ -2,7 +2,9 @@ package dev.weir.chaos.bench.report;
 
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The bound that a ratio must meet. */
 public record Threshold(Sense sense, double value) {
@@ -25,6 +27,14 @@ public record Threshold(Sense sense, double value) {
 
   public static Threshold atMost(double value) {
     return new Threshold(Sense.AT_MOST, value);
+  }
+
+  /** Reads the text of {@link #toString}; empty for any other text. */
+  static Optional<Threshold> parse(String text) {
+    return Arrays.stream(Sense.values())
+        .filter(sense -> text.matches(sense.sign + " \\d+(\\.\\d+)?"))
+        .map(sense -> new Threshold(sense, Double.parseDouble(text.substring(2))))
+        .findFirst();
   }
 
   /** NaN meets no bound. */

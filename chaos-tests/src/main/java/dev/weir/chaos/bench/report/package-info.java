@@ -1,8 +1,8 @@
 /**
  * Benchmark reports: ratios with targets, tables, and the comparison of two runs.
  *
- * <p>Start at {@link dev.weir.chaos.bench.report.BenchReport}. All types are values. Only {@link
- * dev.weir.chaos.bench.report.RunComparison#of} blocks, to read two files.
+ * <p>Start at {@link dev.weir.chaos.bench.report.BenchReport}. All types are values. Only the
+ * methods that read or write files block.
  */
 @NullMarked
 package dev.weir.chaos.bench.report;

@@ -15,6 +15,7 @@ import com.datastax.oss.driver.internal.core.session.throttling.ConcurrencyLimit
 import dev.weir.messages.Body;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -35,16 +36,38 @@ public final class BareDriver implements AutoCloseable {
   private static final int CONCURRENCY = 1_024;
   private static final int QUEUE = 100_000;
 
+  /** Where the messages lie. */
+  public enum Format {
+    /** In buckets of ten days. */
+    ONE(1, "messages"),
+    /** In the channel's home partition, which no benchmark's channel outgrows. */
+    TWO(2, "messages_2");
+
+    private final int number;
+    private final String table;
+
+    Format(int number, String table) {
+      this.number = number;
+      this.table = table;
+    }
+
+    public int number() {
+      return number;
+    }
+  }
+
+  private final Format format;
   private final CqlSession session;
   private final PreparedStatement insert;
-  private final PreparedStatement index;
+  private final PreparedStatement readCounts;
   private final PreparedStatement update;
   private final PreparedStatement newest;
   private final PreparedStatement after;
   private final UserDefinedType bodyType;
 
   /** Opens a session. Blocks. */
-  public BareDriver(InetSocketAddress database, String datacenter) {
+  public BareDriver(InetSocketAddress database, String datacenter, Format format) {
+    this.format = format;
     session =
         CqlSession.builder()
             .addContactPoint(database)
@@ -54,17 +77,19 @@ public final class BareDriver implements AutoCloseable {
             .build();
     insert =
         session.prepare(
-            "INSERT INTO messages (channel_id, bucket, message_id, author_id, body)"
+            "INSERT INTO %s (channel_id, bucket, message_id, author_id, body)"
+                    .formatted(format.table)
                 + " VALUES (?, ?, ?, ?, ?) USING TIMESTAMP ?");
-    index =
-        session.prepare(
-            "INSERT INTO channel_buckets (channel_id, bucket) VALUES (?, ?) USING TIMESTAMP ?");
     update =
         session.prepare(
-            "UPDATE messages USING TIMESTAMP ? SET body = ?"
+            "UPDATE %s USING TIMESTAMP ? SET body = ?".formatted(format.table)
                 + " WHERE channel_id = ? AND bucket = ? AND message_id = ?");
+    readCounts =
+        session.prepare(
+            "SELECT count FROM system_views.local_read_latency WHERE keyspace_name = 'weir'");
     String select =
-        "SELECT message_id, author_id, body FROM messages WHERE channel_id = ? AND bucket = ?";
+        "SELECT message_id, author_id, body FROM %s WHERE channel_id = ? AND bucket = ?"
+            .formatted(format.table);
     newest = session.prepare(select + " LIMIT ?");
     after = session.prepare(select + " AND message_id > ? ORDER BY message_id ASC LIMIT ?");
     bodyType = (UserDefinedType) insert.getVariableDefinitions().get("body").getType();
@@ -85,11 +110,6 @@ public final class BareDriver implements AutoCloseable {
   public CompletionStage<AsyncResultSet> insert(ChannelId channel, MessageId id, String content) {
     return execute(
         insert.bind(channel.value(), bucket(id), id.value(), 7L, body(content), id.unixMicros()));
-  }
-
-  /** Adds a message's bucket to its channel's index. */
-  public CompletionStage<AsyncResultSet> index(ChannelId channel, MessageId id) {
-    return execute(index.bind(channel.value(), bucket(id), id.unixMicros()));
   }
 
   /** Replaces a message's body. */
@@ -116,6 +136,11 @@ public final class BareDriver implements AutoCloseable {
         .thenApply(BareDriver::messages);
   }
 
+  /** Returns Cassandra's own count of the reads of all Weir's tables, by any client. Blocks. */
+  public long databaseQueries() {
+    return session.execute(readCounts.bind()).all().stream().mapToLong(row -> row.getLong(0)).sum();
+  }
+
   private CompletionStage<AsyncResultSet> execute(BoundStatement statement) {
     return session.executeAsync(
         statement.setConsistencyLevel(ConsistencyLevel.LOCAL_QUORUM).setIdempotent(true));
@@ -134,8 +159,11 @@ public final class BareDriver implements AutoCloseable {
     return messages;
   }
 
-  private static int bucket(MessageId id) {
-    return (int) Math.floorDiv(id.unixMillis() - MessageId.EPOCH_MILLIS, BUCKET_MILLIS);
+  private int bucket(MessageId id) {
+    return switch (format) {
+      case ONE -> (int) Math.floorDiv(id.unixMillis() - MessageId.EPOCH_MILLIS, BUCKET_MILLIS);
+      case TWO -> Bucket.HOME;
+    };
   }
 
   private UdtValue body(String content) {

@@ -29,6 +29,9 @@ class ServerUnderTestIT {
             contender.measure(Duration.ofMillis(500), System::nanoTime);
         assertThat(measurement.perSecond()).as(contender.name()).isPositive();
         assertThat(measurement.cpuMicros()).as(contender.name()).isPositive();
+        if (!contender.name().equals("weir")) {
+          assertThat(measurement.bytesPerAnswer()).as(contender.name()).isBetween(7_900.0, 8_300.0);
+        }
       }
     }
   }

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Uses a clock that requests advance, so the results are independent of the machine. */
@@ -20,6 +22,12 @@ class LoadGeneratorTest {
       new CpuTime.Meter(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final AtomicLong now = new AtomicLong();
+
+  /** The database counts one query a millisecond. */
+  private AlternatingRounds rounds(RoundPlan plan) {
+    return new AlternatingRounds(
+        plan, _ -> NO_PROCESSES, () -> now.get() / MILLI, now::get, _ -> {});
+  }
 
   private CompletableFuture<String> takes(long millis) {
     now.addAndGet(millis * MILLI);
@@ -42,14 +50,57 @@ class LoadGeneratorTest {
     assertThat(result.answers()).isEqualTo(100);
     assertThat(result.latencies().millis(50)).isBetween(49.0, 52.0);
     assertThat(result.latencies().millis(100)).isBetween(99.9, 100.1);
+    assertThat(result.latenciesFromSend().millis(50)).isZero();
   }
 
   @Test
   void openLoad_spreadsRequestsEvenly() {
     OpenLoopLoad load = new OpenLoopLoad(2_000);
     assertThat(load.dueNanos(3)).isEqualTo(1_500_000);
-    assertThat(load.dueBy(1_499_999)).isEqualTo(3);
-    assertThat(load.dueBy(1_500_000)).isEqualTo(4);
+    assertThat(load.requestsIn(Duration.ofMillis(750))).isEqualTo(1_500);
+  }
+
+  @Test
+  void poissonLoad_hasExponentialGaps_thatChangeWithTheRound() {
+    PoissonLoad load = new PoissonLoad(10_000);
+    long[] due = load.arrivals(Duration.ofSeconds(1));
+    long belowTheMean =
+        IntStream.range(1, due.length).filter(i -> due[i] - due[i - 1] < MILLI / 10).count();
+    assertThat(due).hasSize(10_000).isSorted();
+    assertThat(belowTheMean).as("1 - 1/e of the gaps").isBetween(6_150L, 6_500L);
+    assertThat(((PoissonLoad) load.inRound(1)).arrivals(Duration.ofSeconds(1))).isNotEqualTo(due);
+  }
+
+  @Test
+  void callers_stayWithTheirClient() {
+    List<CompletableFuture<String>> pending = new ArrayList<>();
+    StringBuilder sent = new StringBuilder();
+    RequestSender slow =
+        _ -> {
+          sent.append('a');
+          pending.add(new CompletableFuture<>());
+          return pending.getLast();
+        };
+    RequestSender fast =
+        _ -> {
+          sent.append('b');
+          CompletableFuture<String> answer = takes(1);
+          pending.getLast().complete("done");
+          return answer;
+        };
+    new ClosedLoopLoad(2)
+        .run(RequestSender.spreadOver(List.of(slow, fast)), Duration.ofMillis(3), now::get);
+    assertThat(sent).hasToString("ababab");
+  }
+
+  @Test
+  void openLoad_reachesEveryClient() {
+    AtomicLong first = new AtomicLong();
+    RequestSender both =
+        RequestSender.spreadOver(
+            List.of(_ -> CompletableFuture.completedFuture(first.incrementAndGet()), _ -> takes(0)));
+    both.sendAll(1_000, 1);
+    assertThat(first.get()).isBetween(450L, 550L);
   }
 
   @Test
@@ -66,8 +117,7 @@ class LoadGeneratorTest {
   @Test
   void rounds_refuseAFigureAfterAnError() {
     AlternatingRounds rounds =
-        new AlternatingRounds(
-            new RoundPlan(1, Duration.ofMillis(10), 0), NO_PROCESSES, now::get, _ -> {});
+        rounds(new RoundPlan(1, Duration.ofMillis(10), 0));
     Contender broken =
         new Contender(
             "rival",
@@ -86,8 +136,7 @@ class LoadGeneratorTest {
   @Test
   void warmUp_toleratesAndReportsAColdServer() {
     AlternatingRounds rounds =
-        new AlternatingRounds(
-            new RoundPlan(1, Duration.ofMillis(10), 4), NO_PROCESSES, now::get, _ -> {});
+        rounds(new RoundPlan(1, Duration.ofMillis(10), 4));
     long warm = 15 * MILLI;
     Contender cold =
         new Contender(
@@ -108,16 +157,35 @@ class LoadGeneratorTest {
   }
 
   @Test
-  void rounds_alternate() {
+  void warmUp_thatRunsOut_isReported() {
+    AlternatingRounds rounds = rounds(new RoundPlan(1, Duration.ofMillis(1), 3));
+    Contender refusing =
+        new Contender(
+            "cold", _ -> takes(1).thenCompose(_ -> CompletableFuture.failedFuture(new Error())));
+    rounds.warmUp("load", new ClosedLoopLoad(1), List.of(refusing));
+    assertThat(rounds.warnings()).last().isEqualTo("load: not warm after 3 windows: cold");
+  }
+
+  @Test
+  void rounds_changeTheOrderOfTheSides() {
     StringBuilder order = new StringBuilder();
-    AlternatingRounds rounds =
-        new AlternatingRounds(
-            new RoundPlan(2, Duration.ofMillis(1), 0), NO_PROCESSES, now::get, _ -> {});
+    List<Contender> sides = List.of(side("a", order), side("b", order), side("c", order));
     Map<String, List<RoundResult>> results =
-        rounds.run("load", new ClosedLoopLoad(1), List.of(side("a", order), side("b", order)));
-    assertThat(order).hasToString("abab");
-    assertThat(results).containsOnlyKeys("a", "b");
-    assertThat(results.get("a")).hasSize(2);
+        rounds(new RoundPlan(6, Duration.ofMillis(1), 0)).run("load", new ClosedLoopLoad(1), sides);
+    assertThat(order).hasToString("abc cba bca acb cab bac".replace(" ", ""));
+    assertThat(results.keySet()).containsExactly("a", "b", "c");
+    assertThat(results.get("a")).hasSize(6);
+  }
+
+  @Test
+  void queries_areCountedPerRoundAndSide() {
+    List<Contender> sides =
+        List.of(new Contender("one", _ -> takes(1)), new Contender("five", _ -> takes(5)));
+    Map<String, List<RoundResult>> results =
+        rounds(new RoundPlan(3, Duration.ofMillis(10), 0)).run("", new ClosedLoopLoad(1), sides);
+    assertThat(results.values())
+        .extracting(rounds -> RoundResult.total(rounds).queriesPerAnswer())
+        .containsExactly(1.0, 5.0);
   }
 
   private Contender side(String name, StringBuilder order) {
@@ -165,12 +233,13 @@ class LoadGeneratorTest {
 
   @Test
   void latencies_keepThreeDigits() {
-    LatencyHistogram latencies = new LatencyHistogram();
+    LatencyHistogram.Recorder recorder = new LatencyHistogram.Recorder();
     for (int i = 1; i <= 1_000; i++) {
-      latencies.record(i * MILLI);
+      recorder.record(i * MILLI);
     }
-    latencies.record(-1);
-    latencies.record(Duration.ofHours(1).toNanos());
+    recorder.record(-1);
+    recorder.record(Duration.ofHours(1).toNanos());
+    LatencyHistogram latencies = recorder.histogram();
     assertThat(latencies.millis(50)).isBetween(499.0, 501.0);
     assertThat(latencies.millis(99)).isBetween(989.0, 992.0);
     assertThat(latencies.millis(100)).isBetween(120_000.0, 120_200.0);

@@ -7,6 +7,7 @@ import dev.weir.messages.WeirException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,26 +15,59 @@ import tools.jackson.databind.json.JsonMapper;
 
 class BenchReportTest {
 
+  private static final RunOrigin ORIGIN =
+      new RunOrigin("abc1234", Instant.EPOCH, "2 CPUs", List.of("--rounds=5"));
+
+  /** Five rounds, of which three lie midway. */
   private static BenchReport report(String scenario, double low, double high) {
+    double middle = (low + high) / 2;
+    List<Double> rounds = List.of(low, middle, middle, middle, high);
     return new BenchReport(
         scenario,
-        List.of(new MeasuredRatio("P1", "reads/s", List.of(low, high), Threshold.atLeast(20))),
+        List.of(new MeasuredRatio("P1", "reads/s", rounds, Threshold.atLeast(20))),
         List.of(
             new ResultTable("sides", List.of("side", "per_second"), List.of(List.of("weir", 1.5)))),
         List.of("noisy"));
   }
 
   private static String json(BenchReport report) {
-    return JsonMapper.builder().build().writeValueAsString(report.json());
+    return JsonMapper.builder().build().writeValueAsString(report.json(ORIGIN));
   }
 
   @Test
   void json_hasRatiosByIdAndFigures() {
     assertThat(json(report("storm", 21, 23)))
         .isEqualTo(
-            "{\"scenario\":\"storm\",\"ratios\":{\"P1\":{\"median\":22.0,\"min\":21.0,\"max\":23.0,"
-                + "\"target\":\"≥ 20\",\"met\":true}},"
-                + "\"sides\":[{\"side\":\"weir\",\"per_second\":1.5}],\"warnings\":[\"noisy\"]}");
+            """
+            {"scenario":"storm","run":{"commit":"abc1234","time":"1970-01-01T00:00:00Z",\
+            "machine":"2 CPUs","options":["--rounds=5"]},\
+            "ratios":{"P1":{"median":22.0,"min":21.0,"max":23.0,"target":"≥ 20","met":true,\
+            "meaning":"reads/s","rounds":5,"estimate":22.0,"low":21.0,"high":23.0,\
+            "verdict":"met"}},"withheld":[],\
+            "sides":[{"side":"weir","per_second":1.5}],"warnings":["noisy"]}\
+            """);
+  }
+
+  @Test
+  void undecidedRatio_isNotMet_andItsEstimateGivesTheStatus() {
+    assertThat(json(report("storm", 19, 23))).contains("\"met\":false", "\"undecided\"");
+    assertThat(report("storm", 19, 23).exitStatus()).isZero();
+    assertThat(report("storm", 17, 21).exitStatus()).isOne();
+  }
+
+  @Test
+  void comparison_readsAnOlderReport_andJudgesByItsTarget(@TempDir Path folder) throws IOException {
+    Path older =
+        write(
+            folder,
+            "older",
+            """
+            {"scenario":"storm","ratios":{"P1":{"median":12.0,"min":11.0,"max":13.0,
+            "target":"≥ 10","met":true}},"sides":[],"warnings":[]}
+            """);
+    report("storm", 14, 16).save(folder, ORIGIN);
+    assertThat(RunComparison.of(older, folder.resolve("storm.json")).changes())
+        .containsExactly(new RunComparison.Change("P1", 12, 15, true, true, true));
   }
 
   @Test

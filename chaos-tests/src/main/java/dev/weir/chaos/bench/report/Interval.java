@@ -1,0 +1,59 @@
+package dev.weir.chaos.bench.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+
+/**
+ * A 90 % confidence interval. Each end is wrong in at most one run of twenty, and a verdict rests on
+ * one end. Both methods take the rounds as independent, and assume no distribution.
+ */
+public record Interval(double low, double high) {
+
+  /** With four rounds, all lie on one side of the true median in one run of sixteen. */
+  public static final int MIN_ROUNDS = 5;
+
+  private static final double TAIL = 0.05;
+  private static final int RESAMPLES = 1_000;
+
+  /** Returns the sign test's interval for the median; empty for too few rounds. */
+  static Optional<Interval> ofMedian(List<Double> rounds) {
+    int count = rounds.size();
+    if (count < MIN_ROUNDS) {
+      return Optional.empty();
+    }
+    // The median lies below the value of rank k if at most k values lie below the median.
+    // Their number is binomial. Logarithms keep 2^-count from underflowing.
+    int outside = -1;
+    double logExactly = -count * Math.log(2);
+    for (double atMost = Math.exp(logExactly); atMost <= TAIL; atMost += Math.exp(logExactly)) {
+      outside++;
+      logExactly += Math.log((double) (count - outside) / (outside + 1));
+    }
+    List<Double> sorted = rounds.stream().sorted().toList();
+    return Optional.of(new Interval(sorted.get(outside), sorted.get(count - 1 - outside)));
+  }
+
+  /**
+   * Returns the bootstrap interval of a figure of all rounds; empty for too few rounds. It draws
+   * whole rounds, because one stall delays many requests of a round.
+   *
+   * @param figure computes the figure from the rounds with these indexes
+   */
+  static Optional<Interval> bootstrap(int rounds, ToDoubleFunction<List<Integer>> figure) {
+    if (rounds < MIN_ROUNDS) {
+      return Optional.empty();
+    }
+    SplittableRandom random = new SplittableRandom(rounds);
+    double[] figures =
+        DoubleStream.generate(
+                () -> figure.applyAsDouble(random.ints(rounds, 0, rounds).boxed().toList()))
+            .limit(RESAMPLES)
+            .sorted()
+            .toArray();
+    int outside = (int) (TAIL * RESAMPLES);
+    return Optional.of(new Interval(figures[outside - 1], figures[RESAMPLES - outside]));
+  }
+}

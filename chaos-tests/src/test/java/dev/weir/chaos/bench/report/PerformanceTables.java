@@ -1,0 +1,248 @@
+package dev.weir.chaos.bench.report;
+
+import static java.util.stream.Collectors.joining;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Writes the Markdown tables of docs/performance.md from saved reports. */
+final class PerformanceTables {
+
+  /** These come first; other scenarios follow by name. */
+  private static final List<String> ORDER =
+      List.of("storm", "fanout", "cold", "spread", "append", "edit");
+
+  private static final String NO_RUN = "No run is saved.\n";
+  private static final String MANY_CLIENTS = "weir, 200 clients";
+  private static final List<String> SHARING_SIDES =
+      List.of(
+          "weir",
+          "weir, 50 clients",
+          MANY_CLIENTS,
+          "single flight",
+          "single flight, 50 clients",
+          "single flight, 200 clients");
+
+  /** The sizing keeps CPUs half idle. At 10^6 reads a second, a microsecond a read is one CPU. */
+  private static final double HEADROOM = 2;
+
+  private final List<JsonNode> reports;
+
+  PerformanceTables(List<JsonNode> reports) {
+    Comparator<String> order =
+        Comparator.<String>comparingInt(
+                name -> ORDER.contains(name) ? ORDER.indexOf(name) : ORDER.size())
+            .thenComparing(Comparator.naturalOrder());
+    this.reports =
+        reports.stream().sorted(Comparator.comparing(PerformanceTables::name, order)).toList();
+  }
+
+  /** Returns the text of a generated block. */
+  String block(String name) {
+    return switch (name) {
+      case "results" -> results();
+      case "runs" -> runs();
+      case "storm" -> storm();
+      case "sharing" -> sharing();
+      case "sizing" -> sizing();
+      case "details" -> details();
+      default -> throw new IllegalArgumentException("no block " + name);
+    };
+  }
+
+  private String results() {
+    List<List<String>> rows = new ArrayList<>();
+    for (JsonNode report : reports) {
+      String scenario = "`" + name(report) + "`";
+      for (Map.Entry<String, JsonNode> each : report.path("ratios").properties()) {
+        JsonNode ratio = each.getValue();
+        rows.add(
+            List.of(
+                scenario,
+                each.getKey(),
+                text(ratio.path("meaning")),
+                text(ratio.path("estimate")),
+                ratio.path("rounds").asInt() < Interval.MIN_ROUNDS
+                    ? ""
+                    : text(ratio.path("low")) + " to " + text(ratio.path("high")),
+                text(ratio.path("target")),
+                text(ratio.path("verdict"))));
+      }
+      for (JsonNode id : report.path("withheld")) {
+        rows.add(
+            List.of(scenario, text(id), "A side did not carry the load", "", "", "", "no figure"));
+      }
+    }
+    return table(
+        List.of("Scenario", "Id", "Measure", "Estimate", "90 % interval", "Target", "Verdict"),
+        rows);
+  }
+
+  private String runs() {
+    return table(
+        List.of("Report", "Commit", "Date", "Storage format", "Machine", "Warnings"),
+        reports.stream()
+            .map(report ->
+                List.of(
+                    "[%1$s](performance/%1$s.json)".formatted(name(report)),
+                    "`" + text(report.at("/run/commit")) + "`",
+                    text(report.at("/run/time")).replaceFirst("T.*", ""),
+                    text(report.at("/setup/0/storage_format")),
+                    text(report.at("/run/machine")),
+                    "[%d](performance/README.md#%s)"
+                        .formatted(report.path("warnings").size(), name(report))))
+            .toList());
+  }
+
+  private String storm() {
+    return table(
+        List.of("Side", "Reads/s", "p99 ms", "Queries per read", "CPU µs: client, node, database"),
+        sides("storm")
+            .filter(row -> text(row.path("load")).equals("1000 readers"))
+            .map(row ->
+                List.of(
+                    text(row.path("side")),
+                    text(row.path("per_second")),
+                    text(row.path("p99_millis")),
+                    text(row.path("queries_per_answer")),
+                    Stream.of("client", "node", "database")
+                        .map(process -> text(row.path(process + "_cpu_micros")))
+                        .collect(joining("; "))))
+            .toList());
+  }
+
+  private String sharing() {
+    List<String> headings = new ArrayList<>(List.of("Reads of the channel"));
+    headings.addAll(SHARING_SIDES);
+    List<List<String>> rows = new ArrayList<>();
+    for (String rate : openRates()) {
+      List<String> row = new ArrayList<>(List.of(rate));
+      for (String side : SHARING_SIDES) {
+        row.add(
+            side("storm", rate, side)
+                .map(each -> isCarried(each) ? text(each.path("queries_per_answer")) : "not carried")
+                .orElse(""));
+      }
+      rows.add(row);
+    }
+    return table(headings, rows);
+  }
+
+  private String sizing() {
+    Optional<JsonNode> unshared = side("cold", "128 callers", "weir");
+    Optional<JsonNode> shared = side("storm", "200 readers", MANY_CLIENTS);
+    if (unshared.isEmpty() || shared.isEmpty()) {
+      return NO_RUN;
+    }
+    Costs costs =
+        new Costs(
+            unshared.get().path("node_cpu_micros").asDouble(),
+            unshared.get().path("database_cpu_micros").asDouble(),
+            shared.get().path("node_cpu_micros").asDouble());
+    List<List<String>> rows = new ArrayList<>(List.of(costs.row("no overlap", 1)));
+    for (String rate : openRates()) {
+      side("storm", rate, MANY_CLIENTS)
+          .filter(PerformanceTables::isCarried)
+          .ifPresent(row -> rows.add(costs.row(rate, row.path("queries_per_answer").asDouble())));
+    }
+    return "The saved runs give n = %s, d = %s and s = %s.\n\n"
+            .formatted(number(costs.node), number(costs.database), number(costs.shared))
+        + table(List.of("Reads of each channel", "Queries saved", "Node CPUs", "Database CPUs"), rows);
+  }
+
+  /** CPU µs of an unshared read on the node and the database, and of a shared one on the node. */
+  private record Costs(double node, double database, double shared) {
+
+    List<String> row(String traffic, double queries) {
+      return List.of(
+          traffic,
+          Math.round(100 * (1 - queries)) + " %",
+          number(Math.ceil(HEADROOM * (queries * node + (1 - queries) * shared))),
+          number(Math.ceil(HEADROOM * queries * database)));
+    }
+  }
+
+  /** Every table and warning of every report. */
+  private String details() {
+    List<String> parts = new ArrayList<>();
+    for (JsonNode report : reports) {
+      parts.add("## " + name(report) + "\n");
+      report.values().stream()
+          .filter(field -> field.path(0).isObject())
+          .forEach(rows -> parts.add(wholeTable(rows)));
+      report.path("warnings").forEach(warning -> parts.add("Warning: " + text(warning) + "\n"));
+    }
+    return parts.isEmpty() ? NO_RUN : String.join("\n", parts);
+  }
+
+  private static String wholeTable(JsonNode rows) {
+    return table(
+        rows.get(0).propertyNames().stream().map(column -> column.replace('_', ' ')).toList(),
+        rows.values().stream()
+            .map(row -> row.values().stream().map(PerformanceTables::text).toList())
+            .toList());
+  }
+
+  private List<String> openRates() {
+    return sides("storm")
+        .map(row -> text(row.path("load")))
+        .filter(load -> load.endsWith("/s"))
+        .distinct()
+        .toList();
+  }
+
+  private Optional<JsonNode> side(String scenario, String load, String side) {
+    return sides(scenario)
+        .filter(row -> text(row.path("load")).equals(load) && text(row.path("side")).equals(side))
+        .findFirst();
+  }
+
+  private Stream<JsonNode> sides(String scenario) {
+    return reports.stream()
+        .filter(report -> name(report).equals(scenario))
+        .flatMap(report -> report.path("sides").values().stream());
+  }
+
+  private static boolean isCarried(JsonNode side) {
+    return side.path("carried").asBoolean();
+  }
+
+  private static String name(JsonNode report) {
+    return text(report.path("scenario"));
+  }
+
+  private static String table(List<String> headings, List<List<String>> rows) {
+    if (rows.isEmpty()) {
+      return NO_RUN;
+    }
+    return line(headings)
+        + "|---".repeat(headings.size())
+        + "|\n"
+        + rows.stream().map(PerformanceTables::line).collect(joining());
+  }
+
+  private static String line(List<String> cells) {
+    return "| " + String.join(" | ", cells) + " |\n";
+  }
+
+  private static String text(JsonNode value) {
+    if (value.isIntegralNumber()) {
+      return String.format(Locale.ROOT, "%,d", value.asLong());
+    }
+    return value.isNumber() ? number(value.asDouble()) : value.asString("");
+  }
+
+  /** Rounds to three significant digits. */
+  private static String number(double value) {
+    BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(3)).stripTrailingZeros();
+    return String.format(Locale.ROOT, "%,." + Math.max(0, rounded.scale()) + "f", rounded);
+  }
+}
