@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes all regions agree on a change before it starts.
@@ -40,7 +41,7 @@ public final class Agreement {
     long minute = Math.ceilDiv(wall.millis() + scale.leadMillis(), scale.minuteMillis());
     Change change = new Change(minute * scale.minuteMillis(), width, nonce());
     return log.announce(change, call)
-        .handle((_, failure) -> failure == null && isInTime(change))
+        .handle((_, failure) -> mayCommit(change, failure))
         .thenCompose(announced ->
             announced
                 ? log.decide(change, true, call)
@@ -58,6 +59,10 @@ public final class Agreement {
   /** Whether an announcement that is complete now precedes every read that could miss it. */
   boolean isInTime(Change change) {
     return wall.millis() + scale.noticeMillis() <= change.fromMillis();
+  }
+
+  private boolean mayCommit(Change change, @Nullable Throwable announcementFailure) {
+    return announcementFailure == null && isInTime(change);
   }
 
   /** The verdict holds even if its copy fails: the next reader of the log resolves it again. */

@@ -9,18 +9,18 @@ import java.util.Optional;
  * sample stands for 250 kB.
  *
  * <p>The thresholds lie far apart, so that a steady channel keeps its width: a bucket is ended at
- * 50 MB, a new width aims at 32 MB, and a wider one must have fitted into 16 MB.
+ * 40 MB, a new width aims at 25 MB, and a wider one must have fitted into 12 MB.
  */
 final class WidthPolicy {
 
   /** 100 MB. No more samples than this are read. */
   static final int BOUND = 400;
 
-  /** Half of the bound is left for sampling error and for a burst before the change starts. */
-  private static final int END_AT = 200;
+  /** The rest of the bound is left for sampling error and for a burst before the change starts. */
+  private static final int END_AT = 160;
 
-  private static final int AIM = 128;
-  private static final int WIDEN_BELOW = 64;
+  private static final int AIM = 100;
+  private static final int WIDEN_BELOW = 48;
 
   /** The rate is that of the newest 8 MB, within about 18 %. */
   private static final int RATE_SAMPLES = 32;
