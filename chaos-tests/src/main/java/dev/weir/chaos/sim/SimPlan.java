@@ -3,6 +3,7 @@ package dev.weir.chaos.sim;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.sim.cluster.ClusterPlan;
+import dev.weir.chaos.sim.database.StoragePlan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ public record SimPlan(
     Duration length,
     long operations,
     ClusterPlan cluster,
+    StoragePlan storage,
     LoadPlan load,
     List<PlannedFault> faults) {
 
@@ -44,22 +46,24 @@ public record SimPlan(
 
   public static SimPlan draw(long seed, Duration length, Set<Fault> allowed) {
     ClusterPlan cluster = PlanGenerator.cluster(seed);
+    List<PlannedFault> faults = FaultPlanGenerator.draw(seed, cluster, length.minus(CALM), allowed);
     return new SimPlan(
         seed,
         length,
         ALL,
         cluster,
+        StoragePlanGenerator.draw(seed, cluster.traits(), faults, length.minus(CALM)),
         PlanGenerator.load(seed, length, cluster.regions()),
-        FaultPlanGenerator.draw(seed, cluster, length.minus(CALM), allowed));
+        faults);
   }
 
   public SimPlan withoutFault(int index) {
     List<PlannedFault> left = new ArrayList<>(faults);
     left.remove(index);
-    return new SimPlan(seed, length, operations, cluster, load, left);
+    return new SimPlan(seed, length, operations, cluster, storage, load, left);
   }
 
   public SimPlan withOperations(long most) {
-    return new SimPlan(seed, length, most, cluster, load, faults);
+    return new SimPlan(seed, length, most, cluster, storage, load, faults);
   }
 }

@@ -4,6 +4,7 @@ import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.sim.database.StorageCounts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public record SimResult(
     Optional<String> invalid,
     Map<Invariant, FailureRate> failureRates,
     Map<Invariant, Long> judged,
+    StorageCounts storage,
     List<InvariantBreach> breaches) {
 
   /** Reported in place of an invariant if the simulation throws or does not end. */
@@ -78,6 +80,7 @@ public record SimResult(
         Optional.empty(),
         Map.of(),
         Map.of(),
+        StorageCounts.NONE,
         List.of(crash(cause)));
   }
 
@@ -92,7 +95,7 @@ public record SimResult(
             NOT_THE_SAME,
             "trace %016x, and %016x the second time".formatted(traceHash, again.traceHash)));
     return new SimResult(
-        seed, traceHash, operations, simulated, fired, invalid, failureRates, judged, all);
+        seed, traceHash, operations, simulated, fired, invalid, failureRates, judged, storage, all);
   }
 
   /** The distinct violated invariants, in reported order. */

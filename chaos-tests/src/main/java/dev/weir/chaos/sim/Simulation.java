@@ -14,6 +14,7 @@ import dev.weir.chaos.history.RecordedHistory;
 import dev.weir.chaos.sim.cluster.SimClient;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.database.FormatOperator;
 import dev.weir.chaos.sim.faults.FlightStartRecorder;
 import dev.weir.chaos.sim.faults.SimFault;
 import dev.weir.chaos.sim.kernel.EventQueue;
@@ -92,6 +93,7 @@ public final class Simulation {
   private final SimPlan plan;
   private final SimCluster cluster;
   private final EventQueue events;
+  private final FormatOperator operator;
   private final List<InvariantBreach> breaches = new ArrayList<>();
   private final Observations observations = new Observations();
   private final CircuitBreakerMonitor breakers;
@@ -105,8 +107,11 @@ public final class Simulation {
 
   private Simulation(SimPlan plan) {
     this.plan = plan;
-    this.cluster = new SimCluster(plan.cluster(), thrown -> breaches.add(SimResult.crash(thrown)));
+    this.cluster =
+        new SimCluster(
+            plan.cluster(), plan.storage(), thrown -> breaches.add(SimResult.crash(thrown)));
     this.events = cluster.events();
+    this.operator = new FormatOperator(cluster.database(), plan.storage());
     this.breakers = new CircuitBreakerMonitor(cluster, breaches);
     this.sampler = new NodeSampler(cluster, observations, breakers);
     this.flightStarts = new FlightStartRecorder(cluster);
@@ -195,10 +200,9 @@ public final class Simulation {
     }
     load.start();
     probes.start(quietTime(begun + plan.length().toNanos()));
-    events.runUntil(begun + plan.length().minus(SimPlan.CALM).toNanos());
-    simFaults.values().forEach(SimFault::heal);
-    long healed = events.nanos();
-    events.runUntil(begun + plan.length().toNanos());
+    long healed = begun + plan.length().minus(SimPlan.CALM).toNanos();
+    events.after(healed - begun, () -> simFaults.values().forEach(SimFault::heal));
+    operator.runUntil(begun + plan.length().toNanos());
     long ended = events.nanos();
     end();
     new FinalContentsReader(cluster, plan.load().channels(), observations, breaches)
@@ -232,6 +236,7 @@ public final class Simulation {
         invalid(history),
         verdict.failureRates(),
         verdict.judged(),
+        cluster.database().keyspace().counts(),
         breaches);
   }
 

@@ -3,6 +3,7 @@ package dev.weir.chaos.sim;
 import dev.weir.chaos.checker.FailureRate;
 import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.sim.database.StorageCounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,6 +64,7 @@ final class SweepReport {
   private long invalid;
   private long operations;
   private long violations;
+  private StorageCounts storage = StorageCounts.NONE;
   private Duration simulated = Duration.ZERO;
 
   SweepReport() {
@@ -73,6 +75,7 @@ final class SweepReport {
 
   void add(SimResult run) {
     seeds++;
+    storage = storage.and(run.storage());
     operations += run.operations();
     simulated = simulated.plus(run.simulated());
     run.failureRates()
@@ -166,6 +169,7 @@ final class SweepReport {
     json.put("simulated_hours", rounded(hours()));
     json.put("operations", operations);
     json.put("faults", faults());
+    json.put("storage", storage());
     json.put("invalid", invalid);
     json.put("invalid_reasons", invalidReasons);
     json.put("judged", judged());
@@ -201,12 +205,23 @@ final class SweepReport {
                 spent.cpuNanos() / NANOS_PER_SECOND));
     lines.add("simulated   %.1f h, %d operations".formatted(hours(), operations));
     lines.add("faults      " + formatted(faults()));
+    lines.add("storage     " + formatted(storage()));
     lines.add("invalid     " + invalid + (invalid == 0 ? "" : ": " + formatted(invalidReasons)));
     lines.add("judged      " + formatted(judged()));
     meanings(unjudged()).forEach(each -> lines.add("not judged  " + each));
     lines.add("failed of   " + formatted(failedOf()));
     lines.add("violations  " + violations + (violations == 0 ? "" : ": " + formatted(broken)));
     return lines;
+  }
+
+  private Map<String, Long> storage() {
+    Map<String, Long> counts = new LinkedHashMap<>();
+    counts.put("format_2_runs", storage.format2());
+    counts.put("mixed_format_runs", storage.mixed());
+    counts.put("format_changes", storage.changedFormat());
+    counts.put("width_changes", storage.widthChanges());
+    counts.put("in_doubt_runs", storage.inDoubt());
+    return counts;
   }
 
   private Map<String, Long> judged() {

@@ -5,6 +5,7 @@ import dev.weir.chaos.checker.Invariant;
 import dev.weir.chaos.evidence.InvariantBreach;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.database.StorageCounts;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -35,7 +36,13 @@ record FakeSimulation(
             .toList();
     SimPlan drawn = SimPlan.draw(seed, Duration.ofMinutes(5), Set.of());
     return new SimPlan(
-        seed, drawn.length(), drawn.operations(), drawn.cluster(), drawn.load(), planned);
+        seed,
+        drawn.length(),
+        drawn.operations(),
+        drawn.cluster(),
+        drawn.storage(),
+        drawn.load(),
+        planned);
   }
 
   @Override
@@ -56,6 +63,7 @@ record FakeSimulation(
             : Optional.empty(),
         Map.of(Invariant.UNTOUCHED, new FailureRate(operations, plan.seed() % 100 == 0 ? 60 : 0)),
         judged,
+        new StorageCounts(1, plan.seed() % 2, 0, 3, 0),
         breaches.apply(plan, operations));
   }
 }

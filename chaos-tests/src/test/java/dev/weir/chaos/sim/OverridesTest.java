@@ -10,6 +10,7 @@ import dev.weir.chaos.sim.cluster.ClusterPlan;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
 import dev.weir.chaos.sim.database.SimDatabase;
+import dev.weir.chaos.sim.database.StoragePlan;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.chaos.workload.RegionalClient;
@@ -113,6 +114,7 @@ class OverridesTest {
                   Map.of(),
                   drawn.clients(),
                   Set.of()),
+              StoragePlan.FORMAT_1,
               crashes::add);
       events = cluster.events();
       cluster.nodes().forEach(SimNode::start);

@@ -53,6 +53,12 @@ class SeedSweepTest {
         .containsEntry("violations", 0L)
         .containsEntry("failed_of", Map.of("I19", "180 of 1250000"))
         .containsEntry("not_judged", List.of())
+        .hasEntrySatisfying(
+            "storage",
+            counts ->
+                assertThat(counts)
+                    .asString()
+                    .contains("mixed_format_runs=125,", "width_changes=750,"))
         .satisfies(description ->
             assertThat(description.get("judged")).asString().startsWith("{I1=1250000, I2=1250000,"))
         .containsEntry("seeds_per_second", 125.0)
@@ -168,6 +174,7 @@ class SeedSweepTest {
                   result.invalid(),
                   result.failureRates(),
                   result.judged(),
+                  result.storage(),
                   result.breaches());
             },
             new SeedSweep.Scope(1, 1, LENGTH, ALL, true));

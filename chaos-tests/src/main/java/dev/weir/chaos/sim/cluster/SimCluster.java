@@ -1,6 +1,7 @@
 package dev.weir.chaos.sim.cluster;
 
 import dev.weir.chaos.sim.database.SimDatabase;
+import dev.weir.chaos.sim.database.StoragePlan;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SeededRandom;
 import dev.weir.chaos.sim.kernel.SimHost;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 public final class SimCluster {
 
   private final ClusterPlan plan;
+  private final StoragePlan storage;
   private final EventQueue events;
   private final TraceHash trace;
   private final SimNetwork network;
@@ -40,8 +42,9 @@ public final class SimCluster {
    *
    * @param failures receives exceptions thrown by tasks
    */
-  public SimCluster(ClusterPlan plan, Consumer<Throwable> failures) {
+  public SimCluster(ClusterPlan plan, StoragePlan storage, Consumer<Throwable> failures) {
     this.plan = plan;
+    this.storage = storage;
     this.failures = failures;
     this.events = new EventQueue(failures);
     this.trace = new TraceHash();
@@ -138,6 +141,10 @@ public final class SimCluster {
 
   public ClusterPlan plan() {
     return plan;
+  }
+
+  public StoragePlan storage() {
+    return storage;
   }
 
   public long seed() {

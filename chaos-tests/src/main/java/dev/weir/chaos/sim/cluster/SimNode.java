@@ -145,7 +145,7 @@ public final class SimNode {
     SplittableRandom random =
         SeededRandom.of(cluster.seed(), config.identity().node().name() + "/" + starts);
     SimMembership group = cluster.group(region);
-    SimStore store = new SimStore(database, host, region, config.store());
+    SimStore store = new SimStore(database, host, region, config.store(), cluster.storage());
     metrics = new SimNodeMetrics();
     NodeCore started =
         NodeCore.start(

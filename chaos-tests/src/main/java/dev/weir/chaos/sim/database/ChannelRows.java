@@ -1,136 +1,81 @@
 package dev.weir.chaos.sim.database;
 
 import dev.weir.node.store.RowCells;
-import java.util.Arrays;
+import dev.weir.node.store.layout.Bucket;
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable snapshot of one channel on one replica: rows sorted by id, and range tombstones. */
+/** An immutable snapshot of one channel on one replica: its partitions, by bucket number. */
 final class ChannelRows {
 
-  static final ChannelRows NONE =
-      new ChannelRows(new long[0], new RowCells[0], 0, new long[0], new long[0]);
+  /** The partition of the channel's change log. No bucket has this number. */
+  static final int LOG = Integer.MIN_VALUE;
 
-  private final long[] ids;
-  private final RowCells[] cells;
-  private final int size;
+  static final ChannelRows NONE = new ChannelRows(new TreeMap<>(), PartitionRows.NONE);
 
-  /** Range tombstones. Each deletes the ids below its bound. */
-  private final long[] bounds;
+  private final NavigableMap<Integer, PartitionRows> partitions;
 
-  private final long[] boundMicros;
+  /** A bucket without rows. It has the channel's range tombstones. */
+  private final PartitionRows blank;
 
-  private ChannelRows(long[] ids, RowCells[] cells, int size, long[] bounds, long[] boundMicros) {
-    this.ids = ids;
-    this.cells = cells;
-    this.size = size;
-    this.bounds = bounds;
-    this.boundMicros = boundMicros;
+  private ChannelRows(NavigableMap<Integer, PartitionRows> partitions, PartitionRows blank) {
+    this.partitions = partitions;
+    this.blank = blank;
   }
 
-  int size() {
-    return size;
+  /** The numbers of the buckets that have rows, like the bucket index. */
+  NavigableSet<Integer> buckets() {
+    return Collections.unmodifiableNavigableSet(partitions.navigableKeySet().tailSet(LOG, false));
   }
 
-  long id(int at) {
-    return ids[at];
+  PartitionRows partition(int number) {
+    return partitions.getOrDefault(number, number == LOG ? PartitionRows.NONE : blank);
   }
 
-  /** Returns the row's index, or a negative number as {@link Arrays#binarySearch} does. */
-  int find(long id) {
-    if (size > 0 && ids[size - 1] < id) {
-      return -size - 1;
-    }
-    return Arrays.binarySearch(ids, 0, size, id);
-  }
-
+  /** An id's cells from all buckets. */
   @Nullable RowCells get(long id) {
-    int at = find(id);
-    return at < 0 ? null : cells[at];
+    RowCells merged = null;
+    for (int number : buckets()) {
+      RowCells cells = partition(number).get(id);
+      if (cells != null) {
+        merged = merged == null ? cells : merged.merge(cells);
+      }
+    }
+    return merged;
   }
 
   /** Returns the rows after a write; this instance if nothing changes. */
-  ChannelRows with(long id, RowCells write) {
-    long covered = deletedMicros(id);
-    RowCells mine = covered == RowCells.NEVER ? write : write.merge(RowCells.deleted(covered));
-    int at = find(id);
-    if (at >= 0) {
-      RowCells merged = cells[at] == mine ? mine : cells[at].merge(mine);
-      if (merged.equals(cells[at])) {
-        return this;
-      }
-      RowCells[] changed = cells.clone();
-      changed[at] = merged;
-      return new ChannelRows(ids, changed, size, bounds, boundMicros);
+  ChannelRows with(int number, long id, RowCells write) {
+    PartitionRows before = partition(number);
+    PartitionRows after = before.with(id, write);
+    if (after == before) {
+      return this;
     }
-    int place = -at - 1;
-    int capacity = size < ids.length && place == size ? ids.length : size + 8 + size / 4;
-    long[] moreIds = Arrays.copyOf(ids, capacity);
-    RowCells[] moreCells = Arrays.copyOf(cells, capacity);
-    System.arraycopy(ids, place, moreIds, place + 1, size - place);
-    System.arraycopy(cells, place, moreCells, place + 1, size - place);
-    moreIds[place] = id;
-    moreCells[place] = mine;
-    return new ChannelRows(moreIds, moreCells, size + 1, bounds, boundMicros);
+    NavigableMap<Integer, PartitionRows> changed = new TreeMap<>(partitions);
+    changed.put(number, after);
+    return new ChannelRows(changed, blank);
   }
 
-  /** Returns the rows with a range tombstone below {@code bound}. */
+  /** Returns the rows with a range tombstone below {@code bound} in every bucket. */
   ChannelRows without(long bound, long atMicros) {
-    RowCells[] left = cells.clone();
-    for (int i = 0; i < size && ids[i] < bound; i++) {
-      left[i] = left[i].merge(RowCells.deleted(atMicros));
-    }
-    long[] moreBounds = Arrays.copyOf(bounds, bounds.length + 1);
-    long[] moreMicros = Arrays.copyOf(boundMicros, bounds.length + 1);
-    moreBounds[bounds.length] = bound;
-    moreMicros[bounds.length] = atMicros;
-    return new ChannelRows(ids, left, size, moreBounds, moreMicros);
+    NavigableMap<Integer, PartitionRows> changed = new TreeMap<>(partitions);
+    changed.replaceAll((number, rows) -> number == LOG ? rows : rows.without(bound, atMicros));
+    return new ChannelRows(changed, blank.without(bound, atMicros));
   }
 
-  /** Returns the rows without older tombstones and without the rows that become empty. */
+  /** Returns the rows without older tombstones and without the partitions that become empty. */
   ChannelRows purged(long beforeMicros) {
-    long[] leftIds = new long[size];
-    RowCells[] leftCells = new RowCells[size];
-    int left = 0;
-    for (int i = 0; i < size; i++) {
-      RowCells purged = purged(cells[i], beforeMicros);
-      if (purged.author().isPresent()
-          || purged.body().isPresent()
-          || purged.deletedAtMicros() != RowCells.NEVER) {
-        leftIds[left] = ids[i];
-        leftCells[left++] = purged;
-      }
-    }
-    int kept = 0;
-    long[] leftBounds = new long[bounds.length];
-    long[] leftMicros = new long[bounds.length];
-    for (int i = 0; i < bounds.length; i++) {
-      if (boundMicros[i] >= beforeMicros) {
-        leftBounds[kept] = bounds[i];
-        leftMicros[kept++] = boundMicros[i];
-      }
-    }
-    return new ChannelRows(
-        leftIds, leftCells, left, Arrays.copyOf(leftBounds, kept), Arrays.copyOf(leftMicros, kept));
+    NavigableMap<Integer, PartitionRows> changed = new TreeMap<>(partitions);
+    changed.replaceAll((_, rows) -> rows.purged(beforeMicros));
+    changed.values().removeIf(PartitionRows::isEmpty);
+    return new ChannelRows(changed, blank.purged(beforeMicros));
   }
 
-  private static RowCells purged(RowCells cells, long beforeMicros) {
-    return cells.deletedAtMicros() != RowCells.NEVER && cells.deletedAtMicros() < beforeMicros
-        ? new RowCells(cells.author(), cells.body(), RowCells.NEVER)
-        : cells;
-  }
-
-  /** The timestamp of the latest range tombstone that covers the id. */
-  long deletedMicros(long id) {
-    long latest = RowCells.NEVER;
-    for (int i = 0; i < bounds.length; i++) {
-      if (id < bounds[i]) {
-        latest = Math.max(latest, boundMicros[i]);
-      }
-    }
-    return latest;
-  }
-
-  boolean isEmpty() {
-    return size == 0;
+  /** Returns only the buckets of format 1. */
+  ChannelRows inFormatOne() {
+    return new ChannelRows(new TreeMap<>(partitions.subMap(LOG, false, Bucket.HOME, false)), blank);
   }
 }

@@ -16,7 +16,13 @@ final class CoordinatedRead<T> {
   enum Level {
     ONE,
     QUORUM,
-    ALL
+    /** A majority of the replicas of all regions. */
+    SERIAL,
+    ALL;
+
+    boolean isGlobal() {
+      return this == SERIAL || this == ALL;
+    }
   }
 
   private static final long SLOW_NANOS = 60_000_000;
@@ -77,7 +83,7 @@ final class CoordinatedRead<T> {
   private List<Replica> choose(Level level) {
     List<Replica> candidates = new ArrayList<>();
     List<Replica> all =
-        level == Level.ALL ? database.replicas() : database.replicas(coordinator.region());
+        level.isGlobal() ? database.replicas() : database.replicas(coordinator.region());
     int start = database.random().nextInt(all.size());
     for (int i = 0; i < all.size(); i++) {
       Replica each = all.get((start + i) % all.size());
@@ -89,6 +95,7 @@ final class CoordinatedRead<T> {
         switch (level) {
           case ONE -> 1;
           case QUORUM -> database.shape().quorum();
+          case SERIAL -> all.size() / 2 + 1;
           case ALL -> all.size();
         };
     if (candidates.size() <= needed) {

@@ -1,62 +1,36 @@
 package dev.weir.chaos.sim.database;
 
 import dev.weir.messages.Message;
-import dev.weir.messages.MessageId;
 import dev.weir.node.store.InMemoryPaging;
-import dev.weir.node.store.RowCells;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.NoSuchElementException;
-import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A coordinator's merge of several replicas' rows: the latest cell wins. Records the differences in
- * visited rows for read repair.
+ * A coordinator's merge of several replicas' rows of a channel. A reader finds a row only in the
+ * bucket that its own layout gives for the id.
  */
-final class MergedRows implements InMemoryPaging.Rows {
+final class MergedRows {
 
   private final long channel;
   private final ChannelRows[] replicas;
 
   /** For each replica, the visited rows in which it is stale. */
-  private final List<List<Mutation.Row>> lacking;
-
-  private final boolean single;
+  private final List<List<Mutation.Row>> lacking = new ArrayList<>();
 
   MergedRows(long channel, ChannelRows[] replicas) {
     this.channel = channel;
     this.replicas = replicas;
-    this.lacking = new ArrayList<>(replicas.length);
     for (int i = 0; i < replicas.length; i++) {
       lacking.add(new ArrayList<>());
     }
-    this.single = allSame(replicas);
-  }
-
-  private static boolean allSame(ChannelRows[] replicas) {
-    for (ChannelRows each : replicas) {
-      if (each != replicas[0]) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  @Override
-  public boolean isEmpty() {
-    for (ChannelRows each : replicas) {
-      if (!each.isEmpty()) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  Optional<Message> get(MessageId id) {
-    RowCells cells = mergeRow(id.value());
-    return cells == null ? Optional.empty() : cells.message(id);
   }
 
   /** The rows to repair on the replica with this index. */
@@ -64,96 +38,70 @@ final class MergedRows implements InMemoryPaging.Rows {
     return lacking.get(replica);
   }
 
-  @Override
-  public Iterator<Message> down(long from) {
-    return new MergingIterator(from, false);
-  }
-
-  @Override
-  public Iterator<Message> up(long from) {
-    return new MergingIterator(from, true);
-  }
-
-  private @Nullable RowCells mergeRow(long id) {
-    if (single) {
-      return replicas[0].get(id);
+  MergedPartition partition(int number) {
+    PartitionRows[] rows = new PartitionRows[replicas.length];
+    for (int i = 0; i < rows.length; i++) {
+      rows[i] = replicas[i].partition(number);
     }
-    RowCells merged = null;
-    long covered = RowCells.NEVER;
+    return new MergedPartition(channel, number, rows, lacking);
+  }
+
+  /** The messages that a reader with this layout finds. */
+  InMemoryPaging.Rows seenWith(ChannelLayout layout) {
+    NavigableSet<Integer> index = new TreeSet<>();
     for (ChannelRows each : replicas) {
-      RowCells mine = each.get(id);
-      if (mine != null && merged != mine) {
-        merged = merged == null ? mine : merged.merge(mine);
+      index.addAll(each.buckets());
+    }
+    List<Bucket> buckets = new ArrayList<>();
+    index.forEach(number -> layout.bucket(number).ifPresent(buckets::add));
+    return new InMemoryPaging.Rows() {
+      @Override
+      public boolean isEmpty() {
+        return buckets.isEmpty();
       }
-      covered = Math.max(covered, each.deletedMicros(id));
-    }
-    if (merged == null) {
-      return null;
-    }
-    if (covered != RowCells.NEVER) {
-      merged = merged.merge(RowCells.deleted(covered));
-    }
-    for (int i = 0; i < replicas.length; i++) {
-      RowCells mine = replicas[i].get(id);
-      if (mine != merged && !merged.equals(mine)) {
-        lacking.get(i).add(new Mutation.Row(channel, id, merged));
+
+      @Override
+      public Iterator<Message> down(long from) {
+        return new Scan(buckets.reversed().iterator(), from, false);
       }
-    }
-    return merged;
+
+      @Override
+      public Iterator<Message> up(long from) {
+        return new Scan(buckets.iterator(), from, true);
+      }
+    };
   }
 
-  /** Iterates over the union of the replicas' ids. */
-  private final class MergingIterator implements Iterator<Message> {
+  /** Reads one bucket after the other, each within its range of ids. */
+  private final class Scan implements Iterator<Message> {
 
+    private final Iterator<Bucket> buckets;
+    private final long from;
     private final boolean up;
-    private final int[] at;
+    private Iterator<Message> rows = Collections.emptyIterator();
+    private @Nullable Bucket bucket;
     private @Nullable Message next;
 
-    MergingIterator(long from, boolean up) {
+    Scan(Iterator<Bucket> buckets, long from, boolean up) {
+      this.buckets = buckets;
+      this.from = from;
       this.up = up;
-      this.at = new int[replicas.length];
-      for (int i = 0; i < at.length; i++) {
-        int place = replicas[i].find(from);
-        if (place < 0) {
-          place = up ? -place - 1 : -place - 2;
-        }
-        at[i] = place;
-      }
     }
 
     @Override
     public boolean hasNext() {
-      while (next == null && step()) {}
-      return next != null;
-    }
-
-    private boolean step() {
-      long best = 0;
-      boolean found = false;
-      for (int i = 0; i < at.length; i++) {
-        if (isWithin(i)) {
-          long id = replicas[i].id(at[i]);
-          if (!found || (up ? id < best : id > best)) {
-            best = id;
-            found = true;
-          }
+      while (next == null) {
+        if (bucket != null && rows.hasNext()) {
+          Message row = rows.next();
+          next = bucket.contains(row.id().value()) ? row : null;
+        } else if (buckets.hasNext()) {
+          bucket = buckets.next();
+          rows = partition(bucket.number()).from(from, up);
+        } else {
+          return false;
         }
       }
-      if (!found) {
-        return false;
-      }
-      for (int i = 0; i < at.length; i++) {
-        if (isWithin(i) && replicas[i].id(at[i]) == best) {
-          at[i] += up ? 1 : -1;
-        }
-      }
-      RowCells cells = mergeRow(best);
-      next = cells == null ? null : cells.message(new MessageId(best)).orElse(null);
       return true;
-    }
-
-    private boolean isWithin(int i) {
-      return at[i] >= 0 && at[i] < replicas[i].size();
     }
 
     @Override

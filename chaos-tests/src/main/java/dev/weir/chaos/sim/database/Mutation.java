@@ -1,7 +1,5 @@
 package dev.weir.chaos.sim.database;
 
-import dev.weir.messages.Message;
-import dev.weir.messages.MessageId;
 import dev.weir.node.store.RowCells;
 import java.util.List;
 
@@ -12,12 +10,12 @@ sealed interface Mutation {
 
   ChannelRows apply(ChannelRows rows);
 
-  /** One row. */
-  record Row(long channel, long id, RowCells cells) implements Mutation {
+  /** One row of the partition with a number. */
+  record Row(long channel, int partition, long id, RowCells cells) implements Mutation {
 
     @Override
     public ChannelRows apply(ChannelRows rows) {
-      return rows.with(id, cells);
+      return rows.with(partition, id, cells);
     }
   }
 
@@ -38,32 +36,12 @@ sealed interface Mutation {
     }
   }
 
-  /** A range tombstone for all ids below a bound. */
+  /** A range tombstone for all ids below a bound, in every bucket. */
   record Below(long channel, long bound, long atMicros) implements Mutation {
 
     @Override
     public ChannelRows apply(ChannelRows rows) {
       return rows.without(bound, atMicros);
     }
-  }
-
-  /** An append of several messages. */
-  static Mutation appended(long channel, List<Message> messages) {
-    return new Several(
-        channel,
-        messages.stream()
-            .map(each ->
-                new Row(
-                    channel,
-                    each.id().value(),
-                    RowCells.appended(each.id(), each.author(), each.body())))
-            .toList());
-  }
-
-  /** A deletion of several messages. */
-  static Mutation deleted(long channel, List<MessageId> ids, long atMicros) {
-    RowCells tombstone = RowCells.deleted(atMicros);
-    return new Several(
-        channel, ids.stream().map(id -> new Row(channel, id.value(), tombstone)).toList());
   }
 }

@@ -150,7 +150,8 @@ public final class Replica {
         });
   }
 
-  private void keep(Mutation mutation) {
+  /** Applies a write at once. */
+  void keep(Mutation mutation) {
     ChannelRows before = rows(mutation.channel());
     ChannelRows next = mutation.apply(before);
     if (next != before) {

@@ -21,6 +21,7 @@ public final class SimDatabase {
   private final List<Replica> replicas = new ArrayList<>();
   private final List<CoordinatorFaults> faults = new ArrayList<>();
   private final List<RegionTables> tables = new ArrayList<>();
+  private final KeyspaceTables keyspace = new KeyspaceTables();
   private final Gossip gossip;
   private long repairs;
 
@@ -59,6 +60,11 @@ public final class SimDatabase {
   /** Descriptions of overlapping leases of one worker number. */
   public List<String> sharedNumbers() {
     return tables.stream().flatMap(each -> each.shared().stream()).toList();
+  }
+
+  /** The tables that all regions share. */
+  public KeyspaceTables keyspace() {
+    return keyspace;
   }
 
   RegionTables registers(int region) {

@@ -18,21 +18,22 @@ import dev.weir.messages.Get;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
 import dev.weir.messages.ImportProgress;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
 import dev.weir.node.store.FutureTimestampCheck;
 import dev.weir.node.store.ImportClaimProtocol;
-import dev.weir.node.store.InMemoryPaging;
 import dev.weir.node.store.RowCells;
 import dev.weir.node.store.Store;
 import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.format.FormatGate;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -46,12 +47,21 @@ public final class SimStore implements Store {
   private final SimDatabase database;
   private final StatementExecutor statements;
   private final FutureTimestampCheck timestamps;
+  private final FormatGate<SimBuckets> gate;
 
   /** Creates a store that dies with the node's process. */
-  public SimStore(SimDatabase database, SimHost node, int region, StoreSettings settings) {
+  public SimStore(
+      SimDatabase database, SimHost node, int region, StoreSettings settings, StoragePlan storage) {
     this.database = database;
     this.statements = new StatementExecutor(database, node, region, settings);
     this.timestamps = new FutureTimestampCheck(node.wall(), settings.clockDrift());
+    this.gate =
+        new FormatGate<>(
+            call -> statements.read(0, call, _ -> database.keyspace().format()),
+            format -> new SimBuckets(format, statements, database, node, storage),
+            node.wall(),
+            node.ticker(),
+            storage.lease());
   }
 
   StatementExecutor statements() {
@@ -60,33 +70,22 @@ public final class SimStore implements Store {
 
   @Override
   public CompletionStage<Page> history(History request, Call call) {
-    return read(request.channel(), call, merged -> InMemoryPaging.page(request, merged));
+    return gate.read(call, buckets -> buckets.history(request, call));
   }
 
   @Override
   public CompletionStage<Found> get(Get request, Call call) {
-    return read(request.channel(), call, merged -> new Found(merged.get(request.id())));
-  }
-
-  private <T> CompletionStage<T> read(
-      ChannelId channel, Call call, Function<MergedRows, T> answer) {
-    return statements.read(channel.value(), call, level(call.level()), answer);
-  }
-
-  private CoordinatedRead.Level level(ReadLevel level) {
-    return switch (level) {
-      case EVENTUAL -> CoordinatedRead.Level.ONE;
-      case SESSION -> CoordinatedRead.Level.QUORUM;
-      case STRONG -> spansRegions() ? CoordinatedRead.Level.ALL : CoordinatedRead.Level.QUORUM;
-    };
+    return gate.read(call, buckets -> buckets.get(request, call));
   }
 
   @Override
   public CompletionStage<Acknowledged> append(Append request, Call call) {
     return checked(() -> {
       timestamps.check(request.id());
-      RowCells cells = RowCells.appended(request.id(), request.author(), request.body());
-      return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
+      return append(
+          request.channel(),
+          List.of(Message.created(request.id(), request.author(), request.body())),
+          call);
     });
   }
 
@@ -94,7 +93,7 @@ public final class SimStore implements Store {
   public CompletionStage<Acknowledged> appendAll(AppendAll request, Call call) {
     return checked(() -> {
       request.messages().forEach(message -> timestamps.check(message.id()));
-      return write(Mutation.appended(request.channel().value(), request.messages()), call);
+      return append(request.channel(), request.messages(), call);
     });
   }
 
@@ -103,7 +102,7 @@ public final class SimStore implements Store {
     return checked(() -> {
       timestamps.check(request.atMicros());
       RowCells cells = RowCells.edited(request.body(), request.atMicros());
-      return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
+      return write(request.channel(), List.of(request.id()), cells, call);
     });
   }
 
@@ -112,7 +111,7 @@ public final class SimStore implements Store {
     return checked(() -> {
       timestamps.check(request.atMicros());
       RowCells cells = RowCells.deleted(request.atMicros());
-      return write(new Mutation.Row(request.channel().value(), request.id().value(), cells), call);
+      return write(request.channel(), List.of(request.id()), cells, call);
     });
   }
 
@@ -120,14 +119,17 @@ public final class SimStore implements Store {
   public CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
     return checked(() -> {
       timestamps.check(request.atMicros());
-      long channel = request.channel().value();
-      Mutation mutation =
+      ChannelId channel = request.channel();
+      long atMicros = request.atMicros();
+      CompletionStage<?> deleted =
           switch (request.selection()) {
-            case DeleteBulk.Ids some -> Mutation.deleted(channel, some.ids(), request.atMicros());
+            case DeleteBulk.Ids some ->
+                write(channel, some.ids(), RowCells.deleted(atMicros), call);
             case DeleteBulk.Before before ->
-                new Mutation.Below(channel, before.id().value(), request.atMicros());
+                statements.write(
+                    new Mutation.Below(channel.value(), before.id().value(), atMicros), call);
           };
-      return write(mutation, call).thenApply(done -> new BulkProgress(Optional.empty()));
+      return deleted.thenApply(done -> new BulkProgress(Optional.empty()));
     });
   }
 
@@ -164,8 +166,16 @@ public final class SimStore implements Store {
     return new ChannelPage(part, Optional.of(part.getLast()));
   }
 
-  private CompletionStage<Acknowledged> write(Mutation mutation, Call call) {
-    return statements.write(mutation, call).thenApply(done -> DONE);
+  private CompletionStage<Acknowledged> append(
+      ChannelId channel, List<Message> messages, Call call) {
+    return gate.write(call, buckets -> buckets.append(channel, messages, call))
+        .thenApply(done -> DONE);
+  }
+
+  private CompletionStage<Acknowledged> write(
+      ChannelId channel, List<MessageId> ids, RowCells cells, Call call) {
+    return gate.write(call, buckets -> buckets.write(channel, ids, cells, call))
+        .thenApply(done -> DONE);
   }
 
   @Override
@@ -181,9 +191,10 @@ public final class SimStore implements Store {
 
   @Override
   public String consistency(ReadLevel level) {
-    return switch (level(level)) {
+    return switch (statements.level(level)) {
       case ONE -> "LOCAL_ONE";
       case QUORUM -> "LOCAL_QUORUM";
+      case SERIAL -> "SERIAL";
       case ALL -> "ALL";
     };
   }

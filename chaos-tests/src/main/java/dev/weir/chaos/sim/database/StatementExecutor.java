@@ -5,6 +5,7 @@ import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.store.CrossRegionLimit;
@@ -52,13 +53,26 @@ final class StatementExecutor {
     return driver.connected();
   }
 
+  CoordinatedRead.Level level(ReadLevel level) {
+    return switch (level) {
+      case EVENTUAL -> CoordinatedRead.Level.ONE;
+      case SESSION -> CoordinatedRead.Level.QUORUM;
+      case STRONG -> spansRegions() ? CoordinatedRead.Level.ALL : CoordinatedRead.Level.QUORUM;
+    };
+  }
+
+  /** Reads at the call's level. */
+  <T> CompletionStage<T> read(long channel, Call call, Function<MergedRows, T> answer) {
+    return read(channel, call, level(call.level()), answer);
+  }
+
   <T> CompletionStage<T> read(
       long channel, Call call, CoordinatedRead.Level level, Function<MergedRows, T> answer) {
     if (call.caller().isGone()) {
       return CompletableFuture.failedStage(
           new WeirException(ErrorCode.DEADLINE_EXCEEDED, "the read was given up"));
     }
-    boolean isFar = level == CoordinatedRead.Level.ALL && spansRegions();
+    boolean isFar = level.isGlobal() && spansRegions();
     return run(
         call,
         isFar,

@@ -4,6 +4,7 @@ import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.sim.cluster.SimClient;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
+import dev.weir.chaos.sim.database.StoragePlan;
 import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.chaos.workload.UnrecordedReaders;
 import dev.weir.messages.Body;
@@ -29,12 +30,15 @@ final class ClockJumps extends SimFault {
   ClockJumps(SimCluster cluster, PlannedFault plan, UnrecordedReaders crowd) {
     super(cluster, plan);
     this.crowd = crowd;
-    this.mostMillis =
+    long drawn =
         switch (random.nextInt(6)) {
           case 0 -> HOUR_MILLIS;
           case 1 -> 120_000;
           default -> WITHIN_MILLIS;
         };
+    StoragePlan storage = cluster.storage();
+    // Two clocks at opposite ends differ by what the shrunken scale tolerates.
+    this.mostMillis = storage.isScaled() ? storage.scale().driftMillis() / 2 : drawn;
   }
 
   @Override

@@ -26,6 +26,7 @@ import dev.weir.node.store.RowCells;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.WriteLimits;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -68,8 +69,9 @@ class SimStoreTest {
               Duration.ofSeconds(3),
               0));
   private final SimHost node = network.host("node", 0);
-  private final SimStore eu = new SimStore(database, node, 0, settings());
-  private final SimStore us = new SimStore(database, network.host("other", 1), 1, settings());
+  private final SimStore eu = new SimStore(database, node, 0, settings(), StoragePlan.FORMAT_1);
+  private final SimStore us =
+      new SimStore(database, network.host("other", 1), 1, settings(), StoragePlan.FORMAT_1);
   private final MessageId id = MessageId.of(node.wall().millis(), 0, 1, 1);
 
   private static StoreSettings settings() {
@@ -101,6 +103,11 @@ class SimStoreTest {
     CompletableFuture<T> future = stage.toCompletableFuture();
     assertThat(events.runUntil(future::isDone, events.nanos() + 10_000_000_000L)).isTrue();
     return future.join();
+  }
+
+  /** A store's first request reads the keyspace's format, and would fail there. */
+  private void learnFormat() {
+    var _ = now(eu.get(new Get(CHANNEL, id), call()));
   }
 
   private ErrorCode failure(CompletionStage<?> stage) {
@@ -187,7 +194,11 @@ class SimStoreTest {
   void quorumRead_repairsStaleReplicas_beforeItAnswers() {
     Replica only = database.replicas(0).get(1);
     only.applyWrite(
-        new Mutation.Row(CHANNEL.value(), id.value(), RowCells.appended(id, 7, Body.of("hello"))),
+        new Mutation.Row(
+            CHANNEL.value(),
+            Bucket.tenDaysOf(id.value()).number(),
+            id.value(),
+            RowCells.appended(id, 7, Body.of("hello"))),
         events.nanos(),
         () -> {});
     events.runUntil(events.nanos() + 100_000_000L);
@@ -215,6 +226,7 @@ class SimStoreTest {
 
   @Test
   void minorityThatAnswers_isNoQuorum() {
+    learnFormat();
     database.replicas(0).subList(0, 2).forEach(each -> each.host().freeze());
     assertThat(
             failure(eu.append(new Append(CHANNEL, id, 7, Body.of("hello")), call()))
@@ -224,6 +236,7 @@ class SimStoreTest {
 
   @Test
   void lostAnswer_leavesTheOutcomeUnknown() {
+    learnFormat();
     database.coordinatorFaults(0).answerLost.set(1);
     assertThat(failure(eu.append(new Append(CHANNEL, id, 7, Body.of("hello")), call())))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);

@@ -17,6 +17,7 @@ public final class BugZoo {
             FailoverBugs.all(),
             OwnershipBugs.all(),
             DatabaseBugs.all(),
+            LayoutBugs.all(),
             ReleasedBugs.all())
         .flatMap(List::stream)
         .toList();

@@ -40,9 +40,9 @@ final class DatabaseBugs {
         PlantedBug.of(
                 "strong-asks-one-region", "A STRONG read uses only a local quorum.", "I3", "I20")
             .in(
-                DATABASE + "SimStore",
+                DATABASE + "StatementExecutor",
                 "level",
-                callGives("SimStore.spansRegions", ReplacementValue.of(false))),
+                callGives("StatementExecutor.spansRegions", ReplacementValue.of(false))),
         PlantedBug.of(
                 "every-region-is-one",
                 "The database acknowledges an EVERY_REGION write after one region.",

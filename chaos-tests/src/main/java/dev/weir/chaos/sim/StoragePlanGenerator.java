@@ -1,0 +1,62 @@
+package dev.weir.chaos.sim;
+
+import dev.weir.chaos.fault.Fault;
+import dev.weir.chaos.fault.PlannedFault;
+import dev.weir.chaos.sim.cluster.RunTrait;
+import dev.weir.chaos.sim.database.StoragePlan;
+import dev.weir.chaos.sim.database.StoragePlan.Course;
+import dev.weir.chaos.sim.kernel.SeededRandom;
+import dev.weir.node.store.layout.LayoutScale;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+
+/** Draws the storage formats of a run. */
+final class StoragePlanGenerator {
+
+  private static final List<Course> COURSES =
+      List.of(
+          Course.FORMAT_1,
+          Course.FORMAT_2,
+          Course.FORMAT_2,
+          Course.UPGRADE,
+          Course.UPGRADE,
+          Course.UPGRADE,
+          Course.DOWNGRADE,
+          Course.DOWNGRADE);
+
+  /** An hour's bucket lasts 3 s. */
+  private static final long MINUTE_MILLIS = 50;
+
+  /** About ten messages. */
+  private static final int SAMPLE_BYTES = 1_000;
+
+  private StoragePlanGenerator() {}
+
+  /**
+   * Runs whose clocks are off by many seconds keep their format and the real scale.
+   *
+   * @param length the time within which faults start and end
+   */
+  static StoragePlan draw(
+      long seed, Set<RunTrait> traits, List<PlannedFault> faults, Duration length) {
+    SplittableRandom random = SeededRandom.of(seed, "storage");
+    Course course = COURSES.get(random.nextInt(COURSES.size()));
+    List<Fault> kinds = faults.stream().map(PlannedFault::fault).toList();
+    boolean farJumps = random.nextBoolean() && kinds.contains(Fault.CLOCKS);
+    if (course == Course.FORMAT_1) {
+      return StoragePlan.FORMAT_1;
+    }
+    if (farJumps || kinds.contains(Fault.ONE_CLOCK) || traits.contains(RunTrait.CLOCK_AHEAD)) {
+      return new StoragePlan(Course.FORMAT_2, LayoutScale.REAL, Duration.ZERO);
+    }
+    long driftMillis = SeededRandom.within(random, 1_000, 2_500);
+    // An upgrade starts early, so that widths change while faults still occur.
+    long latestMillis = length.toMillis() / (course == Course.UPGRADE ? 2 : 1);
+    return new StoragePlan(
+        course,
+        new LayoutScale(MINUTE_MILLIS, driftMillis, SAMPLE_BYTES),
+        Duration.ofMillis(random.nextLong(latestMillis)));
+  }
+}

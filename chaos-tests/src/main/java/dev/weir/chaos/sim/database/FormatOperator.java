@@ -1,0 +1,88 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.format.FormatChange;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.format.FormatStage;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+
+/**
+ * Creates the keyspace in a run's first format, and changes it with the production {@link
+ * FormatChange}. That class blocks, so the simulation's events run while it sleeps.
+ */
+public final class FormatOperator {
+
+  /** Format 2 starts before any simulated clock, however wrong. */
+  private static final Duration CREATED_BEFORE = Duration.ofHours(2);
+
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final SimDatabase database;
+  private final StoragePlan plan;
+  private final InstantSource wall;
+
+  /** Creates the keyspace. */
+  public FormatOperator(SimDatabase database, StoragePlan plan) {
+    this.database = database;
+    this.plan = plan;
+    this.wall = database.replicas().getFirst().host().wall();
+    if (plan.course() == StoragePlan.Course.FORMAT_2
+        || plan.course() == StoragePlan.Course.DOWNGRADE) {
+      long fromMillis = wall.millis() - CREATED_BEFORE.toMillis();
+      database.keyspace().setFormat(new FormatRow(1, FormatStage.TWO, fromMillis, true));
+    }
+  }
+
+  /**
+   * Runs the simulation up to a time. Meanwhile it repeats the planned change until that succeeds.
+   * A change that is running at the end stays in its stage.
+   */
+  public void runUntil(long endNanos) {
+    boolean up = plan.course() == StoragePlan.Course.UPGRADE;
+    if (up || plan.course() == StoragePlan.Course.DOWNGRADE) {
+      try {
+        sleep(plan.changeAfter(), endNanos);
+        while (!change(up, endNanos)) {
+          sleep(RETRY, endNanos);
+        }
+        database.keyspace().noteChangedFormat();
+      } catch (CancellationException e) {
+        // The load has ended.
+      }
+    }
+    database.events().runUntil(endNanos);
+  }
+
+  private boolean change(boolean up, long endNanos) {
+    FormatChange change =
+        new FormatChange(
+            new SimFormatKeyspace(database),
+            wall,
+            Duration.ofMillis(plan.scale().driftMillis()),
+            time -> sleep(time, endNanos),
+            _ -> {},
+            plan.lease());
+    try {
+      if (up) {
+        change.upgrade(List::of);
+      } else {
+        change.downgrade();
+      }
+      return true;
+    } catch (WeirException e) {
+      return false;
+    }
+  }
+
+  private void sleep(Duration time, long endNanos) {
+    EventQueue events = database.events();
+    if (events.nanos() + time.toNanos() > endNanos) {
+      throw new CancellationException();
+    }
+    events.runUntil(events.nanos() + time.toNanos());
+  }
+}

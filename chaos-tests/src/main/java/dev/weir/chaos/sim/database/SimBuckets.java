@@ -1,0 +1,195 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Found;
+import dev.weir.messages.Get;
+import dev.weir.messages.History;
+import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.messages.Page;
+import dev.weir.messages.Slice;
+import dev.weir.node.store.InMemoryPaging;
+import dev.weir.node.store.RowCells;
+import dev.weir.node.store.layout.Agreement;
+import dev.weir.node.store.layout.Change;
+import dev.weir.node.store.layout.ChannelLayout;
+import dev.weir.node.store.layout.LayoutEvent;
+import dev.weir.node.store.layout.LayoutTables;
+import dev.weir.node.store.layout.Layouts;
+import dev.weir.node.store.layout.StorageFormat;
+import dev.weir.node.store.layout.Width;
+import dev.weir.topology.ChannelId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * A node's messages in one storage format. The production {@link Layouts} picks each row's bucket.
+ *
+ * <p>Few simulated channels grow enough to need a change. In a scaled run, nodes therefore also
+ * propose random widths for the channels to which they append.
+ */
+final class SimBuckets {
+
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The longest time between two random proposals of a node. */
+  private static final long PROPOSAL_GAP_NANOS = 15_000_000_000L;
+
+  private final StorageFormat format;
+  private final StatementExecutor statements;
+  private final SimDatabase database;
+  private final SimHost node;
+  private final StoragePlan plan;
+  private final RandomGenerator random;
+  private final LayoutTables tables;
+  private final Layouts layouts;
+  private long nextProposalNanos;
+
+  /** What one read of a home bucket returns. */
+  private record Home(Map<Change, Boolean> log, Page page) {}
+
+  SimBuckets(
+      StorageFormat format,
+      StatementExecutor statements,
+      SimDatabase database,
+      SimHost node,
+      StoragePlan plan) {
+    this.format = format;
+    this.statements = statements;
+    this.database = database;
+    this.node = node;
+    this.plan = plan;
+    this.random = database.random();
+    this.tables = new SimLayoutTables(statements, database.keyspace());
+    this.layouts =
+        new Layouts(tables, plan.scale(), node.wall(), node.ticker(), random, this::note);
+  }
+
+  CompletionStage<Page> history(History request, Call call) {
+    database.keyspace().noteRead(format);
+    ChannelId channel = request.channel();
+    if (request.slice() instanceof Slice.Newest
+        && layouts.cached(format, channel, Long.MAX_VALUE) == null) {
+      return fromHome(request, call);
+    }
+    long upTo = request.slice() instanceof Slice.Before(MessageId id) ? id.value() : Long.MAX_VALUE;
+    return layouts
+        .forRead(format, channel, upTo, call)
+        .thenCompose(layout -> page(request, layout, call));
+  }
+
+  /** Reads the log with the rows, which is the only statement unless the channel has changes. */
+  private CompletionStage<Page> fromHome(History request, Call call) {
+    ChannelLayout unchanged = new ChannelLayout(format, List.of(), plan.scale());
+    Layouts.Moment sent = layouts.now();
+    return statements
+        .read(
+            request.channel().value(),
+            call,
+            merged ->
+                new Home(
+                    SimChangeLog.entries(merged),
+                    InMemoryPaging.page(request, merged.seenWith(unchanged))))
+        .thenCompose(home ->
+            layouts
+                .learn(format, request.channel(), home.log(), sent, call)
+                .thenCompose(layout ->
+                    layout.changes().isEmpty()
+                        ? CompletableFuture.completedStage(home.page())
+                        : page(request, layout, call)));
+  }
+
+  private CompletionStage<Page> page(History request, ChannelLayout layout, Call call) {
+    return statements.read(
+        request.channel().value(),
+        call,
+        merged -> InMemoryPaging.page(request, merged.seenWith(layout)));
+  }
+
+  CompletionStage<Found> get(Get request, Call call) {
+    long id = request.id().value();
+    return layouts
+        .forRead(format, request.channel(), id, call)
+        .thenCompose(layout ->
+            statements.read(
+                request.channel().value(),
+                call,
+                merged ->
+                    new Found(merged.partition(layout.bucketOf(id).number()).get(request.id()))));
+  }
+
+  CompletionStage<ChannelLayout> append(ChannelId channel, List<Message> messages, Call call) {
+    return write(
+            channel,
+            messages,
+            Message::id,
+            each -> RowCells.appended(each.id(), each.author(), each.body()),
+            call)
+        .thenApply(layout -> {
+          for (Message each : messages) {
+            layouts.appended(channel, layout, each.id().value(), each.body().bytes());
+            if (format.covers(each.id().value())) {
+              database.keyspace().noteStoredInTwo();
+              proposeIfDue(channel);
+            }
+          }
+          return layout;
+        });
+  }
+
+  /** Writes the same cells to each id. */
+  CompletionStage<ChannelLayout> write(
+      ChannelId channel, List<MessageId> ids, RowCells cells, Call call) {
+    return write(channel, ids, id -> id, _ -> cells, call);
+  }
+
+  private <T> CompletionStage<ChannelLayout> write(
+      ChannelId channel,
+      List<T> items,
+      Function<T, MessageId> idOf,
+      Function<T, RowCells> cellsOf,
+      Call call) {
+    long highest = items.stream().map(idOf).mapToLong(MessageId::value).max().orElse(0);
+    return layouts
+        .forWrite(format, channel, highest, call)
+        .thenCompose(layout -> {
+          List<Mutation.Row> rows =
+              items.stream()
+                  .map(item -> {
+                    long id = idOf.apply(item).value();
+                    int bucket = layout.bucketOf(id).number();
+                    return new Mutation.Row(channel.value(), bucket, id, cellsOf.apply(item));
+                  })
+                  .toList();
+          return statements
+              .write(new Mutation.Several(channel.value(), rows), call)
+              .thenApply(_ -> layout);
+        });
+  }
+
+  private void proposeIfDue(ChannelId channel) {
+    long now = database.events().nanos();
+    if (plan.isScaled() && now >= nextProposalNanos) {
+      nextProposalNanos = now + random.nextLong(PROPOSAL_GAP_NANOS);
+      Width[] widths = Width.values();
+      Width width = random.nextBoolean() ? Width.HOUR : widths[random.nextInt(widths.length)];
+      Call call = Call.by(Deadline.in(PROPOSAL_TIMEOUT, node.ticker()));
+      var _ =
+          new Agreement(plan.scale(), node.wall(), random)
+              .propose(tables.channel(channel), width, call);
+    }
+  }
+
+  private void note(LayoutEvent event) {
+    if (event == LayoutEvent.CHANGE_IN_DOUBT) {
+      database.keyspace().noteDoubt();
+    }
+  }
+}

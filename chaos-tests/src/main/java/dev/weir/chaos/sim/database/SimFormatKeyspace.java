@@ -1,0 +1,114 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.RowCells;
+import dev.weir.node.store.format.FormatKeyspace;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.StorageFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The steps of a change of format. Each takes no time, and needs every replica to be reachable. */
+final class SimFormatKeyspace implements FormatKeyspace {
+
+  private final SimDatabase database;
+  private boolean barred;
+
+  SimFormatKeyspace(SimDatabase database) {
+    this.database = database;
+  }
+
+  @Override
+  public FormatRow row() {
+    return database.keyspace().format();
+  }
+
+  @Override
+  public FormatRow latestRow() {
+    requireAll();
+    return row();
+  }
+
+  @Override
+  public boolean replace(FormatRow next) {
+    requireAll();
+    boolean follows = row().revision() + 1 == next.revision();
+    if (follows) {
+      database.keyspace().setFormat(next);
+    }
+    return follows;
+  }
+
+  @Override
+  public boolean barsOlderNodes() {
+    return barred;
+  }
+
+  @Override
+  public void barOlderNodes(boolean barred, long revision) {
+    this.barred = barred;
+  }
+
+  @Override
+  public int dataCentres() {
+    return database.shape().regions();
+  }
+
+  @Override
+  public List<String> obstacles() {
+    return database.replicas().stream()
+        .filter(each -> !isReachable(each))
+        .map(each -> each + " is unreachable")
+        .toList();
+  }
+
+  @Override
+  public void copyToFormatOne(StorageFormat from, Consumer<String> progress) {
+    requireAll();
+    Map<Long, Map<Long, RowCells>> merged = new TreeMap<>();
+    for (Replica replica : database.replicas()) {
+      replica
+          .channels()
+          .forEach((channel, rows) ->
+              merge(rows, merged.computeIfAbsent(channel, _ -> new TreeMap<>())));
+    }
+    merged.forEach((channel, rows) ->
+        rows.forEach((id, cells) -> {
+          Mutation copy = new Mutation.Row(channel, Bucket.tenDaysOf(id).number(), id, cells);
+          database.replicas().forEach(replica -> replica.keep(copy));
+        }));
+  }
+
+  private static void merge(ChannelRows channel, Map<Long, RowCells> merged) {
+    for (int number : channel.buckets().tailSet(Bucket.HOME)) {
+      PartitionRows rows = channel.partition(number);
+      for (int i = 0; i < rows.size(); i++) {
+        merged.merge(rows.id(i), rows.cells(i), RowCells::merge);
+      }
+    }
+  }
+
+  @Override
+  public void clearFormatTwo(long atMillis) {
+    requireAll();
+    for (Replica replica : database.replicas()) {
+      replica.channels().replaceAll((_, rows) -> rows.inFormatOne());
+    }
+  }
+
+  private boolean isReachable(Replica replica) {
+    return replica.host().isRunning()
+        && database.gossip().believesUp(database.replicas().getFirst(), replica);
+  }
+
+  private void requireAll() {
+    List<String> obstacles = obstacles();
+    if (!obstacles.isEmpty()) {
+      throw new WeirException(ErrorCode.UNAVAILABLE, obstacles.getFirst());
+    }
+  }
+}

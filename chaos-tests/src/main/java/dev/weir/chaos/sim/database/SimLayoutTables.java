@@ -1,0 +1,35 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.messages.Call;
+import dev.weir.node.store.layout.ChangeLog;
+import dev.weir.node.store.layout.LayoutTables;
+import dev.weir.topology.ChannelId;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** A node's access to change logs and samples. Samples do not expire. */
+record SimLayoutTables(StatementExecutor statements, KeyspaceTables keyspace)
+    implements LayoutTables {
+
+  @Override
+  public ChangeLog channel(ChannelId channel) {
+    return new SimChangeLog(statements, keyspace, channel.value());
+  }
+
+  @Override
+  public CompletionStage<?> addSample(ChannelId channel, long id, boolean expires, Call call) {
+    return statements.change(call, (_, reply) -> reply.done(keyspace.samples(channel).add(id)));
+  }
+
+  @Override
+  public CompletionStage<List<Long>> samples(
+      ChannelId channel, long lowestId, int limit, Call call) {
+    return statements.read(
+        0,
+        call,
+        _ ->
+            keyspace.samples(channel).tailSet(lowestId, true).reversed().stream()
+                .limit(limit)
+                .toList());
+  }
+}

@@ -1,0 +1,37 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.node.store.format.FormatGate;
+import dev.weir.node.store.layout.LayoutScale;
+import java.time.Duration;
+
+/**
+ * The storage formats of a run.
+ *
+ * @param scale a shrunken one lets widths change within seconds, but tolerates only small clock
+ *     errors
+ * @param changeAfter when the operator starts to change the format, counted from the load's start
+ */
+public record StoragePlan(Course course, LayoutScale scale, Duration changeAfter) {
+
+  /** Stays in format 1. */
+  public static final StoragePlan FORMAT_1 =
+      new StoragePlan(Course.FORMAT_1, LayoutScale.REAL, Duration.ZERO);
+
+  /** The format in which a run starts, and the operator's change. */
+  public enum Course {
+    FORMAT_1,
+    FORMAT_2,
+    UPGRADE,
+    DOWNGRADE
+  }
+
+  /** Whether the scale is shrunken. */
+  public boolean isScaled() {
+    return !scale.equals(LayoutScale.REAL);
+  }
+
+  /** How long a node relies on a read of the keyspace's format. */
+  Duration lease() {
+    return isScaled() ? Duration.ofMillis(scale.driftMillis()) : FormatGate.LEASE;
+  }
+}
