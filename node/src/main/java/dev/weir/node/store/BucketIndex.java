@@ -6,11 +6,16 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.messages.Call;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
+import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The {@code channel_buckets} table, which lists the buckets in which a channel has messages. */
 final class BucketIndex {
@@ -44,20 +49,69 @@ final class BucketIndex {
             "DELETE FROM channel_buckets USING TIMESTAMP ? WHERE channel_id = ? AND bucket = ?");
   }
 
-  /** Reads a channel's buckets in scan order, starting at {@code from}. */
+  /**
+   * Reads a channel's buckets in scan order, starting at the bucket of {@code fromId}. Skips the
+   * entries of the other format, which exist while the keyspace changes its format.
+   */
   CompletionStage<List<Bucket>> buckets(
-      ChannelId channel, Bucket from, ScanDirection direction, int limit, Call call) {
+      ChannelId channel,
+      ChannelLayout layout,
+      long fromId,
+      ScanDirection direction,
+      int limit,
+      Call call) {
+    return numbers(channel, layout.bucketOf(fromId).number(), direction, limit, call)
+        .thenCompose(numbers -> {
+          List<Bucket> buckets = own(layout, numbers);
+          if (numbers.size() < limit || buckets.size() == limit || !layout.format().isSwitched()) {
+            return CompletableFuture.completedStage(buckets);
+          }
+          // The skipped entries lie between the last bucket of format 1 and the home.
+          int next =
+              direction == ScanDirection.DOWN
+                  ? Math.min(numbers.getLast() - 1, lastOfFormat1(layout))
+                  : Math.max(numbers.getLast() + 1, Bucket.HOME);
+          return numbers(channel, next, direction, limit - buckets.size(), call)
+              .thenApply(
+                  rest -> Stream.concat(buckets.stream(), own(layout, rest).stream()).toList());
+        });
+  }
+
+  private CompletionStage<List<Integer>> numbers(
+      ChannelId channel, int from, ScanDirection direction, int limit, Call call) {
     CqlExecutor.throwIfCancelled(call);
     events.record(StoreEvent.INDEX_READ);
     BoundStatement statement =
         (direction == ScanDirection.DOWN ? newestFirst : oldestFirst)
             .bind()
             .setLong(0, channel.value())
-            .setInt(1, from.number())
+            .setInt(1, from)
             .setInt(2, limit);
     return database
         .rows(statement.setPageSize(limit), call)
-        .thenApply(rows -> rows.stream().map(row -> new Bucket(row.getInt(0))).toList());
+        .thenApply(rows -> rows.stream().map(row -> row.getInt(0)).toList());
+  }
+
+  private static List<Bucket> own(ChannelLayout layout, List<Integer> numbers) {
+    return numbers.stream().map(layout::bucket).flatMap(Optional::stream).toList();
+  }
+
+  private static int lastOfFormat1(ChannelLayout layout) {
+    return layout.bucketOf(MessageId.floor(layout.format().fromMillis() - 1).value()).number();
+  }
+
+  /** Whether the channel has ever held a message. */
+  CompletionStage<Boolean> hasAny(ChannelId channel, Call call) {
+    return numbers(channel, Integer.MAX_VALUE, ScanDirection.DOWN, 1, call)
+        .thenApply(numbers -> !numbers.isEmpty());
+  }
+
+  /** Whether a replica in any region lists a bucket from before format 2. */
+  CompletionStage<Boolean> hasFormat1OnAnyReplica(ChannelId channel, ChannelLayout layout) {
+    events.record(StoreEvent.CONFIRMING_READ);
+    return database
+        .isEmptyOnAllReplicas(newestFirst.bind(channel.value(), lastOfFormat1(layout), 1))
+        .thenApply(empty -> !empty);
   }
 
   /** Lists the indexed channels in token order. */
@@ -87,12 +141,12 @@ final class BucketIndex {
    * Binds an entry with the current time. With an old message's time, it would lose against an
    * earlier cleanup.
    */
-  BoundStatement insert(Bucket.Key key, long nowMillis) {
+  BoundStatement insert(ChannelId channel, Bucket bucket, long nowMillis) {
     events.record(StoreEvent.INDEX_WRITE);
     return insert
         .bind()
-        .setLong(0, key.channel().value())
-        .setInt(1, key.bucket().number())
+        .setLong(0, channel.value())
+        .setInt(1, bucket.number())
         .setLong(2, TimeUnit.MILLISECONDS.toMicros(nowMillis));
   }
 

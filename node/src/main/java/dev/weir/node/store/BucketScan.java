@@ -2,8 +2,12 @@ package dev.weir.node.store;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -45,20 +49,23 @@ final class BucketScan {
       EmptyBucketCleanup cleanup,
       OrphanEditScrubber scrubber,
       ReadLimits limits,
+      InstantSource wall,
       StoreEvents events) {}
 
   /**
    * What a scan covers.
    *
+   * @param layout final for every id within the bounds
    * @param from the first id
    * @param to the last id, inclusive
    */
-  record Bounds(ChannelId channel, ScanDirection direction, long from, long to, Call call) {
-
-    /** A scan to the channel's end in the given direction. */
-    Bounds(ChannelId channel, ScanDirection direction, long from, Call call) {
-      this(channel, direction, from, direction.farthest(), call);
-    }
+  record Bounds(
+      ChannelId channel,
+      ChannelLayout layout,
+      ScanDirection direction,
+      long from,
+      long to,
+      Call call) {
 
     /** Whether the scan covers the whole channel, newest first. */
     boolean isWhole() {
@@ -66,14 +73,14 @@ final class BucketScan {
     }
 
     /** The part of a bucket within these bounds. */
-    Bucket.Range range(Bucket bucket) {
+    BucketRange range(Bucket bucket) {
       return direction.within(bucket, from, to);
     }
   }
 
   /** A range that is still to be scanned, with its read if that has started. */
   private static final class Segment {
-    final Bucket.Range range;
+    final BucketRange range;
     final boolean removable;
     @Nullable CompletionStage<MessageTable.Rows> read;
 
@@ -81,7 +88,7 @@ final class BucketScan {
      * {@code removable}: the bucket may leave the index if empty, because the scan covers it and a
      * newer one is indexed.
      */
-    Segment(Bucket.Range range, boolean removable) {
+    Segment(BucketRange range, boolean removable) {
       this.range = range;
       this.removable = removable;
     }
@@ -128,15 +135,27 @@ final class BucketScan {
    */
   void prefetch(Bucket likely) {
     Segment segment = new Segment(bounds.range(likely), false);
-    if (canBeWhole(segment.range) && read(segment) != null) {
+    if (prefetched == null && canBeWhole(segment.range) && read(segment) != null) {
       readsLeft++;
       prefetched = segment;
     }
   }
 
+  /** Takes the caller's read of a bucket's first rows, instead of a prefetch. */
+  BucketScan adopting(Bucket read, CompletionStage<MessageTable.Rows> rows) {
+    prefetched = new Segment(bounds.range(read), false);
+    prefetched.read = rows;
+    return this;
+  }
+
   /** A lower bound of the first bucket's message count. */
   int seenInFirstBucket() {
     return seenInFirstBucket;
+  }
+
+  /** Whether the last bucket that the scan read is a ten-day bucket. */
+  boolean endedInFormat1() {
+    return bucket != null && bucket.isFormat1();
   }
 
   /**
@@ -147,7 +166,7 @@ final class BucketScan {
   CompletionStage<ScanResult> run(List<Bucket> buckets, boolean indexHasMore) {
     this.indexHasMore = indexHasMore;
     for (int i = 0; i < buckets.size(); i++) {
-      Bucket.Range range = bounds.range(buckets.get(i));
+      BucketRange range = bounds.range(buckets.get(i));
       boolean removable =
           switch (bounds.direction()) {
             case DOWN -> i > 0 && range.low() == buckets.get(i).first();
@@ -190,8 +209,8 @@ final class BucketScan {
     if (head.read != null) {
       return head.read;
     }
-    Bucket.Range range = head.range;
-    Bucket.Range part = readable(range);
+    BucketRange range = head.range;
+    BucketRange part = readable(range);
     if (!part.equals(range)) {
       cut = true;
       segments.removeFirst();
@@ -220,11 +239,11 @@ final class BucketScan {
   }
 
   /** The first part of a range that the database can probably read at once. */
-  private Bucket.Range readable(Bucket.Range range) {
+  private BucketRange readable(BucketRange range) {
     return context.splitPoints().first(bounds.channel(), range, bounds.direction());
   }
 
-  private boolean canBeWhole(Bucket.Range range) {
+  private boolean canBeWhole(BucketRange range) {
     return readable(range).equals(range);
   }
 
@@ -247,7 +266,7 @@ final class BucketScan {
   }
 
   private CompletionStage<ScanResult> onRows(Segment segment, MessageTable.Rows read) {
-    Bucket.Range range = segment.range;
+    BucketRange range = segment.range;
     if (read.rows().isEmpty() && !read.complete()) {
       return narrowed(segment, new IllegalStateException("only deleted rows were found"), true);
     }
@@ -268,7 +287,7 @@ final class BucketScan {
           }
           case TAKEN -> {}
         }
-      } else if (scrubsLeft > 0 && context.scrubber().found(bounds.channel(), row)) {
+      } else if (scrubsLeft > 0 && context.scrubber().found(bounds.channel(), range.bucket(), row)) {
         scrubsLeft--;
       }
       edge = row.id().value();
@@ -282,7 +301,7 @@ final class BucketScan {
     return next();
   }
 
-  private void beginBucket(Bucket.Range range) {
+  private void beginBucket(BucketRange range) {
     if (!range.bucket().equals(bucket)) {
       bucket = range.bucket();
       bucketUntouched = bounds.direction().startsBucket(range);
@@ -290,7 +309,7 @@ final class BucketScan {
   }
 
   private void endBucket(Segment segment) {
-    Bucket.Range range = segment.range;
+    BucketRange range = segment.range;
     boolean bucketDone =
         segments.isEmpty() || !segments.getFirst().range.bucket().equals(range.bucket());
     if (bucketDone
@@ -315,22 +334,33 @@ final class BucketScan {
   private CompletionStage<ScanResult> narrowed(
       Segment segment, Throwable error, boolean isTombstoneFailure) {
     lastFailure = error;
-    if (segment.range.span() <= Bucket.Range.SMALLEST_SPAN) {
+    BucketRange range = upToThePresent(segment.range);
+    if (range.span() <= BucketRange.SMALLEST_SPAN) {
       return stopOr(error);
     }
     context.events().record(StoreEvent.READ_NARROWED);
-    long span = Math.max(Bucket.Range.SMALLEST_SPAN, segment.range.span() / NARROWING);
+    long span = Math.max(BucketRange.SMALLEST_SPAN, range.span() / NARROWING);
     context
         .splitPoints()
         .add(
             bounds.channel(),
             segment.range.bucket(),
-            bounds.direction().splitPoint(segment.range, span),
+            bounds.direction().splitPoint(range, span),
             isTombstoneFailure
                 ? ScanSplitPoints.Cause.DELETED_ROWS
                 : ScanSplitPoints.Cause.SLOWNESS);
     segments.addFirst(new Segment(segment.range, segment.removable));
     return next();
+  }
+
+  /** A home reaches to 2084. Dividing its empty future would use up the scan's reads. */
+  private BucketRange upToThePresent(BucketRange range) {
+    long now = MessageId.floor(context.wall().millis()).value();
+    return !range.bucket().isFormat1()
+            && range.low() + BucketRange.SMALLEST_SPAN < now
+            && now < range.high()
+        ? range.upTo(now)
+        : range;
   }
 
   /** Returns a partial result, or the failure if no read has succeeded. */

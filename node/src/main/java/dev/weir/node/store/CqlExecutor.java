@@ -201,6 +201,26 @@ final class CqlExecutor implements AutoCloseable {
         DriverErrors::ofWrite);
   }
 
+  /** Like {@link #writeIf}, but serialized over all regions: it needs a majority of all replicas. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> writeIfInAllRegions(
+      T statement, Call call) {
+    return run(
+        statement.setSerialConsistencyLevel(DefaultConsistencyLevel.SERIAL),
+        DefaultConsistencyLevel.LOCAL_QUORUM,
+        call.deadline().leftNanos(ticker),
+        call.caller(),
+        DriverErrors::ofWrite);
+  }
+
+  /** Whether no replica in any region has a row for the statement; fails if one is down. */
+  <T extends Statement<T>> CompletionStage<Boolean> isEmptyOnAllReplicas(T statement) {
+    return readAllReplicas(statement)
+        .thenCompose(result ->
+            result.remaining() == 0 && result.hasMorePages()
+                ? isEmptyOnAllReplicas(nextPage(statement, result))
+                : CompletableFuture.completedStage(result.remaining() == 0));
+  }
+
   /** Reads from all replicas of all regions; fails if one is down. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> readAllReplicas(T statement) {
     return run(

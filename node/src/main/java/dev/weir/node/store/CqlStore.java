@@ -31,12 +31,14 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.overrides.OverrideStore;
+import dev.weir.node.store.layout.StorageFormat;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -50,41 +52,23 @@ public final class CqlStore implements Store, AutoCloseable {
   private final CqlExecutor database;
   private final Ticker ticker;
   private final FutureTimestampCheck timestamps;
-  private final HistoryReader history;
-  private final MessageTable messages;
-  private final BucketIndex index;
-  private final MessageAppender appender;
-  private final MessageDeleter deleter;
-  private final DeletionLog deletionLog;
+  private final FormatMessages.Tables tables;
+  private final FormatMessages messages;
   private final ImportClaimProtocol importClaims;
   private final ImportProgressTable imports;
   private final ChannelNameTable names;
-  private final OrphanEditScrubber scrubber;
   private final DatabaseAvailability availability;
   private final PreparedStatement selectClock;
 
-  private CqlStore(
-      CqlExecutor database,
-      StoreSettings settings,
-      InstantSource wall,
-      Ticker ticker,
-      StoreEvents events) {
-    this.database = database;
+  private CqlStore(FormatMessages.Tables tables, Ticker ticker, StorageFormat format) {
+    StoreSettings settings = tables.settings;
+    InstantSource wall = tables.wall;
+    this.database = tables.database;
     this.ticker = ticker;
     this.timestamps = new FutureTimestampCheck(wall, settings.clockDrift());
-    this.messages = new MessageTable(database, events);
-    this.index = new BucketIndex(database, events);
-    this.scrubber = new OrphanEditScrubber(database, messages, wall, settings.scrubAfter(), events);
-    var cleanup = new EmptyBucketCleanup(messages, index, wall, settings.clockDrift(), events);
-    var splitPoints = new ScanSplitPoints(ticker);
-    var context =
-        new BucketScan.Context(
-            database, messages, splitPoints, cleanup, scrubber, settings.reads(), events);
-    this.history = new HistoryReader(context, index, wall, settings.clockDrift());
+    this.tables = tables;
+    this.messages = new FormatMessages(tables, format);
     WriteLimits writes = settings.writes();
-    this.appender = new MessageAppender(database, messages, index, writes, wall, events);
-    this.deletionLog = new DeletionLog(database);
-    this.deleter = new MessageDeleter(database, messages, index, cleanup, deletionLog, writes);
     var claims = new ImportClaimTable(database, writes, wall);
     this.importClaims = new ImportClaimProtocol(claims);
     this.imports = new ImportProgressTable(database, claims);
@@ -107,17 +91,29 @@ public final class CqlStore implements Store, AutoCloseable {
       Ticker ticker,
       StoreEvents events,
       DriverResources resources) {
+    return open(settings, wall, ticker, events, resources, StorageFormat.ONE);
+  }
+
+  /** Opens a store with a fixed format, for tests. */
+  static CqlStore open(
+      StoreSettings settings,
+      InstantSource wall,
+      Ticker ticker,
+      StoreEvents events,
+      DriverResources resources,
+      StorageFormat format) {
     StoreConnection connection = settings.connection();
     CqlSessions sessions = CqlSessions.open(connection, resources);
     try {
       new SchemaMigrations(sessions.first(), connection.keyspace(), wall).apply();
       LwtSupportCheck.tryOne(sessions.first(), connection.keyspace());
+      var database =
+          new CqlExecutor(sessions, ticker, connection.requestTimeout(), settings.durability());
+      var random = new Random(resources.random().nextLong());
       return new CqlStore(
-          new CqlExecutor(sessions, ticker, connection.requestTimeout(), settings.durability()),
-          settings,
-          wall,
+          new FormatMessages.Tables(database, settings, wall, ticker, events, random),
           ticker,
-          events);
+          format);
     } catch (DriverException e) {
       sessions.close();
       throw new ConnectErrors(connection).of(e);
@@ -129,25 +125,19 @@ public final class CqlStore implements Store, AutoCloseable {
 
   @Override
   public CompletionStage<Page> history(History request, Call call) {
-    return answer(() -> history.page(request, call));
+    return answer(() -> messages.history(request, call));
   }
 
   @Override
   public CompletionStage<Found> get(Get request, Call call) {
-    return answer(() ->
-        messages
-            .selectOne(request.channel(), request.id(), call)
-            .thenApply(row -> {
-              row.ifPresent(found -> scrubber.found(request.channel(), found));
-              return new Found(row.flatMap(StoredRow::message));
-            }));
+    return answer(() -> messages.get(request, call));
   }
 
   @Override
   public CompletionStage<Acknowledged> append(Append request, Call call) {
     return answer(() -> {
       timestamps.check(request.id());
-      return appender.append(request, call);
+      return messages.append(request, call);
     });
   }
 
@@ -163,24 +153,21 @@ public final class CqlStore implements Store, AutoCloseable {
 
   private CompletionStage<Acknowledged> write(List<AppendAll> batches, Call call) {
     batches.forEach(batch -> batch.messages().forEach(message -> timestamps.check(message.id())));
-    return appender
-        .appendAll(batches, call)
-        .thenCompose(done -> deleter.reapplyRangeDeletions(batches, call))
-        .thenApply(done -> new Acknowledged());
+    return messages.appendAll(batches, call);
   }
 
   @Override
   public CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
     // One stale replica must not report a used channel as empty.
     Call quorum = call.level() == ReadLevel.EVENTUAL ? call.at(ReadLevel.SESSION) : call;
-    return answer(() -> index.used(request.channels(), quorum));
+    return answer(() -> tables.index.used(request.channels(), quorum));
   }
 
   @Override
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return database.write(messages.update(request), call).thenApply(done -> new Acknowledged());
+      return messages.edit(request, call);
     });
   }
 
@@ -188,7 +175,7 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<Acknowledged> delete(Delete request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return deleter.delete(request, call);
+      return messages.delete(request, call);
     });
   }
 
@@ -196,13 +183,13 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return deleter.bulk(request, call);
+      return messages.deleteBulk(request, call);
     });
   }
 
   @Override
   public CompletionStage<ChannelPage> channels(Channels request, Call call) {
-    return answer(() -> index.channels(request, call));
+    return answer(() -> tables.index.channels(request, call));
   }
 
   @Override
@@ -222,7 +209,7 @@ public final class CqlStore implements Store, AutoCloseable {
             .claim(
                 new ImportChannels(request.importId(), List.of(request.channel())), atQuorum(call))
             .thenCompose(
-                done -> deletionLog.from(request.channel(), request.from(), atQuorum(call))));
+                done -> tables.deletions.from(request.channel(), request.from(), atQuorum(call))));
   }
 
   @Override
@@ -230,7 +217,7 @@ public final class CqlStore implements Store, AutoCloseable {
     return answer(() ->
         importClaims
             .claim(request, atQuorum(call))
-            .thenCompose(done -> deletionLog.bounds(request.channels(), call))
+            .thenCompose(done -> tables.deletions.bounds(request.channels(), call))
             .thenApply(found -> new ChannelPage(List.copyOf(found.keySet()), Optional.empty())));
   }
 
@@ -311,7 +298,7 @@ public final class CqlStore implements Store, AutoCloseable {
 
   /** Returns the partitions whose reads scanned many tombstones since the last call. */
   public List<TombstoneScan> takeTombstoneScans() {
-    return messages.tombstones().take();
+    return tables.messages.tombstones().take();
   }
 
   /** Returns each database node's latency since the last call. */

@@ -1,5 +1,6 @@
 package dev.weir.node.store;
 
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -34,7 +35,7 @@ final class EmptyBucketCleanup {
   private final InstantSource wall;
   private final Duration clockDrift;
   private final StoreEvents events;
-  private final BackgroundLimiter<Bucket.Key> limiter;
+  private final BackgroundLimiter<Partition> limiter;
 
   EmptyBucketCleanup(
       MessageTable messages,
@@ -55,7 +56,7 @@ final class EmptyBucketCleanup {
    * newest entry always stays.
    */
   void foundEmpty(ChannelId channel, Bucket bucket) {
-    if (hasLongEnded(bucket) && limiter.tryAcquire(new Bucket.Key(channel, bucket))) {
+    if (mayLeave(bucket) && limiter.tryAcquire(new Partition(channel, bucket))) {
       long startMillis = wall.millis();
       finish(
           messages
@@ -71,7 +72,7 @@ final class EmptyBucketCleanup {
    * Reports a bucket that a range tombstone covers entirely. The index must hold a newer bucket.
    */
   void purged(ChannelId channel, Bucket bucket) {
-    if (hasLongEnded(bucket) && limiter.tryAcquire(new Bucket.Key(channel, bucket))) {
+    if (mayLeave(bucket) && limiter.tryAcquire(new Partition(channel, bucket))) {
       finish(remove(channel, bucket, wall.millis()));
     }
   }
@@ -82,8 +83,9 @@ final class EmptyBucketCleanup {
     return index.delete(channel, bucket, atMicros).thenApply(done -> true);
   }
 
-  private boolean hasLongEnded(Bucket bucket) {
-    return wall.millis() > bucket.endUnixMillis() + AFTER_END.toMillis();
+  /** A bucket that is cut short stays, because a return to format 1 fills its other part. */
+  private boolean mayLeave(Bucket bucket) {
+    return wall.millis() > bucket.endMillis() + AFTER_END.toMillis() && !bucket.isCutShort();
   }
 
   private void finish(CompletionStage<Boolean> work) {

@@ -6,6 +6,10 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
+import dev.weir.node.store.layout.Layouts;
+import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,16 +22,37 @@ import java.util.concurrent.CompletionStage;
  * Reads history pages: looks up the channel's bucket index, then scans the buckets that it lists. A
  * page typically costs two reads, even in a channel that was idle for years. It costs one if the
  * newest bucket is known to fill it.
+ *
+ * <p>In format 2, the newest page starts with the home bucket. Its {@link HeadRow} says whether the
+ * channel has other buckets, so a small channel costs one read.
  */
 final class HistoryReader {
 
-  private static final Bucket LAST_BUCKET = Bucket.of(MessageId.MAX);
-
   private final BucketScan.Context context;
   private final BucketIndex index;
+  private final Layouts layouts;
+  private final CqlLayoutTables heads;
+  private final OlderMessages older;
+  private final StorageFormat format;
   private final NewestBucketHints newest;
   private final InstantSource wall;
   private final Duration clockDrift;
+
+  /** The channel of a request, with a layout that is final for the requested ids. */
+  private record Source(ChannelId channel, ChannelLayout layout, Call call) {
+
+    BucketScan.Bounds down(long from, long to) {
+      return new BucketScan.Bounds(channel, layout, ScanDirection.DOWN, from, to, call);
+    }
+
+    BucketScan.Bounds down(long from) {
+      return down(from, Long.MIN_VALUE);
+    }
+
+    BucketScan.Bounds up(long from) {
+      return new BucketScan.Bounds(channel, layout, ScanDirection.UP, from, Long.MAX_VALUE, call);
+    }
+  }
 
   /** A scan's result, and whether the index has any bucket in the scan's direction. */
   private record IndexedScan(ScanResult result, boolean indexed) {}
@@ -35,44 +60,159 @@ final class HistoryReader {
   /**
    * The limits of one scan: messages, bytes, and {@code 1 / shares} of the request's read limits.
    */
-  private record Budget(int limit, int bytes, int shares) {}
+  private record Budget(int limit, int bytes, int shares) {
 
-  HistoryReader(
-      BucketScan.Context context, BucketIndex index, InstantSource wall, Duration clockDrift) {
-    this.context = context;
-    this.index = index;
-    this.newest = new NewestBucketHints(wall);
-    this.wall = wall;
-    this.clockDrift = clockDrift;
+    static Budget all(History request) {
+      return new Budget(request.limit(), Page.MAX_BYTES, 1);
+    }
+  }
+
+  HistoryReader(FormatMessages.Tables tables, StorageFormat format) {
+    this.context = tables.scans;
+    this.index = tables.index;
+    this.layouts = tables.layouts;
+    this.heads = tables.layoutTables;
+    this.older = tables.older;
+    this.format = format;
+    this.wall = tables.wall;
+    this.clockDrift = tables.settings.clockDrift();
+    // Buckets of an hour leave no room for more: one drift for the clocks, one for the id.
+    Duration margin =
+        format.isSwitched() ? clockDrift.multipliedBy(2) : IndexedBucketCache.TRUSTED_AFTER_END;
+    this.newest = new NewestBucketHints(wall, margin);
   }
 
   CompletionStage<Page> page(History request, Call call) {
     ChannelId channel = request.channel();
-    Budget all = new Budget(request.limit(), Page.MAX_BYTES, 1);
+    if (request.slice() instanceof Slice.Newest && startsAtHome(channel, call)) {
+      return fromHome(channel, Budget.all(request), call)
+          .thenApply(side -> counted(newestPage(side)));
+    }
+    long upToId = request.slice() instanceof Slice.Before(MessageId id) ? id.value() : Long.MAX_VALUE;
     CompletionStage<Page> page =
-        switch (request.slice()) {
-          case Slice.Newest() ->
-              side(new BucketScan.Bounds(channel, ScanDirection.DOWN, Long.MAX_VALUE, call), all)
-                  .thenApply(side -> followable(ScanResult.newestPage(side.result)));
-          case Slice.Before(MessageId id) -> before(channel, id, all, call);
-          case Slice.After(MessageId id) ->
-              above(channel, id, all, call)
-                  .thenCompose(side ->
-                      unlessEmpty(channel, side, ScanResult.pageAfter(id, side.result), call));
-          case Slice.Since(MessageId id) -> since(channel, id, all, call);
-          case Slice.Around(MessageId id) -> around(request, id, call);
-        };
-    return page.thenApply(this::counted);
+        layouts
+            .forRead(format, channel, upToId, call)
+            .thenCompose(layout -> slice(request, new Source(channel, layout, call)))
+            .thenApply(this::counted);
+    return call.level() == ReadLevel.STRONG && format.isSwitched()
+        ? page.thenCompose(found -> repairingHead(channel, found, call))
+        : page;
   }
 
-  private CompletionStage<Page> before(ChannelId channel, MessageId id, Budget budget, Call call) {
+  private CompletionStage<Page> slice(History request, Source source) {
+    Budget all = Budget.all(request);
+    return switch (request.slice()) {
+      case Slice.Newest() -> side(source.down(Long.MAX_VALUE), all).thenApply(this::newestPage);
+      case Slice.Before(MessageId id) -> before(source, id, all);
+      case Slice.After(MessageId id) ->
+          above(source, id, all)
+              .thenCompose(
+                  side -> unlessEmpty(source, side, ScanResult.pageAfter(id, side.result)));
+      case Slice.Since(MessageId id) -> since(source, id, all);
+      case Slice.Around(MessageId id) -> around(source, id, request.limit());
+    };
+  }
+
+  private Page newestPage(IndexedScan side) {
+    return followable(ScanResult.newestPage(side.result));
+  }
+
+  /** Only a guess: {@link #fromHome} is right for every channel. */
+  private boolean startsAtHome(ChannelId channel, Call call) {
+    if (wall.millis() < format.fromMillis()
+        || call.level() == ReadLevel.STRONG
+        || !newest.fitsHome(channel)
+        || context.splitPoints().isSplit(new Partition(channel, Bucket.HOME))) {
+      return false;
+    }
+    ChannelLayout known = layouts.cached(format, channel, Long.MAX_VALUE);
+    return known == null || newest.isNewest(homeOf(known));
+  }
+
+  /** Reads the layout and the newest rows of the home bucket in one statement. */
+  private CompletionStage<IndexedScan> fromHome(ChannelId channel, Budget budget, Call call) {
+    Layouts.Moment sent = layouts.now();
+    int rows = Math.min(context.limits().fetchRows(), budget.limit + 1);
+    return context
+        .messages()
+        .selectHome(channel, rows, call)
+        .handle((home, error) ->
+            error == null
+                ? layouts
+                    .learn(format, channel, home.head().changes(), sent, call)
+                    .thenCompose(layout -> withHome(new Source(channel, layout, call), home, budget))
+                : withoutHome(channel, error, budget, call))
+        .thenCompose(side -> side);
+  }
+
+  private CompletionStage<IndexedScan> withHome(
+      Source source, MessageTable.HomeRows read, Budget budget) {
+    BucketScan.Bounds bounds = source.down(Long.MAX_VALUE);
+    Bucket home = homeOf(source.layout);
+    if (!newest.isNewest(home)) {
+      return side(bounds, budget);
+    }
+    CompletionStage<MessageTable.Rows> rows = CompletableFuture.completedStage(read.rows());
+    return newScan(bounds, budget)
+        .adopting(home, rows)
+        .run(List.of(home), false)
+        .thenCompose(result -> {
+          if (result.end() != ScanResult.End.NOTHING_FURTHER
+              || !OlderMessages.mayExist(read.head(), format)) {
+            if (!result.messages().isEmpty()) {
+              newest.recordNewest(source.channel, home);
+            }
+            return CompletableFuture.completedStage(new IndexedScan(result, true));
+          }
+          BucketScan scan = newScan(bounds, budget).adopting(home, rows);
+          return byIndex(scan, bounds, budget)
+              .thenApply(side -> {
+                if (side.indexed && !scan.endedInFormat1()) {
+                  older.foundNone(source.channel, read.head(), source.layout);
+                }
+                return side;
+              });
+        });
+  }
+
+  /** Hands the failure to a scan, which then reads the home in smaller ranges. */
+  private CompletionStage<IndexedScan> withoutHome(
+      ChannelId channel, Throwable error, Budget budget, Call call) {
+    if (!DriverErrors.mayNeedSmallerRange(error)) {
+      return CompletableFuture.failedStage(error);
+    }
+    return layouts
+        .forRead(format, channel, Long.MAX_VALUE, call)
+        .thenCompose(layout -> {
+          BucketScan.Bounds bounds = new Source(channel, layout, call).down(Long.MAX_VALUE);
+          BucketScan scan =
+              newScan(bounds, budget)
+                  .adopting(homeOf(layout), CompletableFuture.failedStage(error));
+          return byIndex(scan, bounds, budget);
+        });
+  }
+
+  private static Bucket homeOf(ChannelLayout layout) {
+    return layout.bucket(Bucket.HOME).orElseThrow();
+  }
+
+  /**
+   * A STRONG read may be the first to bring old messages into this region. Reading the head row
+   * brings their mark too, without which later pages would end at the home.
+   */
+  private CompletionStage<Page> repairingHead(ChannelId channel, Page page, Call call) {
+    return page.messages().isEmpty()
+            || format.covers(page.messages().getLast().id().value())
+            || !context.database().spansRegions()
+        ? CompletableFuture.completedStage(page)
+        : heads.head(channel, call).thenApply(head -> page);
+  }
+
+  private CompletionStage<Page> before(Source source, MessageId id, Budget budget) {
     CompletionStage<IndexedScan> side =
-        id.value() == Long.MIN_VALUE
-            ? nothing(id)
-            : side(
-                new BucketScan.Bounds(channel, ScanDirection.DOWN, id.value() - 1, call), budget);
-    return side.thenCompose(found ->
-        unlessEmpty(channel, found, followable(ScanResult.pageBefore(id, found.result)), call));
+        id.value() == Long.MIN_VALUE ? nothing(id) : side(source.down(id.value() - 1), budget);
+    return side.thenCompose(
+        found -> unlessEmpty(source, found, followable(ScanResult.pageBefore(id, found.result))));
   }
 
   /**
@@ -99,48 +239,40 @@ final class HistoryReader {
    * The scan starts at the channel's end, so its index read also shows whether the channel is
    * empty.
    */
-  private CompletionStage<Page> since(ChannelId channel, MessageId id, Budget budget, Call call) {
+  private CompletionStage<Page> since(Source source, MessageId id, Budget budget) {
     if (id.value() == Long.MAX_VALUE) {
       return nothing(id)
-          .thenCompose(
-              side -> unlessEmpty(channel, side, ScanResult.pageSince(id, side.result), call));
+          .thenCompose(side -> unlessEmpty(source, side, ScanResult.pageSince(id, side.result)));
     }
-    return side(
-            new BucketScan.Bounds(
-                channel, ScanDirection.DOWN, Long.MAX_VALUE, id.value() + 1, call),
-            budget)
+    return side(source.down(Long.MAX_VALUE, id.value() + 1), budget)
         .thenApply(side -> side.indexed ? ScanResult.pageSince(id, side.result) : Page.EMPTY);
   }
 
-  private CompletionStage<Page> around(History request, MessageId id, Call call) {
-    int atOrBelow = (request.limit() + 1) / 2;
-    int above = request.limit() - atOrBelow;
+  private CompletionStage<Page> around(Source source, MessageId id, int limit) {
+    int atOrBelow = (limit + 1) / 2;
+    int above = limit - atOrBelow;
     int shares = above == 0 ? 1 : 2;
     CompletionStage<IndexedScan> down =
-        side(
-            new BucketScan.Bounds(request.channel(), ScanDirection.DOWN, id.value(), call),
-            new Budget(atOrBelow, Page.MAX_BYTES / 2, shares));
+        side(source.down(id.value()), new Budget(atOrBelow, Page.MAX_BYTES / 2, shares));
     CompletionStage<IndexedScan> up =
         above == 0
             ? CompletableFuture.completedStage(
                 new IndexedScan(new ScanResult(List.of(), ScanResult.End.FULL, id.value()), false))
-            : above(request.channel(), id, new Budget(above, Page.MAX_BYTES / 2, shares), call);
+            : above(source, id, new Budget(above, Page.MAX_BYTES / 2, shares));
     return down.thenCombine(
             up,
             (lower, upper) ->
                 unlessEmpty(
-                    request.channel(),
+                    source,
                     new IndexedScan(lower.result, lower.indexed || upper.indexed),
-                    ScanResult.pageAround(id, lower.result, upper.result),
-                    call))
+                    ScanResult.pageAround(id, lower.result, upper.result)))
         .thenCompose(page -> page);
   }
 
-  private CompletionStage<IndexedScan> above(
-      ChannelId channel, MessageId id, Budget budget, Call call) {
+  private CompletionStage<IndexedScan> above(Source source, MessageId id, Budget budget) {
     return id.value() == Long.MAX_VALUE
         ? nothing(id)
-        : side(new BucketScan.Bounds(channel, ScanDirection.UP, id.value() + 1, call), budget)
+        : side(source.up(id.value() + 1), budget)
             .thenApply(side -> new IndexedScan(inThePast(side.result, id), side.indexed));
   }
 
@@ -150,7 +282,7 @@ final class HistoryReader {
         bounds.call().level() == ReadLevel.STRONG
             ? Optional.empty()
             : newest.only(bounds, budget.limit);
-    return only.isPresent() ? within(only.get(), bounds, budget) : byIndex(bounds, budget);
+    return only.isPresent() ? within(only.get(), bounds, budget) : byIndex(newScan(bounds, budget), bounds, budget);
   }
 
   /** Scans only the newest bucket, and falls back to the index if that is not enough. */
@@ -161,27 +293,28 @@ final class HistoryReader {
         .thenCompose(result -> {
           if (result.end() == ScanResult.End.NOTHING_FURTHER
               && !NewestBucketHints.endsWithin(only, bounds)) {
-            return byIndex(bounds, budget);
+            return byIndex(newScan(bounds, budget), bounds, budget);
           }
           if (bounds.isWhole() && result.end() == ScanResult.End.FULL) {
-            newest.recordScan(bounds.channel(), only, scan.seenInFirstBucket(), budget.limit);
+            newest.recordScan(bounds, only, scan, budget.limit);
           }
           return CompletableFuture.completedStage(new IndexedScan(result, true));
         });
   }
 
-  private CompletionStage<IndexedScan> byIndex(BucketScan.Bounds bounds, Budget budget) {
+  private CompletionStage<IndexedScan> byIndex(
+      BucketScan scan, BucketScan.Bounds bounds, Budget budget) {
     int buckets = context.limits().maxBucketReads() / budget.shares;
     CompletionStage<List<Bucket>> indexed =
         index.buckets(
             bounds.channel(),
-            Bucket.of(bounds.from()),
+            bounds.layout(),
+            bounds.from(),
             bounds.direction(),
             buckets + 1,
             bounds.call());
-    BucketScan scan = newScan(bounds, budget);
     if (bounds.isWhole()) {
-      scan.prefetch(newest.likely(bounds.channel()));
+      scan.prefetch(newest.likely(bounds.channel(), bounds.layout()));
     }
     return indexed.thenCompose(found -> {
       List<Bucket> ahead =
@@ -204,7 +337,7 @@ final class HistoryReader {
       int wanted,
       boolean indexHasMore) {
     if (bounds.isWhole()) {
-      newest.recordScan(bounds.channel(), found.getFirst(), scan.seenInFirstBucket(), wanted);
+      newest.recordScan(bounds, found.getFirst(), scan, wanted);
     } else if (bounds.direction() == ScanDirection.UP && !indexHasMore) {
       newest.recordNewest(bounds.channel(), found.getLast());
     } else if (bounds.from() == Long.MAX_VALUE) {
@@ -232,14 +365,11 @@ final class HistoryReader {
   }
 
   /** The page, or the empty one if the channel has never held a message. */
-  private CompletionStage<Page> unlessEmpty(
-      ChannelId channel, IndexedScan side, Page page, Call call) {
+  private CompletionStage<Page> unlessEmpty(Source source, IndexedScan side, Page page) {
     if (side.indexed || !page.messages().isEmpty()) {
       return CompletableFuture.completedStage(page);
     }
-    return index
-        .buckets(channel, LAST_BUCKET, ScanDirection.DOWN, 1, call)
-        .thenApply(buckets -> buckets.isEmpty() ? Page.EMPTY : page);
+    return index.hasAny(source.channel, source.call).thenApply(any -> any ? page : Page.EMPTY);
   }
 
   private Page counted(Page page) {

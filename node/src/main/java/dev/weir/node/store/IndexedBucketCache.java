@@ -1,5 +1,7 @@
 package dev.weir.node.store;
 
+import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -19,7 +21,7 @@ final class IndexedBucketCache {
   /** Entries are rewritten at this interval, in case the database has lost one. */
   private static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
 
-  private final LruCache<Bucket.Key, Long> writtenAtMillis;
+  private final LruCache<Partition, Long> writtenAtMillis;
   private final InstantSource wall;
 
   IndexedBucketCache(int maxSize, InstantSource wall) {
@@ -27,22 +29,26 @@ final class IndexedBucketCache {
     this.wall = wall;
   }
 
-  boolean isKnown(ChannelId channel, Bucket bucket) {
-    if (!isTrusted(bucket)) {
+  /**
+   * Whether a write of {@code id} can skip the index. In format 2 the id stands for its bucket's
+   * end, because a cached layout may lack the change that has ended the bucket.
+   */
+  boolean isKnown(ChannelId channel, Bucket bucket, MessageId id) {
+    if (!isTrusted(bucket.isFormat1() ? bucket.endMillis() : id.unixMillis())) {
       return false;
     }
-    Optional<Long> written = writtenAtMillis.get(new Bucket.Key(channel, bucket));
+    Optional<Long> written = writtenAtMillis.get(new Partition(channel, bucket));
     return written.isPresent() && wall.millis() - written.get() < REFRESHED_AFTER.toMillis();
   }
 
   /** Records an acknowledged index entry. */
   void wrote(ChannelId channel, Bucket bucket, long sentAtMillis) {
-    if (isTrusted(bucket)) {
-      writtenAtMillis.put(new Bucket.Key(channel, bucket), sentAtMillis);
+    if (isTrusted(bucket.endMillis())) {
+      writtenAtMillis.put(new Partition(channel, bucket), sentAtMillis);
     }
   }
 
-  private boolean isTrusted(Bucket bucket) {
-    return wall.millis() < bucket.endUnixMillis() + TRUSTED_AFTER_END.toMillis();
+  private boolean isTrusted(long endMillis) {
+    return wall.millis() < endMillis + TRUSTED_AFTER_END.toMillis();
   }
 }

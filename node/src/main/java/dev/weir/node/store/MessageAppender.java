@@ -1,19 +1,19 @@
 package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
-import dev.weir.messages.AppendAll;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Message;
+import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -35,9 +35,14 @@ final class MessageAppender {
   /** What Cassandra counts per row towards that limit, in addition to {@link #ROW_BYTES}. */
   private static final int CELL_METADATA_BYTES = 32;
 
+  /** A bucket whose index entry must be written. */
+  private record Entry(ChannelId channel, Bucket bucket) {}
+
   private final CqlExecutor database;
   private final MessageTable table;
   private final BucketIndex index;
+  private final OlderMessages older;
+  private final StorageFormat format;
 
   /** The buckets known to be indexed in the local region, and those indexed in every region. */
   private final Map<Durability, IndexedBucketCache> known = new EnumMap<>(Durability.class);
@@ -46,57 +51,48 @@ final class MessageAppender {
   private final InstantSource wall;
   private final StoreEvents events;
 
-  MessageAppender(
-      CqlExecutor database,
-      MessageTable table,
-      BucketIndex index,
-      WriteLimits limits,
-      InstantSource wall,
-      StoreEvents events) {
-    this.database = database;
-    this.table = table;
-    this.index = index;
+  MessageAppender(FormatMessages.Tables tables, StorageFormat format) {
+    this.database = tables.database;
+    this.table = tables.messages;
+    this.index = tables.index;
+    this.older = tables.older;
+    this.format = format;
+    this.limits = tables.settings.writes();
+    this.wall = tables.wall;
+    this.events = tables.events;
     for (Durability durability : Durability.values()) {
       known.put(durability, new IndexedBucketCache(limits.knownBuckets(), wall));
     }
-    this.limits = limits;
-    this.wall = wall;
-    this.events = events;
   }
 
-  CompletionStage<Acknowledged> append(Append request, Call call) {
-    Bucket bucket = Bucket.of(request.id());
+  CompletionStage<?> append(Append request, Bucket bucket, Call call) {
+    ChannelId channel = request.channel();
     CompletionStage<?> message =
         database.write(
-            table.insert(request.channel(), request.id(), request.author(), request.body()), call);
-    CompletionStage<?> kept =
-        isKnown(request.channel(), bucket, call)
-            ? message
-            : StatementGroup.withIndex(
-                message, index(List.of(new Bucket.Key(request.channel(), bucket)), call));
-    return kept.thenApply(done -> new Acknowledged());
+            table.insert(channel, bucket, request.id(), request.author(), request.body()), call);
+    return isKnown(channel, bucket, request.id(), call)
+        ? message
+        : StatementGroup.withIndex(message, index(List.of(new Entry(channel, bucket)), call));
   }
 
-  CompletionStage<Void> appendAll(List<AppendAll> requests, Call call) {
+  CompletionStage<Void> appendAll(List<PlacedBatch> requests, Call call) {
     List<Batch> batches = new ArrayList<>();
-    List<Bucket.Key> unindexed = new ArrayList<>();
-    for (AppendAll request : requests) {
-      Map<Bucket, List<Message>> buckets = new TreeMap<>();
-      for (Message message : request.messages()) {
-        buckets.computeIfAbsent(Bucket.of(message.id()), _ -> new ArrayList<>()).add(message);
-      }
-      buckets.forEach((bucket, messages) -> {
-        addPartition(batches, request.channel(), messages);
-        if (!isKnown(request.channel(), bucket, call)) {
-          unindexed.add(new Bucket.Key(request.channel(), bucket));
-        }
-      });
+    List<Entry> unindexed = new ArrayList<>();
+    for (PlacedBatch request : requests) {
+      request
+          .byBucket()
+          .forEach((bucket, messages) -> {
+            addPartition(batches, request.channel(), bucket, messages);
+            if (!isKnown(request.channel(), bucket, messages.getLast().id(), call)) {
+              unindexed.add(new Entry(request.channel(), bucket));
+            }
+          });
     }
     List<Supplier<CompletionStage<?>>> writes = new ArrayList<>();
     batches.forEach(batch -> writes.add(() -> write(batch, call)));
     List<Supplier<CompletionStage<?>>> entries = new ArrayList<>();
     CqlExecutor.chunks(unindexed.stream(), CqlExecutor.MAX_BATCH_PARTITIONS)
-        .forEach(keys -> entries.add(() -> index(keys, call)));
+        .forEach(chunk -> entries.add(() -> index(chunk, call)));
 
     CompletionStage<Void> stored = StatementGroup.all(writes, limits.concurrency());
     CompletionStage<Void> indexed =
@@ -107,7 +103,8 @@ final class MessageAppender {
   }
 
   /** Splits a large partition into batches. A small one joins the previous batch if it fits. */
-  private void addPartition(List<Batch> batches, ChannelId channel, List<Message> messages) {
+  private void addPartition(
+      List<Batch> batches, ChannelId channel, Bucket bucket, List<Message> messages) {
     Batch batch = new Batch();
     for (Message message : messages) {
       int size = message.body().bytes() + ROW_BYTES;
@@ -115,7 +112,7 @@ final class MessageAppender {
         batches.add(batch);
         batch = new Batch();
       }
-      batch.rows.add(table.insert(channel, message.id(), message.author(), message.body()));
+      batch.rows.add(table.insert(channel, bucket, message.id(), message.author(), message.body()));
       batch.bytes += size;
     }
     if (batches.isEmpty() || !batches.getLast().tryMerge(batch)) {
@@ -132,21 +129,38 @@ final class MessageAppender {
         : database.writePartitions(batch.rows, call);
   }
 
-  private CompletionStage<?> index(List<Bucket.Key> keys, Call call) {
+  /** Format 2 marks a channel before it indexes a ten-day bucket; see {@link OlderMessages}. */
+  private CompletionStage<?> index(List<Entry> entries, Call call) {
+    List<ChannelId> unmarked =
+        entries.stream()
+            .filter(entry -> format.isSwitched() && entry.bucket.isFormat1())
+            .map(Entry::channel)
+            .distinct()
+            .toList();
+    return unmarked.isEmpty()
+        ? insert(entries, call)
+        : older.mark(unmarked, call).thenCompose(done -> insert(entries, call));
+  }
+
+  private CompletionStage<Void> insert(List<Entry> entries, Call call) {
     long sentAtMillis = wall.millis();
+    List<BoundStatement> rows =
+        entries.stream()
+            .map(entry -> index.insert(entry.channel, entry.bucket, sentAtMillis))
+            .toList();
     return database
-        .writePartitions(keys.stream().map(key -> index.insert(key, sentAtMillis)).toList(), call)
+        .writePartitions(rows, call)
         .thenAccept(done ->
             known.forEach((durability, cache) -> {
               if (durability.compareTo(database.durability(call)) <= 0) {
-                keys.forEach(key -> cache.wrote(key.channel(), key.bucket(), sentAtMillis));
+                entries.forEach(entry -> cache.wrote(entry.channel, entry.bucket, sentAtMillis));
               }
             }));
   }
 
-  private boolean isKnown(ChannelId channel, Bucket bucket, Call call) {
+  private boolean isKnown(ChannelId channel, Bucket bucket, MessageId id, Call call) {
     IndexedBucketCache buckets = known.get(database.durability(call));
-    return buckets != null && buckets.isKnown(channel, bucket);
+    return buckets != null && buckets.isKnown(channel, bucket, id);
   }
 
   /** The message rows of one statement. */

@@ -1,7 +1,6 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.Acknowledged;
-import dev.weir.messages.AppendAll;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
 import dev.weir.messages.Delete;
@@ -12,6 +11,8 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
 import dev.weir.node.requests.RequestProgress;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,67 +47,61 @@ final class MessageDeleter {
   private final DeletionLog log;
   private final WriteLimits limits;
 
-  MessageDeleter(
-      CqlExecutor database,
-      MessageTable messages,
-      BucketIndex index,
-      EmptyBucketCleanup cleanup,
-      DeletionLog log,
-      WriteLimits limits) {
-    this.database = database;
-    this.index = index;
-    this.messages = messages;
-    this.cleanup = cleanup;
-    this.log = log;
-    this.limits = limits;
+  MessageDeleter(FormatMessages.Tables tables) {
+    this.database = tables.database;
+    this.index = tables.index;
+    this.messages = tables.messages;
+    this.cleanup = tables.cleanup;
+    this.log = tables.deletions;
+    this.limits = tables.settings.writes();
   }
 
-  CompletionStage<Acknowledged> delete(Delete request, Call call) {
+  CompletionStage<Acknowledged> delete(Delete request, Bucket bucket, Call call) {
     List<MessageId> ids = List.of(request.id());
     CompletionStage<Acknowledged> deletion =
         database
-            .write(messages.delete(request.channel(), ids, request.atMicros()), call)
+            .write(messages.delete(request.channel(), bucket, ids, request.atMicros()), call)
             .thenApply(done -> new Acknowledged());
     return log.record(request.channel(), ids, deletion, call);
   }
 
-  CompletionStage<BulkProgress> bulk(DeleteBulk request, Call call) {
+  /** The layout must be final for all selected ids. */
+  CompletionStage<BulkProgress> bulk(DeleteBulk request, ChannelLayout layout, Call call) {
     return switch (request.selection()) {
       case DeleteBulk.Ids some ->
-          log.record(
-              request.channel(),
-              some.ids(),
-              byIds(request.channel(), some.ids(), request.atMicros(), call),
-              call);
-      case DeleteBulk.Before before -> below(request, before.id(), call);
+          log.record(request.channel(), some.ids(), byIds(request, some.ids(), layout, call), call);
+      case DeleteBulk.Before before -> below(request, before.id(), layout, call);
     };
   }
 
   private CompletionStage<BulkProgress> byIds(
-      ChannelId channel, List<MessageId> ids, long atMicros, Call call) {
+      DeleteBulk request, List<MessageId> ids, ChannelLayout layout, Call call) {
     Map<Bucket, List<MessageId>> buckets = new TreeMap<>();
     for (MessageId id : ids) {
-      buckets.computeIfAbsent(Bucket.of(id), _ -> new ArrayList<>()).add(id);
+      buckets.computeIfAbsent(layout.bucketOf(id.value()), _ -> new ArrayList<>()).add(id);
     }
     List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
-    for (List<MessageId> inBucket : buckets.values()) {
+    buckets.forEach((bucket, inBucket) -> {
       for (List<MessageId> part : CqlExecutor.chunks(inBucket.stream(), CqlExecutor.MAX_IN_KEYS)) {
-        statements.add(() -> database.write(messages.delete(channel, part, atMicros), call));
+        statements.add(() ->
+            database.write(
+                messages.delete(request.channel(), bucket, part, request.atMicros()), call));
       }
-    }
+    });
     return StatementGroup.all(statements, limits.concurrency())
         .thenApply(done -> new BulkProgress(Optional.empty()));
   }
 
-  private CompletionStage<BulkProgress> below(DeleteBulk request, MessageId bound, Call call) {
+  private CompletionStage<BulkProgress> below(
+      DeleteBulk request, MessageId bound, ChannelLayout layout, Call call) {
     if (bound.value() <= MessageId.MIN.value()) {
       return CompletableFuture.completedStage(new BulkProgress(Optional.empty()));
     }
     Set<Bucket> deleted = new TreeSet<>();
-    return sweep(request, bound, deleted, call)
+    return sweep(request, bound, layout, deleted, call)
         .thenCompose(done ->
             log.recordBelow(request.channel(), bound, call)
-                .thenCompose(kept -> sweep(request, bound, deleted, call))
+                .thenCompose(kept -> sweep(request, bound, layout, deleted, call))
                 .exceptionallyCompose(error -> CompletableFuture.failedStage(notLogged(error))))
         .thenApply(found -> progress(request, found));
   }
@@ -122,12 +117,13 @@ final class MessageDeleter {
    * <p>The sweep continues if the caller disconnects.
    */
   private CompletionStage<List<Bucket>> sweep(
-      DeleteBulk request, MessageId bound, Set<Bucket> deleted, Call call) {
-    Bucket newest = Bucket.of(bound.value() - 1);
+      DeleteBulk request, MessageId bound, ChannelLayout layout, Set<Bucket> deleted, Call call) {
+    Bucket newest = layout.bucketOf(bound.value() - 1);
     return index
         .buckets(
             request.channel(),
-            newest,
+            layout,
+            bound.value() - 1,
             ScanDirection.DOWN,
             limits.bulkBuckets() + 1,
             call.with(RequestProgress.staying(call.caller())).at(ReadLevel.STRONG))
@@ -135,7 +131,7 @@ final class MessageDeleter {
         .thenCompose(found -> {
           Set<Bucket> fresh = new TreeSet<>(handled(found));
           fresh.add(newest);
-          fresh.add(new Bucket(newest.number() - 1));
+          fresh.add(layout.bucketOf(newest.first() - 1));
           fresh.removeAll(deleted);
           deleted.addAll(fresh);
           return deleteBelow(request.channel(), fresh, bound, request.atMicros(), call)
@@ -161,11 +157,11 @@ final class MessageDeleter {
    * Deletes imported messages below the channel's deletion bound. The tombstone has the bound's
    * timestamp, which covers every lower id.
    */
-  CompletionStage<Void> reapplyRangeDeletions(List<AppendAll> imported, Call call) {
-    return log.bounds(imported.stream().map(AppendAll::channel).toList(), call)
+  CompletionStage<Void> reapplyRangeDeletions(List<PlacedBatch> imported, Call call) {
+    return log.bounds(imported.stream().map(PlacedBatch::channel).toList(), call)
         .thenCompose(bounds -> {
           List<Supplier<CompletionStage<?>>> deletions = new ArrayList<>();
-          for (AppendAll batch : imported) {
+          for (PlacedBatch batch : imported) {
             bounds
                 .getOrDefault(batch.channel(), Optional.empty())
                 .ifPresent(bound -> deletions.add(() -> reapply(batch, bound, call)));
@@ -179,11 +175,11 @@ final class MessageDeleter {
                     DriverErrors.unwrap(error))));
   }
 
-  private CompletionStage<Void> reapply(AppendAll batch, MessageId bound, Call call) {
+  private CompletionStage<Void> reapply(PlacedBatch batch, MessageId bound, Call call) {
     Set<Bucket> buckets = new TreeSet<>();
     for (Message message : batch.messages()) {
       if (message.id().compareTo(bound) < 0) {
-        buckets.add(Bucket.of(message.id()));
+        buckets.add(batch.layout().bucketOf(message.id().value()));
       }
     }
     return deleteBelow(batch.channel(), buckets, bound, bound.unixMicros(), call);

@@ -1,5 +1,6 @@
 package dev.weir.node.store;
 
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
@@ -10,6 +11,7 @@ import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Edit;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,16 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The statements of the {@code messages} table. Reads run here. Writes are only bound, so that
- * callers can batch them.
+ * The statements of the tables {@code messages} (format 1) and {@code messages_2}. A bucket's
+ * number decides the table. Reads run here. Writes are only bound, so that callers can batch them.
  */
 final class MessageTable {
 
   /** After this many pages without a row, a range has too many tombstones to scan. */
   private static final int MAX_EMPTY_PAGES = 8;
 
-  private static final String SELECT = "SELECT " + StoredRow.COLUMNS + " FROM messages";
-  private static final String DELETE = "DELETE FROM messages USING TIMESTAMP ?";
   private static final String BUCKET = " WHERE channel_id = ? AND bucket = ?";
   private static final String RANGE = BUCKET + " AND message_id >= ? AND message_id <= ?";
   private static final String ROW = BUCKET + " AND message_id = ?";
@@ -40,71 +40,133 @@ final class MessageTable {
    */
   record Rows(List<StoredRow> rows, boolean complete) {}
 
+  /** The head row of a home bucket and its newest messages. */
+  record HomeRows(HeadRow head, Rows rows) {}
+
   /** The statements of one direction. A read without id bounds costs the database less. */
   private record Selects(PreparedStatement bucket, PreparedStatement range) {}
+
+  /** The statements of one table. */
+  private static final class Statements {
+    final Selects newestFirst;
+    final Selects oldestFirst;
+    final PreparedStatement selectRow;
+    final PreparedStatement selectAny;
+    final PreparedStatement selectWriteTime;
+    final PreparedStatement insert;
+    final PreparedStatement update;
+    final PreparedStatement delete;
+    final PreparedStatement deleteBelow;
+
+    Statements(CqlExecutor database, String table) {
+      String select = "SELECT " + StoredRow.COLUMNS + " FROM " + table;
+      String deleteFrom = "DELETE FROM " + table + " USING TIMESTAMP ?";
+      newestFirst = selects(database, select, " LIMIT ?");
+      oldestFirst = selects(database, select, " ORDER BY message_id ASC LIMIT ?");
+      selectRow = database.prepare(select + ROW);
+      selectAny = database.prepare("SELECT message_id FROM " + table + RANGE + " LIMIT 1");
+      selectWriteTime = database.prepare("SELECT author_id, writetime(body) FROM " + table + ROW);
+      insert =
+          database.prepare(
+              "INSERT INTO "
+                  + table
+                  + " (channel_id, bucket, message_id, author_id, body)"
+                  + " VALUES (?, ?, ?, ?, ?) USING TIMESTAMP ?");
+      update = database.prepare("UPDATE " + table + " USING TIMESTAMP ? SET body = ?" + ROW);
+      delete = database.prepare(deleteFrom + BUCKET + " AND message_id IN ?");
+      deleteBelow = database.prepare(deleteFrom + BUCKET + " AND message_id < ?");
+    }
+
+    private static Selects selects(CqlExecutor database, String select, String end) {
+      return new Selects(
+          database.prepare(select + BUCKET + end), database.prepare(select + RANGE + end));
+    }
+  }
 
   private final CqlExecutor database;
   private final StoreEvents events;
   private final TombstoneScans tombstones;
-  private final Selects newestFirst;
-  private final Selects oldestFirst;
-  private final PreparedStatement selectRow;
-  private final PreparedStatement selectAny;
-  private final PreparedStatement selectWriteTime;
-  private final PreparedStatement insert;
-  private final PreparedStatement update;
-  private final PreparedStatement delete;
-  private final PreparedStatement deleteBelow;
+  private final Statements format1;
+  private final Statements format2;
+  private final PreparedStatement selectHome;
   private final UserDefinedType bodyType;
 
   MessageTable(CqlExecutor database, StoreEvents events) {
     this.database = database;
     this.events = events;
     tombstones = new TombstoneScans(database::metadata);
-    newestFirst = selects(" LIMIT ?");
-    oldestFirst = selects(" ORDER BY message_id ASC LIMIT ?");
-    selectRow = database.prepare(SELECT + ROW);
-    selectAny = database.prepare("SELECT message_id FROM messages" + BUCKET + " LIMIT 1");
-    selectWriteTime = database.prepare("SELECT author_id, writetime(body) FROM messages" + ROW);
-    insert =
+    format1 = new Statements(database, "messages");
+    format2 = new Statements(database, "messages_2");
+    selectHome =
         database.prepare(
-            "INSERT INTO messages (channel_id, bucket, message_id, author_id, body)"
-                + " VALUES (?, ?, ?, ?, ?) USING TIMESTAMP ?");
-    update = database.prepare("UPDATE messages USING TIMESTAMP ? SET body = ?" + ROW);
-    delete = database.prepare(DELETE + BUCKET + " AND message_id IN ?");
-    deleteBelow = database.prepare(DELETE + BUCKET + " AND message_id < ?");
-    bodyType = (UserDefinedType) insert.getVariableDefinitions().get("body").getType();
+            "SELECT %s, %s FROM messages_2%s LIMIT ?"
+                .formatted(StoredRow.COLUMNS, HeadRow.COLUMNS, BUCKET));
+    bodyType = (UserDefinedType) format1.insert.getVariableDefinitions().get("body").getType();
   }
 
-  private Selects selects(String end) {
-    return new Selects(
-        database.prepare(SELECT + BUCKET + end), database.prepare(SELECT + RANGE + end));
+  private Statements of(Bucket bucket) {
+    return bucket.isFormat1() ? format1 : format2;
   }
 
   /** Reads up to {@code limit} rows of a range, with a timeout of {@code nanos}. */
   CompletionStage<Rows> select(
       ChannelId channel,
-      Bucket.Range range,
+      BucketRange range,
       ScanDirection direction,
       int limit,
       Call call,
       long nanos) {
-    Selects selects = direction == ScanDirection.DOWN ? newestFirst : oldestFirst;
-    boolean whole = range.isBucket();
+    Statements table = of(range.bucket());
+    Selects selects = direction == ScanDirection.DOWN ? table.newestFirst : table.oldestFirst;
+    boolean whole = range.isPartition();
     BoundStatementBuilder bound =
         (whole ? selects.bucket : selects.range)
             .boundStatementBuilder()
             .setLong(0, channel.value())
             .setInt(1, range.bucket().number());
     if (!whole) {
-      bound = bound.setLong(2, range.low()).setLong(3, range.high());
+      bound = bound.setLong(2, range.low()).setLong(3, belowHeadRow(range.high()));
     }
     BoundStatement statement = bound.setInt(whole ? 2 : 4, limit).setPageSize(limit).build();
-    return firstRows(statement, call, nanos, MAX_EMPTY_PAGES);
+    return firstPage(statement, call, nanos, MAX_EMPTY_PAGES)
+        .thenApply(page -> {
+          boolean complete = page.remaining() < limit && !page.hasMorePages();
+          var rows = new ArrayList<StoredRow>(page.remaining());
+          page.currentPage().forEach(row -> rows.add(StoredRow.of(row)));
+          return new Rows(rows, complete);
+        });
+  }
+
+  /** Reads a channel's head row and at least {@code limit} rows below it, if there are as many. */
+  CompletionStage<HomeRows> selectHome(ChannelId channel, int limit, Call call) {
+    int withHead = limit + 1;
+    BoundStatement statement =
+        selectHome
+            .boundStatementBuilder()
+            .setLong(0, channel.value())
+            .setInt(1, Bucket.HOME)
+            .setInt(2, withHead)
+            .setPageSize(withHead)
+            .build();
+    return firstPage(statement, call, database.leftNanos(call), MAX_EMPTY_PAGES)
+        .thenApply(page -> {
+          boolean complete = page.remaining() < withHead && !page.hasMorePages();
+          HeadRow head = HeadRow.NONE;
+          var rows = new ArrayList<StoredRow>(page.remaining());
+          for (Row row : page.currentPage()) {
+            StoredRow stored = StoredRow.of(row);
+            if (stored.id().value() == HeadRow.ID) {
+              head = HeadRow.of(row);
+            } else {
+              rows.add(stored);
+            }
+          }
+          return new HomeRows(head, new Rows(rows, complete));
+        });
   }
 
   /** Skips empty pages. All pages share the timeout. */
-  private CompletionStage<Rows> firstRows(
+  private CompletionStage<AsyncResultSet> firstPage(
       BoundStatement statement, Call call, long nanos, int pagesLeft) {
     CqlExecutor.throwIfCancelled(call);
     events.record(StoreEvent.BUCKET_READ);
@@ -113,49 +175,46 @@ final class MessageTable {
         .readWithin(statement, call, nanos)
         .whenComplete((page, failure) -> tombstones.observe(statement, page, failure))
         .thenCompose(page -> {
-          var rows = new ArrayList<StoredRow>(page.remaining());
-          page.currentPage().forEach(row -> rows.add(StoredRow.of(row)));
-          if (rows.isEmpty() && page.hasMorePages() && pagesLeft > 0) {
+          if (page.remaining() == 0 && page.hasMorePages() && pagesLeft > 0) {
             long left = database.leftNanos(call) - reservedNanos;
-            return firstRows(CqlExecutor.nextPage(statement, page), call, left, pagesLeft - 1);
+            return firstPage(CqlExecutor.nextPage(statement, page), call, left, pagesLeft - 1);
           }
-          return CompletableFuture.completedStage(
-              new Rows(rows, rows.size() < statement.getPageSize() && !page.hasMorePages()));
+          return CompletableFuture.completedStage(page);
         });
+  }
+
+  private static long belowHeadRow(long id) {
+    return Math.min(id, HeadRow.ID - 1);
   }
 
   TombstoneScans tombstones() {
     return tombstones;
   }
 
-  CompletionStage<Optional<StoredRow>> selectOne(ChannelId channel, MessageId id, Call call) {
+  CompletionStage<Optional<StoredRow>> selectOne(
+      ChannelId channel, Bucket bucket, MessageId id, Call call) {
     CqlExecutor.throwIfCancelled(call);
     events.record(StoreEvent.ROW_READ);
     return database
-        .read(bindRow(selectRow, channel, id), call)
+        .read(bindRow(of(bucket).selectRow, channel, bucket, id), call)
         .thenApply(result -> Optional.ofNullable(result.one()).map(StoredRow::of));
   }
 
   /** Whether no replica in any region has a row in the bucket. */
   CompletionStage<Boolean> isEmptyOnAllReplicas(ChannelId channel, Bucket bucket) {
     events.record(StoreEvent.CONFIRMING_READ);
-    return isEmpty(selectAny.bind(channel.value(), bucket.number()).setPageSize(1));
-  }
-
-  private CompletionStage<Boolean> isEmpty(BoundStatement statement) {
-    return database
-        .readAllReplicas(statement)
-        .thenCompose(result ->
-            result.remaining() == 0 && result.hasMorePages()
-                ? isEmpty(CqlExecutor.nextPage(statement, result))
-                : CompletableFuture.completedStage(result.remaining() == 0));
+    return database.isEmptyOnAllReplicas(
+        of(bucket)
+            .selectAny
+            .bind(channel.value(), bucket.number(), bucket.first(), belowHeadRow(bucket.last()))
+            .setPageSize(1));
   }
 
   /** The write time of the row's body, if no replica in any region has its author. */
-  CompletionStage<OptionalLong> orphanEditMicros(ChannelId channel, MessageId id) {
+  CompletionStage<OptionalLong> orphanEditMicros(ChannelId channel, Bucket bucket, MessageId id) {
     events.record(StoreEvent.CONFIRMING_READ);
     return database
-        .readAllReplicas(bindRow(selectWriteTime, channel, id))
+        .readAllReplicas(bindRow(of(bucket).selectWriteTime, channel, bucket, id))
         .thenApply(result -> {
           Row row = result.one();
           return row == null || !row.isNull(0) || row.isNull(1)
@@ -165,42 +224,44 @@ final class MessageTable {
   }
 
   /** The write has the id's timestamp, so repeating it changes nothing. */
-  BoundStatement insert(ChannelId channel, MessageId id, long author, Body body) {
-    return bindRow(insert, channel, id)
+  BoundStatement insert(ChannelId channel, Bucket bucket, MessageId id, long author, Body body) {
+    return bindRow(of(bucket).insert, channel, bucket, id)
         .setLong(3, author)
         .setUdtValue(4, cell(body))
         .setLong(5, id.unixMicros());
   }
 
   /** Writes only the body, whether or not the message exists. */
-  BoundStatement update(Edit edit) {
-    return update
+  BoundStatement update(Edit edit, Bucket bucket) {
+    return of(bucket)
+        .update
         .bind()
         .setLong(0, edit.atMicros())
         .setUdtValue(1, cell(edit.body()).setLong(2, edit.atMicros()))
         .setLong(2, edit.channel().value())
-        .setInt(3, Bucket.of(edit.id()).number())
+        .setInt(3, bucket.number())
         .setLong(4, edit.id().value());
   }
 
-  /** Row tombstones. All ids must belong to one bucket. */
-  BoundStatement delete(ChannelId channel, List<MessageId> ids, long atMicros) {
-    return delete
-        .bind(atMicros, channel.value(), Bucket.of(ids.getFirst()).number())
+  /** Row tombstones. All ids must belong to the bucket. */
+  BoundStatement delete(ChannelId channel, Bucket bucket, List<MessageId> ids, long atMicros) {
+    return of(bucket)
+        .delete
+        .bind(atMicros, channel.value(), bucket.number())
         .setList(3, ids.stream().map(MessageId::value).toList(), Long.class);
   }
 
   /** One range tombstone. */
   BoundStatement deleteBelow(ChannelId channel, Bucket bucket, MessageId bound, long atMicros) {
-    return deleteBelow.bind(atMicros, channel.value(), bucket.number(), bound.value());
+    return of(bucket).deleteBelow.bind(atMicros, channel.value(), bucket.number(), bound.value());
   }
 
   private static BoundStatement bindRow(
-      PreparedStatement statement, ChannelId channel, MessageId id) {
+      PreparedStatement statement, ChannelId channel, Bucket bucket, MessageId id) {
     return statement
         .bind()
         .setLong(0, channel.value())
-        .setInt(1, Bucket.of(id).number())
+        .setInt(1, bucket.number())
         .setLong(2, id.value());
   }
 

@@ -1,7 +1,10 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -29,28 +32,42 @@ final class NewestBucketHints {
    * The hint for a channel that has an index entry.
    *
    * @param messages a lower bound of the bucket's message count
+   * @param neededOlder whether the newest page reached back to format 1
    */
-  private record Seen(ChannelId channel, Bucket bucket, int messages) {}
+  private record Seen(ChannelId channel, int bucket, int messages, boolean neededOlder) {}
 
   private final AtomicReferenceArray<@Nullable Seen> slots = new AtomicReferenceArray<>(SLOTS);
   private final InstantSource wall;
+  private final long marginMillis;
 
   /** Moving share of first reads that the current bucket filled. Lost updates are harmless. */
   private volatile int busyShare;
 
-  NewestBucketHints(InstantSource wall) {
+  /**
+   * Creates empty hints.
+   *
+   * @param margin how long before a bucket's end the next one may have messages
+   */
+  NewestBucketHints(InstantSource wall, Duration margin) {
     this.wall = wall;
+    this.marginMillis = margin.toMillis();
   }
 
   /** The bucket that a newest-first scan probably reads first. */
-  Bucket likely(ChannelId channel) {
-    return find(channel).map(Seen::bucket).orElseGet(() -> at(wall.millis()));
+  Bucket likely(ChannelId channel, ChannelLayout layout) {
+    return find(channel).flatMap(seen -> layout.bucket(seen.bucket)).orElseGet(() -> present(layout));
+  }
+
+  /** Whether the channel's newest page probably needs its home bucket and no other. */
+  boolean fitsHome(ChannelId channel) {
+    Seen seen = find(channel).orElse(null);
+    return seen == null || (seen.bucket == Bucket.HOME && !seen.neededOlder);
   }
 
   /** The current bucket, if it probably satisfies the scan alone. */
   Optional<Bucket> only(BucketScan.Bounds bounds, int limit) {
     Optional<Seen> found = find(bounds.channel());
-    Bucket present = at(wall.millis());
+    Bucket present = present(bounds.layout());
     if (found.isEmpty()) {
       return bounds.isWhole() && busyShare > NEARLY_ALL && isNewest(present)
           ? Optional.of(present)
@@ -58,7 +75,7 @@ final class NewestBucketHints {
     }
     Seen seen = found.get();
     boolean fills =
-        bounds.from() == Long.MAX_VALUE && seen.bucket.equals(present) && seen.messages > limit;
+        bounds.from() == Long.MAX_VALUE && seen.bucket == present.number() && seen.messages > limit;
     return bounds.from() >= present.first()
             && !bounds.range(present).isEmpty()
             && (fills || endsWithin(present, bounds))
@@ -72,31 +89,32 @@ final class NewestBucketHints {
     return bounds.direction() == ScanDirection.UP || bounds.to() >= newest.first();
   }
 
-  private boolean isNewest(Bucket present) {
-    return at(wall.millis() + IndexedBucketCache.TRUSTED_AFTER_END.toMillis()).equals(present);
+  /** Whether no later bucket can have messages. */
+  boolean isNewest(Bucket bucket) {
+    return wall.millis() + marginMillis < bucket.endMillis();
   }
 
-  /** Records the newest bucket, and how many messages a scan saw there. */
-  void recordScan(ChannelId channel, Bucket newest, int messages, int wanted) {
-    if (find(channel).isEmpty()) {
-      boolean busy = messages > wanted && newest.equals(at(wall.millis()));
+  /** Records the newest bucket, and what a scan of the whole channel saw. */
+  void recordScan(BucketScan.Bounds bounds, Bucket newest, BucketScan scan, int wanted) {
+    int messages = scan.seenInFirstBucket();
+    if (find(bounds.channel()).isEmpty()) {
+      boolean busy = messages > wanted && newest.equals(present(bounds.layout()));
       busyShare += ((busy ? ALL : 0) - busyShare) / MEMORY;
     }
-    recordScan(channel, newest, messages);
-  }
-
-  private void recordScan(ChannelId channel, Bucket newest, int messages) {
-    Seen now = new Seen(channel, newest, messages);
-    int slot = slotOf(channel);
-    if (!now.equals(slots.get(slot))) {
-      slots.set(slot, now);
-    }
+    record(new Seen(bounds.channel(), newest.number(), messages, scan.endedInFormat1()));
   }
 
   /** Records the newest bucket according to the index. */
   void recordNewest(ChannelId channel, Bucket newest) {
-    if (find(channel).filter(seen -> seen.bucket.equals(newest)).isEmpty()) {
-      recordScan(channel, newest, 0);
+    if (find(channel).filter(seen -> seen.bucket == newest.number()).isEmpty()) {
+      record(new Seen(channel, newest.number(), 0, false));
+    }
+  }
+
+  private void record(Seen now) {
+    int slot = slotOf(now.channel);
+    if (!now.equals(slots.get(slot))) {
+      slots.set(slot, now);
     }
   }
 
@@ -105,8 +123,8 @@ final class NewestBucketHints {
         .filter(seen -> seen.channel.equals(channel));
   }
 
-  private static Bucket at(long unixMillis) {
-    return Bucket.of(MessageId.floor(unixMillis));
+  private Bucket present(ChannelLayout layout) {
+    return layout.bucketOf(MessageId.floor(wall.millis()).value());
   }
 
   private static int slotOf(ChannelId channel) {

@@ -1,6 +1,7 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -48,7 +49,7 @@ final class OrphanEditScrubber {
   }
 
   /** Reports a row that was read. Returns whether its removal was started. */
-  boolean found(ChannelId channel, StoredRow row) {
+  boolean found(ChannelId channel, Bucket bucket, StoredRow row) {
     OptionalLong edited = row.orphanEditMicros();
     if (edited.isEmpty()) {
       return false;
@@ -61,8 +62,8 @@ final class OrphanEditScrubber {
     }
     var _ =
         messages
-            .orphanEditMicros(channel, row.id())
-            .thenCompose(written -> remove(orphan, written))
+            .orphanEditMicros(channel, bucket, row.id())
+            .thenCompose(written -> remove(orphan, bucket, written))
             .whenComplete((removed, error) -> {
               limiter.release();
               if (error != null) {
@@ -74,13 +75,14 @@ final class OrphanEditScrubber {
     return true;
   }
 
-  private CompletionStage<Boolean> remove(OrphanEdit orphan, OptionalLong writtenMicros) {
+  private CompletionStage<Boolean> remove(
+      OrphanEdit orphan, Bucket bucket, OptionalLong writtenMicros) {
     if (writtenMicros.isEmpty() || writtenMicros.getAsLong() != orphan.editedAtMicros) {
       return CompletableFuture.completedStage(false);
     }
     return database
         .writeInBackground(
-            messages.delete(orphan.channel, List.of(orphan.id), orphan.editedAtMicros))
+            messages.delete(orphan.channel, bucket, List.of(orphan.id), orphan.editedAtMicros))
         .thenApply(done -> true);
   }
 }

@@ -1,5 +1,6 @@
 package dev.weir.node.store;
 
+import dev.weir.node.store.layout.Bucket;
 import java.util.NavigableSet;
 
 /** The order in which a scan reads a channel, and the arithmetic on ranges that depends on it. */
@@ -9,25 +10,20 @@ enum ScanDirection {
   /** Oldest first. */
   UP;
 
-  /** The last possible id. */
-  long farthest() {
-    return this == DOWN ? Long.MIN_VALUE : Long.MAX_VALUE;
-  }
-
   /** The part of a bucket between two ids, both inclusive; may be empty. */
-  Bucket.Range within(Bucket bucket, long from, long to) {
+  BucketRange within(Bucket bucket, long from, long to) {
     long low = this == DOWN ? to : from;
     long high = this == DOWN ? from : to;
-    return new Bucket.Range(bucket, Math.max(low, bucket.first()), Math.min(high, bucket.last()));
+    return new BucketRange(bucket, Math.max(low, bucket.first()), Math.min(high, bucket.last()));
   }
 
   /** The split point after the first {@code span} ids: the lowest id of the upper part. */
-  long splitPoint(Bucket.Range range, long span) {
+  long splitPoint(BucketRange range, long span) {
     return this == DOWN ? range.high() - span + 1 : range.low() + span;
   }
 
   /** The range up to its first split point, or all of it. */
-  Bucket.Range first(Bucket.Range range, NavigableSet<Long> splitPoints) {
+  BucketRange first(BucketRange range, NavigableSet<Long> splitPoints) {
     Long point = this == DOWN ? splitPoints.floor(range.high()) : splitPoints.higher(range.low());
     if (point == null || point <= range.low() || point > range.high()) {
       return range;
@@ -36,17 +32,17 @@ enum ScanDirection {
   }
 
   /** The rest of a range after {@code edge}. */
-  Bucket.Range beyond(Bucket.Range range, long edge) {
+  BucketRange beyond(BucketRange range, long edge) {
     return this == DOWN ? range.upTo(edge - 1) : range.from(edge + 1);
   }
 
   /** The last id of a range. */
-  long end(Bucket.Range range) {
+  long end(BucketRange range) {
     return this == DOWN ? range.low() : range.high();
   }
 
   /** Whether the range starts where its bucket starts. */
-  boolean startsBucket(Bucket.Range range) {
+  boolean startsBucket(BucketRange range) {
     return this == DOWN
         ? range.high() == range.bucket().last()
         : range.low() == range.bucket().first();

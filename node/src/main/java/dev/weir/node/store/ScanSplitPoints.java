@@ -1,6 +1,7 @@
 package dev.weir.node.store;
 
 import dev.weir.messages.Ticker;
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.Map;
@@ -34,7 +35,7 @@ final class ScanSplitPoints {
   private final Ticker ticker;
 
   /** For each bucket: split point to expiry time, in ticker nanoseconds. */
-  private final LruCache<Bucket.Key, ConcurrentSkipListMap<Long, Long>> buckets =
+  private final LruCache<Partition, ConcurrentSkipListMap<Long, Long>> buckets =
       new LruCache<>(MAX_BUCKETS);
 
   ScanSplitPoints(Ticker ticker) {
@@ -42,9 +43,9 @@ final class ScanSplitPoints {
   }
 
   /** The range up to its first split point, or all of it. */
-  Bucket.Range first(ChannelId channel, Bucket.Range range, ScanDirection direction) {
+  BucketRange first(ChannelId channel, BucketRange range, ScanDirection direction) {
     return buckets
-        .get(new Bucket.Key(channel, range.bucket()))
+        .get(new Partition(channel, range.bucket()))
         .map(points -> {
           long now = ticker.nanos();
           points.values().removeIf(end -> end - now <= 0);
@@ -53,9 +54,14 @@ final class ScanSplitPoints {
         .orElse(range);
   }
 
+  /** Whether a scan had to split the partition. Expired points count until a scan drops them. */
+  boolean isSplit(Partition partition) {
+    return buckets.get(partition).filter(points -> !points.isEmpty()).isPresent();
+  }
+
   void add(ChannelId channel, Bucket bucket, long point, Cause cause) {
     ConcurrentSkipListMap<Long, Long> points =
-        buckets.getOrPut(new Bucket.Key(channel, bucket), new ConcurrentSkipListMap<>());
+        buckets.getOrPut(new Partition(channel, bucket), new ConcurrentSkipListMap<>());
     points.put(point, ticker.nanos() + cause.lasts.toNanos());
     if (points.size() > MAX_POINTS) {
       // Never evict the new split point, or the scan would fail there again.

@@ -40,7 +40,8 @@ final class SchemaMigrations {
           "004-imports.cql",
           "005-import-claims.cql",
           "006-channel-names.cql",
-          "007-worker-eighths.cql");
+          "007-worker-eighths.cql",
+          "008-storage-format-2.cql");
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version

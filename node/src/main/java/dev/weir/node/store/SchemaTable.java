@@ -20,7 +20,7 @@ record SchemaTable(String name, Map<String, String> columns) {
       Pattern.compile("CREATE TABLE IF NOT EXISTS (\\w+) \\(\n(.*?)\n\\)", Pattern.DOTALL);
 
   private static final Pattern COLUMN =
-      Pattern.compile("^ +(\\w+) ([\\w<>]+)(?: PRIMARY KEY| static)?,?$", Pattern.MULTILINE);
+      Pattern.compile("^ +(\\w+) ([\\w<>,]+?)(?: PRIMARY KEY| static)?,?$", Pattern.MULTILINE);
 
   /** Parses the tables of a step. */
   static List<SchemaTable> of(String cql) {

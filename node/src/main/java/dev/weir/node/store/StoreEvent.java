@@ -1,5 +1,7 @@
 package dev.weir.node.store;
 
+import dev.weir.node.store.layout.LayoutEvent;
+
 /** The events that a store counts. The names are metric tags. */
 public enum StoreEvent {
   /** A read of a channel's index partition. */
@@ -20,10 +22,29 @@ public enum StoreEvent {
   SCRUB_FAILED,
   /** An empty bucket was removed from the index. */
   BUCKET_MARKED_EMPTY,
-  /** Removing an empty bucket failed; a later read tries again. */
+  /** Removing an empty bucket or checking for older ones failed; a later read tries again. */
   MARK_FAILED,
   /** An entry of a channel's index was written. */
   INDEX_WRITE,
   /** A batch of messages was written. */
-  BATCH_WRITE
+  BATCH_WRITE,
+  /** A read of a channel's layout alone. */
+  LAYOUT_READ,
+  /** A change of a channel's bucket width, proposed by this node, was committed. */
+  WIDTH_CHANGED,
+  /** A change of width failed, usually because a region is away; a later append tries again. */
+  WIDTH_CHANGE_FAILED,
+  /** A request failed because the outcome of a change of width was out of reach. */
+  WIDTH_IN_DOUBT,
+  /** A sampled append went to a bucket above the size bound. */
+  BUCKET_OVERSIZED;
+
+  static StoreEvent of(LayoutEvent event) {
+    return switch (event) {
+      case CHANGE_COMMITTED -> WIDTH_CHANGED;
+      case CHANGE_FAILED -> WIDTH_CHANGE_FAILED;
+      case CHANGE_IN_DOUBT -> WIDTH_IN_DOUBT;
+      case BUCKET_OVERSIZED -> BUCKET_OVERSIZED;
+    };
+  }
 }

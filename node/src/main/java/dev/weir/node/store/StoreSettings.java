@@ -4,6 +4,7 @@ import dev.weir.messages.Durability;
 import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.ConfigSection;
 import dev.weir.node.config.Settings;
+import dev.weir.node.store.layout.LayoutScale;
 import java.time.Duration;
 
 /**
@@ -11,6 +12,7 @@ import java.time.Duration;
  *
  * @param clockDrift also backdates the removal of a bucket from the index, so that concurrent index
  *     writes win
+ * @param scale has no key, because all nodes must agree on it; only tests shrink it
  */
 public record StoreSettings(
     StoreConnection connection,
@@ -18,7 +20,8 @@ public record StoreSettings(
     WriteLimits writes,
     Duration clockDrift,
     Duration scrubAfter,
-    Durability durability) {
+    Durability durability,
+    LayoutScale scale) {
 
   public static final ConfigSection KEYS = new ConfigSection("Stored data");
 
@@ -35,6 +38,17 @@ public record StoreSettings(
           .help(
               "The tolerated difference between clocks. Ids and timestamps further in the"
                   + " future are rejected. Must exceed database.request-timeout.");
+
+  /** Creates settings with the real scale. */
+  public StoreSettings(
+      StoreConnection connection,
+      ReadLimits reads,
+      WriteLimits writes,
+      Duration clockDrift,
+      Duration scrubAfter,
+      Durability durability) {
+    this(connection, reads, writes, clockDrift, scrubAfter, durability, LayoutScale.REAL);
+  }
 
   /** Returns the defaults for a connection. */
   public static StoreSettings of(StoreConnection connection) {
@@ -60,14 +74,18 @@ public record StoreSettings(
   }
 
   public StoreSettings with(ReadLimits other) {
-    return new StoreSettings(connection, other, writes, clockDrift, scrubAfter, durability);
+    return new StoreSettings(connection, other, writes, clockDrift, scrubAfter, durability, scale);
   }
 
   public StoreSettings with(WriteLimits other) {
-    return new StoreSettings(connection, reads, other, clockDrift, scrubAfter, durability);
+    return new StoreSettings(connection, reads, other, clockDrift, scrubAfter, durability, scale);
   }
 
   public StoreSettings with(Durability other) {
-    return new StoreSettings(connection, reads, writes, clockDrift, scrubAfter, other);
+    return new StoreSettings(connection, reads, writes, clockDrift, scrubAfter, other, scale);
+  }
+
+  StoreSettings with(LayoutScale other) {
+    return new StoreSettings(connection, reads, writes, clockDrift, scrubAfter, durability, other);
   }
 }

@@ -1,11 +1,12 @@
 package dev.weir.node.store;
 
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The reads of one partition of {@code messages} that scanned many tombstones.
+ * The reads of one partition of messages that scanned many tombstones.
  *
  * @param warned the reads that Cassandra answered with a warning
  * @param tombstones the most that one of those reads scanned
@@ -13,6 +14,11 @@ import java.util.OptionalLong;
  */
 public record TombstoneScan(
     ChannelId channel, int bucket, long warned, long tombstones, long aborted, Location location) {
+
+  /** The name of the partition's table. */
+  public String table() {
+    return bucket < Bucket.HOME ? "messages" : "messages_2";
+  }
 
   /**
    * Where the partition is stored.

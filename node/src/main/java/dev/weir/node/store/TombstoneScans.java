@@ -48,7 +48,7 @@ final class TombstoneScans {
   }
 
   private final Supplier<Metadata> metadata;
-  private final Map<Bucket.Key, Counts> partitions = new HashMap<>();
+  private final Map<Partition, Counts> partitions = new HashMap<>();
 
   TombstoneScans(Supplier<Metadata> metadata) {
     this.metadata = metadata;
@@ -72,7 +72,7 @@ final class TombstoneScans {
 
   private synchronized void add(Counts counts) {
     var key =
-        new Bucket.Key(new ChannelId(counts.read.getLong(0)), new Bucket(counts.read.getInt(1)));
+        new Partition(new ChannelId(counts.read.getLong(0)), counts.read.getInt(1));
     if (partitions.size() < MAX_PARTITIONS || partitions.containsKey(key)) {
       partitions.merge(key, counts, Counts::plus);
     }
@@ -80,7 +80,7 @@ final class TombstoneScans {
 
   /** Returns the scans since the last call. */
   List<TombstoneScan> take() {
-    Map<Bucket.Key, Counts> taken;
+    Map<Partition, Counts> taken;
     synchronized (this) {
       taken = Map.copyOf(partitions);
       partitions.clear();
@@ -88,10 +88,10 @@ final class TombstoneScans {
     return taken.entrySet().stream().map(each -> scan(each.getKey(), each.getValue())).toList();
   }
 
-  private TombstoneScan scan(Bucket.Key key, Counts counts) {
+  private TombstoneScan scan(Partition key, Counts counts) {
     return new TombstoneScan(
         key.channel(),
-        key.bucket().number(),
+        key.bucket(),
         counts.warned,
         counts.tombstones,
         counts.aborted,

@@ -2,8 +2,8 @@
  * Message storage in ScyllaDB or Cassandra, or in memory.
  *
  * <p>Start at {@link dev.weir.node.store.CqlStore}. {@code HistoryReader} and {@code BucketScan}
- * read pages; {@code MessageAppender} and {@code MessageDeleter} write. Each table's statements are
- * in one class. {@link dev.weir.node.store.WorkerLeases} leases the worker numbers in message ids.
+ * read pages; {@code MessageAppender} and {@code MessageDeleter} write. {@code FormatMessages}
+ * gives them the channel's buckets. Each table's statements are in one class. {@link dev.weir.node.store.WorkerLeases} leases the worker numbers in message ids.
  * {@link dev.weir.node.store.InMemoryStore} passes the same {@code StoreContract}, which is in the
  * test jar.
  *

@@ -2,6 +2,7 @@ package dev.weir.node.store;
 
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -42,6 +43,32 @@ final class CqlStores {
         System::nanoTime,
         events,
         new DriverResources(EventLoops.start("weir-store-test"), registry, new Random(1)));
+  }
+
+  /** Opens a store that keeps to one format, whatever the keyspace says. */
+  static CqlStore open(
+      StoreSettings settings, SettableClock wall, StoreEvents events, StorageFormat format) {
+    return open(settings, wall, events, new SimpleMeterRegistry(), format);
+  }
+
+  static CqlStore open(
+      StoreSettings settings,
+      SettableClock wall,
+      StoreEvents events,
+      MeterRegistry registry,
+      StorageFormat format) {
+    return CqlStore.open(
+        settings,
+        wall,
+        System::nanoTime,
+        events,
+        new DriverResources(EventLoops.start("weir-store-test"), registry, new Random(1)),
+        format);
+  }
+
+  /** A keyspace that was upgraded some time ago. */
+  static StorageFormat upgraded(SettableClock wall, Duration ago) {
+    return new StorageFormat(wall.millis() - ago.toMillis(), false);
   }
 
   /** Separate sessions for inspecting a store's tables. */

@@ -8,6 +8,7 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.layout.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ final class EmptyMarkHidesInsertIT {
   @Test
   void insertBetweenReadAndMark_staysVisible() {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
-    Bucket bucket = Bucket.of(subject.idAgo(Duration.ofDays(100), 0));
+    Bucket bucket = StoreFixture.tenDaysOf(subject.idAgo(Duration.ofDays(100), 0));
     long readStart = WALL.millis();
     WALL.advance(Duration.ofMillis(5));
     MessageId late = subject.append(subject.idAgo(Duration.ofDays(100), 0));
@@ -110,7 +111,7 @@ final class EmptyMarkHidesInsertIT {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId late = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long readStart = WALL.millis() + Duration.ofSeconds(59).toMillis();
-    marks.remove(subject.channel(), Bucket.of(late), readStart).toCompletableFuture().join();
+    marks.remove(subject.channel(), StoreFixture.tenDaysOf(late), readStart).toCompletableFuture().join();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent, late);
   }
 
@@ -147,7 +148,7 @@ final class EmptyMarkHidesInsertIT {
     try (CqlStore other = CqlStores.open(slow, WALL, passing)) {
       BulkContract.appendAll(subject.at(other), old);
     }
-    Bucket last = Bucket.of(old.getLast());
+    Bucket last = StoreFixture.tenDaysOf(old.getLast());
     marks(slow.clockDrift())
         .remove(subject.channel(), last, readStart)
         .toCompletableFuture()
@@ -163,7 +164,7 @@ final class EmptyMarkHidesInsertIT {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId hidden = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long tooLate = WALL.millis() + Duration.ofMinutes(10).toMillis();
-    marks.remove(subject.channel(), Bucket.of(hidden), tooLate).toCompletableFuture().join();
+    marks.remove(subject.channel(), StoreFixture.tenDaysOf(hidden), tooLate).toCompletableFuture().join();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent);
   }
 
@@ -237,7 +238,7 @@ final class EmptyMarkHidesInsertIT {
   }
 
   private static long endOfSomeBucket() {
-    return Bucket.of(MessageId.floor(WALL.millis())).endUnixMillis()
+    return StoreFixture.tenDaysOf(MessageId.floor(WALL.millis())).endMillis()
         + Duration.ofDays(3_000).toMillis();
   }
 

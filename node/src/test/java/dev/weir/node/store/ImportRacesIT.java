@@ -98,7 +98,7 @@ final class ImportRacesIT {
 
   private static void write(StoreFixture subject, MessageId id) {
     long channel = subject.channel().value();
-    int bucket = Bucket.of(id).number();
+    int bucket = StoreFixture.tenDaysOf(id).number();
     execute(
         "INSERT INTO messages (channel_id, bucket, message_id, author_id, body)"
             + " VALUES (?, ?, ?, 7, {content: 'old'}) USING TIMESTAMP ?",

@@ -93,12 +93,12 @@ final class NewestBucketHidesNothingIT {
   @Test
   void messageFromBeyondTheBorder_isSeenBeforeTheBorderIsReached() {
     Instant border =
-        Instant.ofEpochMilli(Bucket.of(subject.idAgo(Duration.ZERO, 0)).endUnixMillis());
+        Instant.ofEpochMilli(StoreFixture.tenDaysOf(subject.idAgo(Duration.ZERO, 0)).endMillis());
     WALL.advance(Duration.between(Instant.ofEpochMilli(WALL.millis()), border).minusSeconds(5));
     MessageId here = subject.append(subject.idAgo(Duration.ZERO, 0));
     assertThat(subject.ids(Slice.newest(), 10).getFirst()).isEqualTo(here);
     MessageId ahead = subject.append(subject.idAgo(Duration.ofSeconds(-30), 0));
-    assertThat(Bucket.of(ahead)).isNotEqualTo(Bucket.of(here));
+    assertThat(StoreFixture.tenDaysOf(ahead)).isNotEqualTo(StoreFixture.tenDaysOf(here));
     assertThat(subject.ids(Slice.newest(), 10).getFirst()).isEqualTo(ahead);
     assertThat(subject.ids(Slice.after(here), 10)).containsExactly(ahead);
     assertThat(subject.ids(Slice.since(here), 10)).containsExactly(ahead);

@@ -119,7 +119,7 @@ final class OrphanEditScrubIT {
             SimpleStatement.newInstance(
                 "SELECT body FROM messages WHERE channel_id = ? AND bucket = ? AND message_id = ?",
                 subject.channel().value(),
-                Bucket.of(id).number(),
+                StoreFixture.tenDaysOf(id).number(),
                 id.value()))
         .all()
         .size();

@@ -131,7 +131,7 @@ public interface PageContract {
   /** The last id of a bucket and the first one of the next are neighbours. */
   @Test
   default void borderOfTwoBuckets_losesNothing() {
-    long border = new Bucket(400).first();
+    long border = StoreFixture.tenDays(400).first();
     List<MessageId> oldestFirst = new ArrayList<>();
     for (long value : new long[] {border - 2, border - 1, border, border + 1}) {
       oldestFirst.add(subject().append(new MessageId(value)));

@@ -2,6 +2,7 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class ScanSplitPointsTest {
 
   private static final ChannelId CHANNEL = new ChannelId(42);
-  private static final Bucket BUCKET = new Bucket(400);
+  private static final Bucket BUCKET = StoreFixture.tenDays(400);
 
   private final AtomicLong nanos = new AtomicLong();
   private final ScanSplitPoints borders = new ScanSplitPoints(nanos::get);
@@ -46,7 +47,7 @@ final class ScanSplitPointsTest {
   @Test
   void otherBuckets_haveBordersOfTheirOwn() {
     add(130, ScanSplitPoints.Cause.DELETED_ROWS);
-    Bucket.Range other = new Bucket.Range(new Bucket(401), 100, 200);
+    BucketRange other = new BucketRange(StoreFixture.tenDays(401), 100, 200);
     assertThat(borders.first(CHANNEL, other, ScanDirection.DOWN)).isEqualTo(other);
   }
 
@@ -68,11 +69,11 @@ final class ScanSplitPointsTest {
     borders.add(CHANNEL, BUCKET, border, cause);
   }
 
-  private Bucket.Range first(long low, long high, ScanDirection direction) {
+  private BucketRange first(long low, long high, ScanDirection direction) {
     return borders.first(CHANNEL, range(low, high), direction);
   }
 
-  private static Bucket.Range range(long low, long high) {
-    return new Bucket.Range(BUCKET, low, high);
+  private static BucketRange range(long low, long high) {
+    return new BucketRange(BUCKET, low, high);
   }
 }

@@ -21,6 +21,10 @@ import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
+import dev.weir.node.store.layout.LayoutScale;
+import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +94,17 @@ public final class StoreFixture {
 
   public static MessageId idAt(String instant, int sequence) {
     return MessageId.of(Instant.parse(instant).toEpochMilli(), 0, 0, sequence);
+  }
+
+  /** An id's bucket in format 1. */
+  static Bucket tenDaysOf(MessageId id) {
+    return Bucket.tenDaysOf(id.value());
+  }
+
+  static Bucket tenDays(int number) {
+    return new ChannelLayout(StorageFormat.ONE, List.of(), LayoutScale.REAL)
+        .bucket(number)
+        .orElseThrow();
   }
 
   /** A body derived from the id, so that any mix-up shows. */

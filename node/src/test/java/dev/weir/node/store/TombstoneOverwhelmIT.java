@@ -18,6 +18,7 @@ import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.store.layout.StorageFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,6 +80,25 @@ final class TombstoneOverwhelmIT {
         .containsExactly(ids.getFirst());
   }
 
+  /** The home reaches to 2084, and its head row lies above all tombstones. */
+  @Test
+  @Order(1)
+  void homeFullOfTombstones_isStillReadAndWritten() {
+    StorageFormat format = CqlStores.upgraded(WALL, Duration.ofDays(400));
+    try (CqlStore first = CqlStores.open(database(), WALL, StoreEvents.NONE, format);
+        CqlStore second = CqlStores.open(database(), WALL, StoreEvents.NONE, format)) {
+      StoreFixture reader = subject.at(first);
+      MessageId oldest = deletedButTheFirst(reader, 3 * THRESHOLD).getFirst();
+      assertThat(StoreFixture.idsOf(reader.walkOlder(Slice.newest(), 50))).containsExactly(oldest);
+      assertThat(first.takeTombstoneScans())
+          .extracting(TombstoneScan::table)
+          .containsExactly("messages_2");
+      MessageId fresh = subject.at(second).append(subject.idAgo(Duration.ZERO, 0));
+      assertThat(StoreFixture.idsOf(reader.walkNewer(new Slice.After(MessageId.MIN), 50)))
+          .containsExactly(oldest, fresh);
+    }
+  }
+
   @Test
   @Order(2)
   void eachPage_makesProgressWithinItsReads() {
@@ -124,7 +144,7 @@ final class TombstoneOverwhelmIT {
   @Order(4)
   void followerBehindTombstones_missesNoNewMessage() {
     StoreSettings settings = database();
-    SettableClock wall = new SettableClock(Instant.ofEpochMilli(new Bucket(400).endUnixMillis()));
+    SettableClock wall = new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(400).endMillis()));
     wall.advance(Duration.ofDays(3));
     try (CqlStore impatient =
         CqlStores.open(settings.with(settings.reads().withMaxBucketReads(2)), wall, EVENTS)) {
@@ -157,7 +177,7 @@ final class TombstoneOverwhelmIT {
   @Order(5)
   void latestPageThatWasCutInTheFuture_isFollowedFromThePast() {
     StoreSettings settings = database();
-    SettableClock wall = new SettableClock(Instant.ofEpochMilli(new Bucket(410).endUnixMillis()));
+    SettableClock wall = new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(410).endMillis()));
     wall.advance(Duration.ofDays(3));
     try (CqlStore impatient =
         CqlStores.open(settings.with(settings.reads().withMaxBucketReads(2)), wall, EVENTS)) {

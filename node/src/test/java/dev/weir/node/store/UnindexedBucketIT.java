@@ -44,9 +44,9 @@ final class UnindexedBucketIT {
 
   @Test
   void bucketBeforeTheBoundsOwn_isDeletedToo() {
-    MessageId bound = new MessageId(Bucket.of(subject.idAgo(Duration.ZERO, 0)).first() + 1);
+    MessageId bound = new MessageId(StoreFixture.tenDaysOf(subject.idAgo(Duration.ZERO, 0)).first() + 1);
     MessageId inProgress = new MessageId(bound.value() - 2);
-    assertThat(Bucket.of(inProgress)).isNotEqualTo(Bucket.of(bound));
+    assertThat(StoreFixture.tenDaysOf(inProgress)).isNotEqualTo(StoreFixture.tenDaysOf(bound));
     subject.deleteBelow(bound, WALL.micros());
     subject.append(inProgress);
     assertThat(subject.ids(Slice.newest(), 10)).isEmpty();

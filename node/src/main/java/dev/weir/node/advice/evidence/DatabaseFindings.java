@@ -46,7 +46,7 @@ public final class DatabaseFindings {
                         + " gc_grace_seconds.")
                     .formatted(scan.channel()),
                 evidence(reporter, scan),
-                compaction(scan.location())))
+                compaction(scan)))
         .toList();
   }
 
@@ -79,8 +79,9 @@ public final class DatabaseFindings {
    * A range excludes its start, and Cassandra compacts nothing if start and end are equal. The
    * flush is needed because compaction ignores memtables.
    */
-  private static String compaction(TombstoneScan.Location partition) {
-    String table = quoted(partition.keyspace()) + " messages";
+  private static String compaction(TombstoneScan scan) {
+    TombstoneScan.Location partition = scan.location();
+    String table = quoted(partition.keyspace()) + " " + scan.table();
     String range =
         partition.token().stream()
             .mapToObj(token -> "-st %d -et %d ".formatted(token - 1, token))

@@ -13,7 +13,7 @@ import dev.weir.messages.MessageId;
  * @param first the lowest id
  * @param last the highest id
  */
-public record Bucket(int number, long first, long last) {
+public record Bucket(int number, long first, long last) implements Comparable<Bucket> {
 
   /** The number of a channel's first bucket in format 2, which also holds its layout. */
   public static final int HOME = 1_000_000;
@@ -40,6 +40,21 @@ public record Bucket(int number, long first, long last) {
 
   public boolean isHome() {
     return number == HOME;
+  }
+
+  /** Whether this is a ten-day bucket that reaches into format 2, and so has fewer ids or none. */
+  public boolean isCutShort() {
+    return isFormat1() && last != tenDays(number).last;
+  }
+
+  /** When the next bucket begins, in milliseconds since 1970. */
+  public long endMillis() {
+    return millisOf(last) + 1;
+  }
+
+  @Override
+  public int compareTo(Bucket other) {
+    return Integer.compare(number, other.number);
   }
 
   public boolean contains(long id) {

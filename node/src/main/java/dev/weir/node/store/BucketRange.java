@@ -1,0 +1,38 @@
+package dev.weir.node.store;
+
+import dev.weir.node.store.layout.Bucket;
+
+/** An inclusive range of message ids within one bucket. */
+record BucketRange(Bucket bucket, long low, long high) {
+
+  /** The ids of one millisecond. Ranges are not split further. */
+  static final long SMALLEST_SPAN = 1L << 22;
+
+  boolean isEmpty() {
+    return low > high;
+  }
+
+  /**
+   * Whether the range covers every row of its partition. A home also has the head row. A bucket
+   * that is cut short has copies of later messages while the keyspace changes its format.
+   */
+  boolean isPartition() {
+    return low == bucket.first()
+        && high == bucket.last()
+        && !bucket.isHome()
+        && !bucket.isCutShort();
+  }
+
+  /** The number of ids in the range. */
+  long span() {
+    return high - low + 1;
+  }
+
+  BucketRange from(long id) {
+    return new BucketRange(bucket, id, high);
+  }
+
+  BucketRange upTo(long id) {
+    return new BucketRange(bucket, low, id);
+  }
+}

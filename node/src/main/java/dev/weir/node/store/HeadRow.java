@@ -1,0 +1,62 @@
+package dev.weir.node.store;
+
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.data.TupleValue;
+import com.datastax.oss.driver.api.core.type.TupleType;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.Change;
+import dev.weir.node.store.layout.ChangeLog;
+import dev.weir.node.store.layout.Width;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/**
+ * The first row of a channel's home bucket, which describes the channel. The newest page of a small
+ * channel brings it along, and so needs one statement.
+ *
+ * <p>It is a row with an id that no message has, instead of static columns. Cassandra reads those
+ * by scanning to the first live row, so many deletions would make them unreadable.
+ *
+ * @param changes the entries of the channel's {@link ChangeLog}
+ * @param noIdsBeforeMillis see {@link OlderMessages}
+ */
+record HeadRow(Map<Change, Boolean> changes, OptionalLong noIdsBeforeMillis) {
+
+  /** Dated in 2084, so no write can name it. No range deletion reaches it. */
+  static final long ID = Long.MAX_VALUE;
+
+  /** Selects the head row of the channel that is bound to the marker. */
+  static final String WHERE =
+      " WHERE channel_id = ? AND bucket = " + Bucket.HOME + " AND message_id = " + ID;
+
+  /** The columns that {@link #of} expects. */
+  static final String COLUMNS = "changes, no_ids_before";
+
+  /** Stands for a missing row. */
+  static final HeadRow NONE = new HeadRow(Map.of(), OptionalLong.empty());
+
+  /** Decodes the last columns of a result row. */
+  static HeadRow of(Row row) {
+    int last = row.size() - 1;
+    return new HeadRow(
+        row.isNull(last - 1) ? Map.of() : changes(row, last - 1),
+        row.isNull(last) ? OptionalLong.empty() : OptionalLong.of(row.getLong(last)));
+  }
+
+  private static Map<Change, Boolean> changes(Row row, int column) {
+    Map<Change, Boolean> changes = new HashMap<>();
+    Objects.requireNonNull(row.getMap(column, TupleValue.class, Boolean.class))
+        .forEach((key, committed) ->
+            changes.put(
+                new Change(key.getLong(0), Width.ofHours(key.getInt(1)), key.getLong(2)),
+                committed));
+    return changes;
+  }
+
+  /** Encodes a key of {@code changes}. */
+  static TupleValue key(TupleType type, Change change) {
+    return type.newValue(change.fromMillis(), change.width().hours(), change.nonce());
+  }
+}

@@ -1,0 +1,25 @@
+package dev.weir.node.store;
+
+import dev.weir.messages.Message;
+import dev.weir.node.store.layout.Bucket;
+import dev.weir.node.store.layout.ChannelLayout;
+import dev.weir.topology.ChannelId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The messages of one channel, with a layout that is final for all their ids. */
+record PlacedBatch(ChannelId channel, ChannelLayout layout, List<Message> messages) {
+
+  /** Groups the messages by bucket, oldest bucket first. */
+  Map<Bucket, List<Message>> byBucket() {
+    Map<Bucket, List<Message>> buckets = new TreeMap<>();
+    for (Message message : messages) {
+      buckets
+          .computeIfAbsent(layout.bucketOf(message.id().value()), _ -> new ArrayList<>())
+          .add(message);
+    }
+    return buckets;
+  }
+}
