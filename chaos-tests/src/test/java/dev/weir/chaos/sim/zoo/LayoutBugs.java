@@ -1,13 +1,18 @@
 package dev.weir.chaos.sim.zoo;
 
 import static dev.weir.chaos.mutation.BytecodeChange.callGives;
+import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
 import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
 import dev.weir.chaos.mutation.ReplacementValue;
+import dev.weir.messages.Call;
+import dev.weir.node.store.layout.Change;
+import dev.weir.node.store.layout.ChangeLog;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** Bugs that make two nodes choose different buckets for one message. */
-final class LayoutBugs {
+public final class LayoutBugs {
 
   private static final String LAYOUT = "dev.weir.node.store.layout.";
   private static final String[] MISROUTED = {"I1", "I2", "I6"};
@@ -31,9 +36,18 @@ final class LayoutBugs {
                 callGives("LayoutScale.leadMillis", ReplacementValue.of(0)))
             .in(LAYOUT + "Agreement", "isInTime", returns(ReplacementValue.of(true))),
         PlantedBug.of(
-                "width-changes-without-a-region",
-                "A change is committed although its announcement failed.",
+                "aborted-width-applied",
+                "A region that is cut off applies the change that it could not announce.",
                 MISROUTED)
-            .in(LAYOUT + "Agreement", "mayCommit", returns(ReplacementValue.of(true))));
+            .in(
+                LAYOUT + "Agreement",
+                "publish",
+                callGoesTo("ChangeLog.publish", LayoutBugs.class, "publishAsCommitted")));
+  }
+
+  /** Ignores the verdict. */
+  public static CompletionStage<?> publishAsCommitted(
+      ChangeLog log, Change change, boolean committed, Call call) {
+    return log.publish(change, true, call);
   }
 }
