@@ -37,11 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Everything that a node does with a request, from the connection to the database. Start reading
@@ -84,11 +80,6 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         tokenStamping());
   }
 
-  private static final Logger log = LoggerFactory.getLogger(RequestPipeline.class);
-
-  /** The precision of all timeouts in the pipeline. */
-  private static final long TICK_MILLIS = 20;
-
   /** The longest wait of a cross-region read for all replicas. */
   private static final Duration ALL_REPLICAS_LIMIT = Duration.ofMillis(500);
 
@@ -110,7 +101,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
   private final RetryBudget budget;
 
   private final List<RequestHandler> stages;
-  private final ScheduledExecutorService timer;
+  private final PipelineTimer timer;
 
   RequestPipeline(
       NodeConfig config,
@@ -134,14 +125,15 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     this.admissionMetrics = new AdmissionMetrics(platform.registry());
     this.budget = new RetryBudget(config.failover().retryCredit());
     this.stages = buildStages();
-    this.timer = platform.thread("weir-flights");
-    startTimer();
+    this.timer = PipelineTimer.start(platform.thread("weir-flights"), ticks(), this::idleNanos);
   }
 
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     hotChannels.countClientRead(request, call);
-    return stages.getFirst().handle(request, call);
+    CompletionStage<Served<A>> answer = stages.getFirst().handle(request, call);
+    timer.used();
+    return answer;
   }
 
   private RequestHandler validation(RequestHandler next) {
@@ -262,7 +254,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     throw new IllegalStateException("the pipeline has no " + type.getSimpleName());
   }
 
-  private void startTimer() {
+  private List<Runnable> ticks() {
     Duration slowCall = config.failover().slowCall();
     List<Runnable> ticks = new ArrayList<>();
     ticks.add(stage(AdmissionControl.class)::tick);
@@ -278,20 +270,17 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
       }
     }
     ticks.add(stage(CrossRegionReads.class)::tick);
-    var _ =
-        timer.scheduleWithFixedDelay(
-            () -> runAll(ticks), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    return ticks;
   }
 
-  /** Catches exceptions, because one would cancel the timer. */
-  private static void runAll(List<Runnable> ticks) {
-    for (Runnable tick : ticks) {
-      try {
-        tick.run();
-      } catch (RuntimeException e) {
-        log.error("a timer task of the request pipeline failed", e);
+  /** Returns 0 while a stage holds a request. Failover counts those of all later stages. */
+  private long idleNanos() {
+    for (RequestHandler stage : stages) {
+      if (stage instanceof Coalescer coalescer && !coalescer.isIdle()) {
+        return 0;
       }
     }
+    return stage(InFlightLimitHandler.class).count() > 0 ? 0 : stage(Failover.class).idleNanos();
   }
 
   private BreakerState localBreaker() {
@@ -337,6 +326,6 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.close();
   }
 }

@@ -142,6 +142,11 @@ public final class Coalescer implements RequestHandler {
     return table.waiters();
   }
 
+  /** Whether {@link #tick} has nothing to do until the next read. */
+  public boolean isIdle() {
+    return table.isIdle();
+  }
+
   /** Channels whose observed tokens are remembered. */
   int channels() {
     return table.channels();

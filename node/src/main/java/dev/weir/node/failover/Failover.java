@@ -92,6 +92,19 @@ public final class Failover implements RequestHandler {
     }
   }
 
+  /**
+   * Returns the time to the next probe if {@link #tick} has nothing else to do, otherwise 0. Only
+   * the ticking thread may call it.
+   */
+  public long idleNanos() {
+    for (GuardedRemoteRegion remote : context.remotes()) {
+      if (remote.inFlight() > 0) {
+        return 0;
+      }
+    }
+    return context.inFlight().isEmpty() ? context.local().idleNanos(context.ticker().nanos()) : 0;
+  }
+
   /** Returns a snapshot. Thread-safe and non-blocking. */
   public FailoverStatus status() {
     List<RegionStatus> all = new ArrayList<>();

@@ -203,6 +203,11 @@ final class GuardedLocalRegion extends GuardedRegion {
     }
   }
 
+  /** The time to the next probe if the database is healthy and no call waits, otherwise 0. */
+  long idleNanos(long nowNanos) {
+    return inFlight() == 0 && breaker.isIdle() ? prober.nanosUntilNext(nowNanos) : 0;
+  }
+
   BreakerState state() {
     return breaker.state();
   }

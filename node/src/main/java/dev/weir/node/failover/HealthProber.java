@@ -48,6 +48,10 @@ final class HealthProber {
     }
   }
 
+  long nanosUntilNext(long nowNanos) {
+    return Math.max(0, nextNanos - nowNanos);
+  }
+
   private void send(long nowNanos) {
     PendingProbe pending = new PendingProbe(nowNanos);
     waiting.addLast(pending);

@@ -90,6 +90,11 @@ final class RegionBreaker {
     return state;
   }
 
+  /** Whether {@link #tick} has nothing to do until the next call. */
+  boolean isIdle() {
+    return state == BreakerState.CLOSED && stallDetector.unanswered() == 0;
+  }
+
   /** Whether the breaker admits only probes. */
   boolean isOpen() {
     return isOpen(state);
@@ -278,6 +283,9 @@ final class RegionBreaker {
 
     private static final long MAX_STEP_NANOS = Duration.ofMillis(50).toNanos();
 
+    /** The timer of an idle node sleeps, and that time is no part of a stall. */
+    private static final long MAX_FIRST_STEP_NANOS = Duration.ofMillis(20).toNanos();
+
     private final long limitNanos;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
@@ -313,7 +321,8 @@ final class RegionBreaker {
 
     /** Adds the time since the last check, and returns whether the database has stalled. */
     boolean checkStalled(long nowNanos) {
-      long step = Math.min(nowNanos - lastCheckNanos, MAX_STEP_NANOS);
+      long maxStep = stalledNanos == 0 ? MAX_FIRST_STEP_NANOS : MAX_STEP_NANOS;
+      long step = Math.min(nowNanos - lastCheckNanos, maxStep);
       lastCheckNanos = nowNanos;
       int unanswered = unanswered();
       if (hadSuccess || unanswered == 0) {

@@ -1,0 +1,98 @@
+package dev.weir.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.History;
+import dev.weir.messages.Slice;
+import dev.weir.messages.WeirException;
+import dev.weir.node.failover.BreakerState;
+import dev.weir.node.store.InMemoryStore;
+import dev.weir.node.store.Store;
+import dev.weir.topology.ChannelId;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An idle node's timer sleeps, yet timeouts and probes keep their times. Runs on virtual time. */
+class IdleNodeTest {
+
+  private final VirtualTime time = new VirtualTime();
+  private final List<Long> probeNanos = new ArrayList<>();
+  private Set<String> hanging = Set.of();
+  private final VirtualNode node =
+      new VirtualNode(1, time, new VirtualNetwork(time, 1), new VirtualRegion(), store());
+
+  private Store store() {
+    Store store = new InMemoryStore(time, time, Duration.ofSeconds(60));
+    return (Store)
+        Proxy.newProxyInstance(
+            Store.class.getClassLoader(),
+            new Class<?>[] {Store.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals("probe")) {
+                probeNanos.add(time.nanos());
+              }
+              return hanging.contains(method.getName())
+                  ? new CompletableFuture<>()
+                  : method.invoke(store, arguments);
+            });
+  }
+
+  private void pass(long millis) {
+    time.advance(Duration.ofMillis(millis));
+  }
+
+  @BeforeEach
+  void untilJustAfterAProbe() {
+    pass(5_000);
+    probeNanos.clear();
+    while (probeNanos.isEmpty()) {
+      pass(1);
+    }
+  }
+
+  /** A timer that ticks every 20 ms would send them 160 ms apart. */
+  @Test
+  void theTimerSleepsFromProbeToProbe() {
+    pass(1_500);
+    assertThat(probeNanos).hasSize(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 30, 70, 140})
+  void aRequestThatEndsTheSleep_timesOutWithinOneTick(int sleptMillis) {
+    pass(sleptMillis);
+    hanging = Set.of("history");
+    var read = new History(new ChannelId(42), Slice.newest(), 50);
+    Call call = Call.by(Deadline.in(Duration.ofMillis(65), time));
+    CompletableFuture<?> answer = node.core().handler().handle(read, call).toCompletableFuture();
+    pass(64);
+    assertThat(answer).isNotDone();
+    time.advance(PipelineTimer.TICK);
+    assertThat(WeirException.of(answer.exceptionNow()).code())
+        .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+  }
+
+  @Test
+  void aFrozenDatabase_opensTheBreaker_400MillisAfterTheFirstUnansweredProbe() {
+    hanging = Set.of("probe");
+    pass(150 + 370);
+    assertThat(breaker()).isEqualTo(BreakerState.CLOSED);
+    pass(30);
+    assertThat(breaker()).isEqualTo(BreakerState.OPEN);
+  }
+
+  private BreakerState breaker() {
+    return node.core().failover().regions().getFirst().state();
+  }
+}
