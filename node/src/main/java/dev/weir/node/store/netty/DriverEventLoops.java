@@ -10,22 +10,19 @@ import dev.weir.node.eventloops.EventLoops;
 import io.netty.channel.DefaultEventLoopGroup;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
-import io.netty.util.HashedWheelTimer;
+import io.netty.util.Timer;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a store's driver sessions on the node's event loops. The sessions share one timer and one
- * admin thread.
+ * Runs a store's driver sessions on the node's event loops. The sessions share one admin thread.
  */
 public final class DriverEventLoops implements AutoCloseable {
 
   private static final String THREADS = "weir-database";
-
-  /** The resolution of the driver's timeouts. */
-  private static final Duration TICK = Duration.ofMillis(50);
 
   private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
@@ -34,10 +31,6 @@ public final class DriverEventLoops implements AutoCloseable {
 
   /** Used only on the admin thread. */
   private final Random random;
-
-  private final HashedWheelTimer timer =
-      new HashedWheelTimer(
-          new DefaultThreadFactory(THREADS + "-timer", true), TICK.toNanos(), TimeUnit.NANOSECONDS);
 
   /** Keeps slow metadata refreshes off the event loops. */
   private final EventLoopGroup adminLoop =
@@ -48,7 +41,6 @@ public final class DriverEventLoops implements AutoCloseable {
     this.loops = loops;
     this.contacts = contacts;
     this.random = new Random(seed);
-    timer.start();
   }
 
   /** Whether the TLS handshake timed out, as it does while the database starts. */
@@ -67,6 +59,7 @@ public final class DriverEventLoops implements AutoCloseable {
   }
 
   private CqlSessionBuilder builder(EventLoopGroup own) {
+    Timer timer = new EventLoopTimer(() -> nearest(own));
     NettyOptions options = new SessionNettyOptions(own, loops.transport(), adminLoop, timer);
     return new CqlSessionBuilder() {
       @Override
@@ -77,12 +70,17 @@ public final class DriverEventLoops implements AutoCloseable {
     };
   }
 
-  /** Stops the shared threads. Close all sessions first. */
+  /** The calling thread's loop, or else one that serves the session. */
+  private EventExecutor nearest(EventLoopGroup own) {
+    int current = loops.currentIndex();
+    return current == EventLoops.NOT_A_LOOP ? own.next() : loops.loop(current);
+  }
+
+  /** Stops the admin thread. Close all sessions first. */
   @Override
   public void close() {
     adminLoop
         .shutdownGracefully(0, STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    timer.stop();
   }
 }
