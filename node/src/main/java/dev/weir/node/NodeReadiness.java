@@ -63,11 +63,12 @@ final class NodeReadiness {
     return status
         .table()
         .map(table ->
-            "epoch %s of %d members%s"
-                .formatted(
-                    table.epoch(),
-                    table.members().size(),
-                    status.degraded() ? ", DEGRADED: most of the region is out of reach" : ""))
+            "epoch "
+                + table.epoch()
+                + " of "
+                + table.members().size()
+                + " members"
+                + (status.degraded() ? ", DEGRADED: most of the region is out of reach" : ""))
         .orElse("no range table yet");
   }
 }

@@ -11,6 +11,7 @@ import dev.weir.topology.RangeTable;
 import dev.weir.topology.Region;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,14 @@ final class InfinispanMap implements SharedMap {
   private final Cache<String, byte[]> cache;
   private final PeerChannel peers;
   private final UUID incarnation;
+
+  /** The last table that was read. It rarely changes between two reads. */
+  private volatile DecodedTable decoded = DecodedTable.NONE;
+
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record DecodedTable(byte[] bytes, Optional<MapCodec.PlannedTable> table) {
+    static final DecodedTable NONE = new DecodedTable(new byte[0], Optional.empty());
+  }
 
   private InfinispanMap(
       JChannel channel,
@@ -223,7 +232,15 @@ final class InfinispanMap implements SharedMap {
 
   private Optional<MapCodec.PlannedTable> planned() {
     byte[] bytes = cache.get(TABLE);
-    return bytes == null ? Optional.empty() : MapCodec.table(bytes);
+    if (bytes == null) {
+      return Optional.empty();
+    }
+    DecodedTable last = decoded;
+    if (!Arrays.equals(last.bytes(), bytes)) {
+      last = new DecodedTable(bytes, MapCodec.table(bytes));
+      decoded = last;
+    }
+    return last.table();
   }
 
   @Override

@@ -46,6 +46,9 @@ public final class Ownership implements AutoCloseable {
       new AtomicReference<>(Optional.empty());
   private final AtomicReference<Optional<MemberRecord>> recordToPut =
       new AtomicReference<>(Optional.empty());
+  /** The counts of {@code table}. Confined to {@code thread}. */
+  private RangeCounts rangeCounts = RangeCounts.NONE;
+
   private volatile Optional<RangeTable> table = Optional.empty();
   private volatile OwnershipStatus status =
       new OwnershipStatus(Optional.empty(), List.of(), false, false);
@@ -245,13 +248,14 @@ public final class Ownership implements AutoCloseable {
         }
       }
     }
-    status = OwnershipStatus.of(machine);
+    status = OwnershipStatus.of(machine, rangeCounts);
   }
 
   private void adopt(RangeTable newer) {
     metrics.adopted(table, newer, microsSincePlanned(newer));
     listener.accept(newer);
     table = Optional.of(newer);
+    rangeCounts = RangeCounts.of(newer);
     log.info(
         "adopted range table {}: this node owns {} of {} ranges",
         newer.epoch(),

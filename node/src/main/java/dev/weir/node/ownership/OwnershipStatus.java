@@ -36,8 +36,7 @@ public record OwnershipStatus(
       int owned,
       int standby) {}
 
-  static OwnershipStatus of(OwnershipMachine machine) {
-    RangeCounts rangeCounts = machine.adopted().map(RangeCounts::of).orElse(RangeCounts.NONE);
+  static OwnershipStatus of(OwnershipMachine machine, RangeCounts rangeCounts) {
     List<MemberStatus> members =
         machine.records().stream()
             .map(record -> {

@@ -26,6 +26,9 @@ final class DatabaseAvailability {
   /** Tells a dropped keyspace from metadata that the driver never loaded. */
   private volatile boolean wasThere;
 
+  /** The last metadata with all tables. The driver replaces the object when the schema changes. */
+  private volatile @Nullable KeyspaceMetadata complete;
+
   DatabaseAvailability(CqlExecutor database, String keyspace) {
     this.database = database;
     this.keyspace = keyspace;
@@ -56,6 +59,7 @@ final class DatabaseAvailability {
   }
 
   /** Describes a missing keyspace or table, according to the driver's live metadata. */
+  @SuppressWarnings("ReferenceEquality") // Equality would compare every table.
   Optional<String> missing() {
     Optional<KeyspaceMetadata> known = database.metadata().getKeyspace(keyspace);
     if (known.isEmpty()) {
@@ -64,9 +68,16 @@ final class DatabaseAvailability {
           : Optional.empty();
     }
     wasThere = true;
-    return SchemaMigrations.TABLES.stream()
-        .filter(table -> known.get().getTable(table).isEmpty())
-        .findFirst()
-        .map(table -> SchemaMigrations.missing(keyspace, table));
+    if (known.get() == complete) {
+      return Optional.empty();
+    }
+    Optional<String> absent =
+        SchemaMigrations.TABLES.stream()
+            .filter(table -> known.get().getTable(table).isEmpty())
+            .findFirst();
+    if (absent.isEmpty()) {
+      complete = known.get();
+    }
+    return absent.map(table -> SchemaMigrations.missing(keyspace, table));
   }
 }
