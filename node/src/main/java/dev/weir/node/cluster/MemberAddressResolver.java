@@ -73,6 +73,11 @@ final class MemberAddressResolver {
     return addresses;
   }
 
+  /** Whether the known addresses are all members. A name with several may get more. */
+  boolean hasOneAddressEach() {
+    return hosts.stream().allMatch(host -> host.known.size() == 1);
+  }
+
   private final class Host {
 
     private final NodeAddress member;
