@@ -13,6 +13,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -94,7 +95,7 @@ public final class Weir {
     StandardStreams streams = process.streams();
     AnsiStyle style = style();
     RootCommand root = new RootCommand();
-    CommandLine tree = CommandTree.of(root, commands, process.clock(), style);
+    CommandLine tree = CommandTree.of(root, neededFor(arguments), process.clock(), style);
     Output output = new Output(streams, Output.Format.TABLE, style);
     int status = ExitStatus.OK;
     String command = tree.getCommandName();
@@ -128,6 +129,22 @@ public final class Weir {
     streams.out().flush();
     streams.err().flush();
     return status;
+  }
+
+  /** Leaves out the other commands if the line starts with one, because each delays the start. */
+  private Collection<CliCommand> neededFor(String... arguments) {
+    for (CliCommand command : commands) {
+      boolean readsTree = command instanceof HelpCommand || command instanceof CompletionCommand;
+      if (!readsTree && arguments.length > 0 && arguments[0].equals(nameOf(command))) {
+        return List.of(command);
+      }
+    }
+    return commands;
+  }
+
+  private static String nameOf(CliCommand command) {
+    Command annotation = command.getClass().getAnnotation(Command.class);
+    return annotation == null ? "" : annotation.name();
   }
 
   private int run(ParseResult parsed, Output output) throws Exception {
