@@ -318,16 +318,21 @@ final class HistoryReader {
     }
     return indexed.thenCompose(found -> {
       List<Bucket> ahead =
-          found.stream().filter(bucket -> !bounds.range(bucket).isEmpty()).toList();
+          orHome(found, bounds).stream().filter(each -> !bounds.range(each).isEmpty()).toList();
       List<Bucket> first = ahead.subList(0, Math.min(buckets, ahead.size()));
       return scan.run(first, ahead.size() > buckets)
           .thenApply(result -> {
             if (!found.isEmpty()) {
               updateHints(bounds, found, scan, budget.limit, found.size() > buckets);
             }
-            return new IndexedScan(result, !found.isEmpty());
+            return new IndexedScan(result, !found.isEmpty() || !result.messages().isEmpty());
           });
     });
+  }
+
+  /** The newest page shows a first message whose index write has failed, so every page must. */
+  private List<Bucket> orHome(List<Bucket> found, BucketScan.Bounds bounds) {
+    return found.isEmpty() && format.isSwitched() ? List.of(homeOf(bounds.layout())) : found;
   }
 
   private void updateHints(

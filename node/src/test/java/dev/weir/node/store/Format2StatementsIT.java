@@ -141,6 +141,24 @@ final class Format2StatementsIT {
   }
 
   @Test
+  void firstMessageWithoutItsIndexEntry_isOnEveryPage() {
+    MessageId id = subject.at(other).append(subject.idAgo(Duration.ZERO, 0));
+    try (CqlSessions sessions = CqlStores.sessions(CqlStores.settings())) {
+      String lose = "DELETE FROM channel_buckets USING TIMESTAMP ? WHERE channel_id = ?";
+      sessions.first().execute(lose, WALL.micros(), subject.channel().value());
+    }
+    assertThat(subject.at(created).ids(Slice.newest(), 50)).containsExactly(id);
+    for (Slice slice :
+        List.of(
+            Slice.before(MessageId.MAX),
+            Slice.after(MessageId.MIN),
+            Slice.since(MessageId.MIN),
+            Slice.around(id))) {
+      assertThat(subject.ids(slice, 50)).as("%s", slice).containsExactly(id);
+    }
+  }
+
+  @Test
   void firstVerdictStands_andBeatsALateAnnouncement() {
     try (CqlSessions sessions = CqlStores.sessions(CqlStores.settings())) {
       var database =
