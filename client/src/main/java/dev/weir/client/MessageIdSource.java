@@ -21,9 +21,8 @@ import java.util.function.Consumer;
 final class MessageIdSource {
 
   /**
-   * The client requests its own lease after this many ids. A region has {@value
-   * MessageId#IMPORT_WORKER} worker numbers and a lease lasts minutes, so occasional writers must
-   * not use them up.
+   * The client requests its own lease after this many ids. A region has a few thousand leases and
+   * each lasts minutes, so occasional writers must not use them up.
    */
   static final int IDS_BEFORE_LEASE = 8;
 

@@ -4,13 +4,13 @@ import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.ResponseFrame;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
+import dev.weir.messages.Grant;
 import dev.weir.messages.HybridClock;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Page;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -107,7 +107,7 @@ final class ObservedClock {
    *
    * @throws WeirException {@code UNAVAILABLE} if the granting node's clock is wrong
    */
-  WorkerGrant requireNotFarAhead(WorkerGrant grant) {
+  Grant requireNotFarAhead(Grant grant) {
     if (isFarAhead(grant.lease().fromMicros())) {
       throw new WeirException(ErrorCode.UNAVAILABLE, "the worker lease starts in the future");
     }

@@ -8,7 +8,6 @@ import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.History;
 import dev.weir.messages.HybridClock;
-import dev.weir.messages.LeaseKeeper;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.MessageNamer;
 import dev.weir.messages.Receipt;
@@ -17,13 +16,11 @@ import dev.weir.messages.Room;
 import dev.weir.messages.Served;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,18 +68,13 @@ import java.util.random.RandomGenerator;
 @SuppressWarnings("deprecation") // Existing programs use this class as a Room.
 public final class WeirClient implements Room, AutoCloseable {
 
-  /** Independent of the request timeout, because no caller waits for a lease. */
-  private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(10);
-
-  /** Identifies this client in worker leases. */
-  private final UUID holder;
-
   private final ClientConfig config;
   private final Ticker ticker;
   private final HybridClock clock;
   private final ObservedClock seen;
   private final MessageNamer idGenerator;
-  private final MessageIdSource ids;
+  private final ClientLease lease;
+  private final MessageIdPacer ids;
   private final RequestDispatcher dispatcher;
   private final HistoryReader historyReader;
   private final Session defaultSession;
@@ -90,7 +82,7 @@ public final class WeirClient implements Room, AutoCloseable {
 
   private WeirClient(ClientConfig config, Ground platform) {
     RandomGenerator random = platform.random();
-    this.holder = new UUID(random.nextLong(), random.nextLong());
+    UUID holder = new UUID(random.nextLong(), random.nextLong());
     this.config = config;
     this.ticker = platform.ticker();
     CorrectedWallClock wall = new CorrectedWallClock(platform.wall(), ticker);
@@ -108,15 +100,11 @@ public final class WeirClient implements Room, AutoCloseable {
     this.historyReader =
         new HistoryReader(
             dispatcher::submit, dispatcher::submitInternal, ticker, wall::nodesMillis);
-    EventLoop loop = dispatcher.loop();
-    LeaseKeeper keeper =
-        new LeaseKeeper(
-            holder, idGenerator, this::lease, loop.timers()::afterPersistently, ticker, random);
+    this.lease = new ClientLease(holder, idGenerator, seen, dispatcher, ticker, random);
     this.listeners = new RequestListeners(ticker);
     RequestDispatcher.Sender naming = listeners.observing(dispatcher::submit);
-    this.ids =
-        new MessageIdSource(
-            idGenerator, seen, naming, () -> loop.execute(() -> startLeasing(keeper)));
+    MessageIdSource source = new MessageIdSource(idGenerator, seen, naming, lease::start);
+    this.ids = new MessageIdPacer(source, idGenerator, clock, ticker, dispatcher.loop());
     this.defaultSession = session(TimedTokens.NONE, 0);
   }
 
@@ -202,8 +190,9 @@ public final class WeirClient implements Room, AutoCloseable {
 
   /**
    * Generates a message id that sorts after everything the client has read. An append with this id
-   * can be retried after any failure. After a few messages the client leases a worker number and
-   * generates ids locally. Without a lease, a node generates the id within the configured timeout.
+   * can be retried after any failure. After a few messages the client leases an eighth of a worker
+   * number and generates ids locally, 128,000 a second. Faster requests wait their turn. Without a
+   * lease, a node generates the id within the configured timeout.
    */
   public CompletionStage<MessageId> nameMessage() {
     return nameMessage(call());
@@ -250,8 +239,9 @@ public final class WeirClient implements Room, AutoCloseable {
    */
   @Override
   public void close() {
-    idGenerator.retire().ifPresent(this::releaseLease);
+    lease.end();
     dispatcher.close();
+    ids.close();
   }
 
   /**
@@ -282,16 +272,14 @@ public final class WeirClient implements Room, AutoCloseable {
     return served.answer();
   }
 
-  /** Blocks if a node has to generate the id. */
+  /** Blocks if a node has to generate the id, or if the client is at its rate of ids. */
   MessageId generateId(Call call) {
-    return ids.generateLocally()
-        .orElseGet(() -> await(ids.generateAtNode(call.deadline(), Runnable::run)));
+    CompletableFuture<MessageId> id = ids.next(call.deadline(), Runnable::run);
+    return id.isDone() && !id.isCompletedExceptionally() ? id.join() : await(id);
   }
 
   CompletionStage<MessageId> nameMessage(Call call) {
-    return ids.generateLocally()
-        .map(CompletableFuture::completedStage)
-        .orElseGet(() -> ids.generateAtNode(call.deadline(), config.callbacks()));
+    return ids.next(call.deadline(), config.callbacks());
   }
 
   /** The worker lease; empty while nodes generate the ids. */
@@ -327,27 +315,9 @@ public final class WeirClient implements Room, AutoCloseable {
                 : dispatcher.submit(Query.of(request, call), call.deadline(), callbacks));
   }
 
-  /** Requests a worker lease, exempt from the application's in-flight limit. */
-  private CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept) {
-    Query.AboutWorker query = new Query.LeaseWorker(holder, kept);
-    Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
-    return mapped(dispatcher.submitInternal(query, deadline, Runnable::run), RegionLink::grantOf)
-        .thenApply(seen::requireNotFarAhead);
-  }
-
-  private void releaseLease(WorkerLease rest) {
-    Deadline deadline = Deadline.in(LEASE_TIMEOUT, ticker);
-    CompletableFuture<Reply> unused =
-        dispatcher.submitInternal(new Query.ReturnWorker(holder, rest), deadline, Runnable::run);
-  }
-
   private Session session(TimedTokens seen, long replacedMicros) {
     return new Session(
         this, new SessionTokenStore(ticker, seen, replacedMicros, SessionTokenStore.MAX_CHANNELS));
-  }
-
-  private static void startLeasing(LeaseKeeper keeper) {
-    CompletableFuture<WorkerLease> unused = keeper.start();
   }
 
   private <T> T await(CompletableFuture<T> outcome) {

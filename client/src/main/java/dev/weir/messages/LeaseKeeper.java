@@ -6,6 +6,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -51,9 +52,8 @@ public final class LeaseKeeper {
     void after(Duration delay, Runnable task);
   }
 
-  private final UUID holder;
   private final MessageNamer namer;
-  private final Lessor lessor;
+  private final Function<OptionalInt, CompletionStage<? extends Grant>> lessor;
   private final Later later;
   private final Ticker ticker;
   private final RandomGenerator random;
@@ -73,7 +73,21 @@ public final class LeaseKeeper {
       Later later,
       Ticker ticker,
       RandomGenerator random) {
-    this.holder = holder;
+    this(namer, kept -> lessor.lease(holder, kept), later, ticker, random);
+  }
+
+  /**
+   * Creates an idle instance whose lessor may also grant eighths.
+   *
+   * @param namer receives each lease
+   * @param lessor as {@link Lessor#lease}, for one holder
+   */
+  public LeaseKeeper(
+      MessageNamer namer,
+      Function<OptionalInt, CompletionStage<? extends Grant>> lessor,
+      Later later,
+      Ticker ticker,
+      RandomGenerator random) {
     this.namer = namer;
     this.lessor = lessor;
     this.later = later;
@@ -92,17 +106,14 @@ public final class LeaseKeeper {
     // Counting from before the request ensures that the lease expires here no later than at the
     // grantor.
     long sentNanos = ticker.nanos();
-    CompletionStage<WorkerGrant> unused =
+    CompletionStage<? extends Grant> unused =
         lessor
-            .lease(
-                holder,
-                kept.map(lease -> OptionalInt.of(lease.worker())).orElseGet(OptionalInt::empty))
+            .apply(kept.map(lease -> OptionalInt.of(lease.worker())).orElseGet(OptionalInt::empty))
             .whenComplete((grant, failure) ->
                 later.after(Duration.ZERO, () -> onResponse(sentNanos, grant, failure)));
   }
 
-  private void onResponse(
-      long sentNanos, @Nullable WorkerGrant grant, @Nullable Throwable failure) {
+  private void onResponse(long sentNanos, @Nullable Grant grant, @Nullable Throwable failure) {
     if (grant == null) {
       pause(failure == null ? Duration.ZERO : WeirException.of(failure).retryAfter());
       return;
@@ -113,7 +124,9 @@ public final class LeaseKeeper {
       return;
     }
     failures = 0;
-    namer.hold(grant.lease(), end);
+    OptionalInt eighth =
+        grant instanceof EighthGrant part ? OptionalInt.of(part.eighth()) : OptionalInt.empty();
+    namer.hold(grant.lease(), eighth, end);
     first.complete(grant.lease());
     long halfNanos = sentNanos + grant.left().toNanos() / 2 - ticker.nanos();
     later.after(atLeast(SHORTEST_PAUSE, Duration.ofNanos(halfNanos)), this::requestLease);

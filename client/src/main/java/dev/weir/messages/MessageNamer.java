@@ -1,12 +1,13 @@
 package dev.weir.messages;
 
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates unique message ids from a leased worker number. Ids follow the hybrid clock, so they
- * sort after every message read before.
+ * Generates unique message ids from a leased worker number, or an eighth of one. Ids follow the
+ * hybrid clock, so they sort after every message read before.
  *
  * <p>Two checks enforce the lease. First, every id's time lies within the lease period. This alone
  * keeps ids unique, despite wrong clocks or long pauses before sending. Second, generation stops
@@ -14,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * keep producing old ids.
  *
  * <p>One counter spans all leases of a process, so a new lease never repeats an id. Beyond 1,024
- * ids per millisecond, the generator advances the clock instead of waiting.
+ * ids per millisecond, or 128 with an eighth, the generator advances the clock instead of waiting.
  */
 public final class MessageNamer {
 
   private static final int SEQUENCE_BITS = 10;
   private static final int HALF_BITS = SEQUENCE_BITS - 1;
+  private static final int EIGHTH_BITS = SEQUENCE_BITS - 3;
   private static final long MICROS_PER_MILLI = TimeUnit.MILLISECONDS.toMicros(1);
 
   private record Held(WorkerLease lease, Deadline end) {}
@@ -35,11 +37,14 @@ public final class MessageNamer {
 
   private int firstSequence;
 
+  /** The eighth of the latest lease; empty for a whole number. */
+  private OptionalInt eighth = OptionalInt.empty();
+
   /** The generator with the other half of the sequence and the same leases. */
   private @Nullable MessageNamer other;
 
   /** The counter: milliseconds since 1970 in the high bits, the sequence in the low bits. */
-  private long last = Long.MIN_VALUE;
+  private long last = -1;
 
   private @Nullable Held held;
   private boolean retired;
@@ -68,14 +73,22 @@ public final class MessageNamer {
   }
 
   /**
-   * Switches to a lease.
+   * Switches to a lease of a whole number.
    *
    * @param end the lease's expiry on the ticker
    */
   public void hold(WorkerLease lease, Deadline end) {
+    hold(lease, OptionalInt.empty(), end);
+  }
+
+  /** Switches to a lease. Only a generator that is not {@linkplain #split split} takes eighths. */
+  void hold(WorkerLease lease, OptionalInt newEighth, Deadline end) {
     synchronized (lock) {
       if (retired) {
         return;
+      }
+      if (!newEighth.equals(eighth)) {
+        countIn(newEighth);
       }
       // Round up, so that the next id's millisecond starts within the lease.
       clock.observe(lease.fromMicros() + MICROS_PER_MILLI - 1);
@@ -88,6 +101,19 @@ public final class MessageNamer {
         other.hold(lease, end);
       }
     }
+  }
+
+  /** Moves the counter to another part of the sequence, where it starts at the next millisecond. */
+  private void countIn(OptionalInt newEighth) {
+    if (countedBits == HALF_BITS) {
+      throw new IllegalStateException("a split generator needs a whole worker number");
+    }
+    long millis = last >> countedBits;
+    eighth = newEighth;
+    countedBits = eighth.isPresent() ? EIGHTH_BITS : SEQUENCE_BITS;
+    firstSequence = eighth.orElse(0) << EIGHTH_BITS;
+    last = millis << countedBits;
+    last = endOfMilli();
   }
 
   /**
@@ -129,6 +155,13 @@ public final class MessageNamer {
       return held == null || held.end.hasPassed(ticker)
           ? Optional.empty()
           : Optional.of(held.lease);
+    }
+  }
+
+  /** The eighth of the latest lease, even after its end. Empty for a whole number. */
+  public OptionalInt eighth() {
+    synchronized (lock) {
+      return eighth;
     }
   }
 

@@ -3,8 +3,8 @@ package dev.weir.messages;
 import java.time.Duration;
 
 /**
- * A granted worker lease.
+ * A granted lease of a whole worker number.
  *
  * @param left its duration on the requester's ticker, counted from before the request was sent
  */
-public record WorkerGrant(WorkerLease lease, Duration left) {}
+public record WorkerGrant(WorkerLease lease, Duration left) implements Grant {}

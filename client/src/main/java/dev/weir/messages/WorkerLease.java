@@ -1,7 +1,8 @@
 package dev.weir.messages;
 
 /**
- * The exclusive right to generate message ids with one worker number for a period.
+ * The exclusive right to generate message ids with one worker number for a period. An {@link
+ * EighthGrant} limits it to an eighth of the sequence.
  *
  * @param region 0 to 7
  * @param worker 0 to 510

@@ -372,7 +372,7 @@ final class FakeNode implements AutoCloseable {
         }
       } else if (frame.query() instanceof Query.AboutWorker lease) {
         leases.add(lease);
-        if (!(lease instanceof Query.ReturnWorker)) {
+        if (!(lease.whole() instanceof Query.ReturnWorker)) {
           onLease.receive(this, frame);
         }
       } else {

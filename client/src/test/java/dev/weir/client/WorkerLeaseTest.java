@@ -48,7 +48,8 @@ class WorkerLeaseTest extends ClientFixture {
     assertThat(client.inFlight()).isZero();
     await().until(() -> node.leases().size() == 1);
     UUID holder = node.leases().get(0).holder();
-    assertThat(node.leases()).containsExactly(new Query.LeaseWorker(holder, OptionalInt.empty()));
+    assertThat(node.leases())
+        .containsExactly(new Query.LeaseEighth(holder, OptionalInt.empty(), OptionalInt.empty()));
   }
 
   @Test
@@ -144,7 +145,9 @@ class WorkerLeaseTest extends ClientFixture {
 
     await().until(() -> !second.leases().isEmpty());
     assertThat(second.leases())
-        .containsExactly(new Query.LeaseWorker(first.leases().get(0).holder(), OptionalInt.of(17)));
+        .containsExactly(
+            new Query.LeaseEighth(
+                first.leases().get(0).holder(), OptionalInt.of(17), OptionalInt.empty()));
     assertThat(name(client).worker()).isEqualTo(17);
   }
 
@@ -154,7 +157,7 @@ class WorkerLeaseTest extends ClientFixture {
     FakeNode node =
         node(FakeNode.ACKNOWLEDGE)
             .onLease((peer, frame) -> {
-              Query.LeaseWorker asked = (Query.LeaseWorker) frame.query();
+              Query.LeaseEighth asked = (Query.LeaseEighth) frame.query();
               WorkerLease lease = new WorkerLease(3, 17, nowMicros, nowMicros + 60_000_000);
               peer.reply(
                   frame.id(),

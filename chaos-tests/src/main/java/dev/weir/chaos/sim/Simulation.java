@@ -252,6 +252,9 @@ public final class Simulation {
     cluster.database().sharedNumbers().stream()
         .limit(MAX_REPORTED)
         .forEach(each -> breaches.add(new InvariantBreach("I8", each)));
+    load.repeatedIds().stream()
+        .limit(MAX_REPORTED)
+        .forEach(id -> breaches.add(new InvariantBreach("I8", "id " + id + " was given twice")));
     if (isWithinPromise()) {
       load.orderingDefects().stream()
           .limit(MAX_REPORTED)

@@ -180,11 +180,7 @@ final class LoadSession {
             .nameMessage()
             .whenComplete((id, failure) -> {
               if (failure == null) {
-                if (id.value() <= shown) {
-                  load.orderingDefects(
-                      "client %d generated id %d after it had returned %d"
-                          .formatted(home, id.value(), shown));
-                }
+                load.generated(home, id, shown);
                 appendAs(id, started);
               } else {
                 failed(naming, Outcome.FAILED, WeirException.of(failure));

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
@@ -46,6 +48,8 @@ public final class SessionLoad {
   private volatile Consumer<Operation> listener = operation -> {};
   private final AtomicLongArray newestShown;
   private final Queue<String> orderingDefects = new ConcurrentLinkedQueue<>();
+  private final Set<MessageId> generated = ConcurrentHashMap.newKeySet();
+  private final Queue<MessageId> repeatedIds = new ConcurrentLinkedQueue<>();
   private final AtomicLong claimed = new AtomicLong();
   private final AtomicInteger sessionsBegun;
   private final CountDownLatch running;
@@ -159,6 +163,22 @@ public final class SessionLoad {
    */
   public List<String> orderingDefects() {
     return List.copyOf(orderingDefects);
+  }
+
+  /** The message ids that were generated more than once, for any channels. */
+  public List<MessageId> repeatedIds() {
+    return List.copyOf(repeatedIds);
+  }
+
+  /** Checks a new id. {@code shown} is the highest id that its client had returned before. */
+  void generated(int home, MessageId id, long shown) {
+    if (id.value() <= shown) {
+      orderingDefects(
+          "client %d generated id %d after it had returned %d".formatted(home, id.value(), shown));
+    }
+    if (!generated.add(id)) {
+      repeatedIds.add(id);
+    }
   }
 
   /** The highest message id that the client has returned. */

@@ -58,7 +58,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, traces",
               1073,
-              "092a3088b4d63ac11c0933c9fc669a1ed026b1234ceabc8ef286236e18ce478a"));
+              "092a3088b4d63ac11c0933c9fc669a1ed026b1234ceabc8ef286236e18ce478a"),
+          new Seal(
+              "2026-12-25, eighths",
+              1113,
+              "55659d55b79d5acaf9bbb877880eeabd5ceeee723981727b6bdea318072703f7"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

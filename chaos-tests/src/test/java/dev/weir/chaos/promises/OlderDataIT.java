@@ -8,6 +8,7 @@ import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.node.store.LeaseSlots;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,9 +87,12 @@ class OlderDataIT {
               () ->
                   clients.stream()
                       .map(client -> client.nameMessage().toCompletableFuture().join())
-                      .map(id -> Integer.toString(id.worker()))
+                      .map(id -> LeaseSlots.of(id.worker(), id.sequence() / 128))
                       .collect(Collectors.toSet()),
-              numbers -> numbers.size() == clients.size());
+              eighths -> eighths.size() == clients.size())
+          .stream()
+          .map(slot -> Integer.toString(LeaseSlots.worker(slot)))
+          .collect(Collectors.toSet());
     } finally {
       clients.forEach(WeirClient::close);
     }

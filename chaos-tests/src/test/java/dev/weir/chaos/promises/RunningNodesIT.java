@@ -99,7 +99,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, traces",
               160,
-              "abe61fef321eb96a8d90b46a18521dfb4e7d4f1380ede7780eef5e3acddaa90e"));
+              "abe61fef321eb96a8d90b46a18521dfb4e7d4f1380ede7780eef5e3acddaa90e"),
+          new Seal(
+              "2026-12-25, eighths",
+              161,
+              "bcd7e31074cb7929131b864b2f85d4b55c56e934eef0fbbbad650426c5415c78"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

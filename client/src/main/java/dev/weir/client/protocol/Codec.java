@@ -325,7 +325,10 @@ public final class Codec {
     if (query instanceof Query.LeaseForNode lease) {
       return new Query.LeaseWorker(lease.holder(), lease.kept());
     }
-    return query.untraced() instanceof Query.Ask ask ? ask.request() : query;
+    if (query.untraced() instanceof Query.Ask ask) {
+      return ask.request();
+    }
+    return query instanceof Query.AboutWorker lease ? lease.whole() : query;
   }
 
   private static Object bodyOf(Reply reply) {

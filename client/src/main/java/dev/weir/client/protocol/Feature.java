@@ -25,7 +25,10 @@ public enum Feature {
   CHANNEL_NAMES(3),
 
   /** {@link dev.weir.messages.AppendBatches} and {@link dev.weir.messages.FindUsedChannels}. */
-  BULK_IMPORT(4);
+  BULK_IMPORT(4),
+
+  /** {@link Reply.LeasedEighth}: a client leases an eighth of a worker number. */
+  EIGHTHS(5);
 
   /** Every feature that this version understands. */
   public static final Set<Feature> ALL = Set.of(values());

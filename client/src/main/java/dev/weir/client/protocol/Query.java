@@ -2,6 +2,7 @@ package dev.weir.client.protocol;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.Payload;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
@@ -90,6 +91,11 @@ public sealed interface Query {
 
     /** The random id of the process that holds or requests the lease. */
     UUID holder();
+
+    /** Returns this query as a node without {@link Feature#EIGHTHS} reads it. */
+    default AboutWorker whole() {
+      return this;
+    }
   }
 
   /**
@@ -116,6 +122,47 @@ public sealed interface Query {
    * @param rest the unused period; the holder has generated no id in it and never will
    */
   record ReturnWorker(UUID holder, WorkerLease rest) implements AboutWorker {}
+
+  /**
+   * Acquires or renews a client's lease of an eighth. Without {@link Feature#EIGHTHS} on both
+   * sides, the node leases a whole number instead.
+   *
+   * @param kept the worker number of the client's unexpired lease
+   * @param eighth the eighth of {@code kept} to renew; empty if that lease is of the whole number
+   */
+  record LeaseEighth(UUID holder, OptionalInt kept, OptionalInt eighth) implements AboutWorker {
+
+    public LeaseEighth {
+      eighth.ifPresent(EighthGrant::requireEighth);
+      if (eighth.isPresent() && kept.isEmpty()) {
+        throw WeirException.invalid(
+            "eighth %d cannot be renewed without its worker number".formatted(eighth.getAsInt()));
+      }
+    }
+
+    @Override
+    public AboutWorker whole() {
+      return new LeaseWorker(holder, kept);
+    }
+  }
+
+  /**
+   * Releases the lease of an eighth early. Without {@link Feature#EIGHTHS} on both sides, the lease
+   * lasts until it expires.
+   *
+   * @param rest as in {@link ReturnWorker}
+   */
+  record ReturnEighth(UUID holder, WorkerLease rest, int eighth) implements AboutWorker {
+
+    public ReturnEighth {
+      EighthGrant.requireEighth(eighth);
+    }
+
+    @Override
+    public AboutWorker whole() {
+      return new ReturnWorker(holder, rest);
+    }
+  }
 
   /**
    * A read or write request with its call options; see {@link dev.weir.messages.Call}.

@@ -1,6 +1,7 @@
 package dev.weir.client.protocol;
 
 import dev.weir.messages.Answer;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Receipt;
@@ -46,6 +47,9 @@ public sealed interface Reply {
    * @param left the remaining time on the client's clock, in whole milliseconds
    */
   record Leased(WorkerLease lease, Duration left) implements Reply {}
+
+  /** A granted lease of an eighth, in answer to {@link Query.LeaseEighth}. */
+  record LeasedEighth(EighthGrant grant) implements Reply {}
 
   /** A successful answer, with the receipt from the frame's header. */
   record Answered(Answer answer, Receipt receipt) implements Reply {

@@ -6,6 +6,7 @@ import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.DeleteBulk;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Found;
 import dev.weir.messages.History;
@@ -44,6 +45,8 @@ final class ReplyLayouts {
                   source -> new Reply.Table(RangeTableFields.read(source))),
               new BodyLayout<>(134, Reply.Leased.class, ReplyLayouts::leased, ReplyLayouts::leased),
               new BodyLayout<>(135, Reply.Ditto.class, ReplyLayouts::ditto, ReplyLayouts::ditto),
+              new BodyLayout<>(
+                  136, Reply.LeasedEighth.class, ReplyLayouts::eighth, ReplyLayouts::eighth),
               new BodyLayout<>(144, Page.class, ReplyLayouts::page, ReplyLayouts::page),
               new BodyLayout<>(145, Found.class, ReplyLayouts::found, ReplyLayouts::found),
               new BodyLayout<>(
@@ -100,6 +103,18 @@ final class ReplyLayouts {
 
   private static Reply.Leased leased(FieldSource source) {
     return new Reply.Leased(MessageFields.readLease(source), Duration.ofMillis(source.u32()));
+  }
+
+  private static void eighth(FieldSink sink, Reply.LeasedEighth leased) {
+    MessageFields.writeLease(sink, leased.grant().lease());
+    sink.u8(leased.grant().eighth());
+    sink.u32(leased.grant().left().toMillis());
+  }
+
+  private static Reply.LeasedEighth eighth(FieldSource source) {
+    return new Reply.LeasedEighth(
+        new EighthGrant(
+            MessageFields.readLease(source), source.u8(), Duration.ofMillis(source.u32())));
   }
 
   private static void ditto(FieldSink sink, Reply.Ditto ditto) {

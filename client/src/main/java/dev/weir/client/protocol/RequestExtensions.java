@@ -8,12 +8,16 @@ import dev.weir.messages.TraceContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
-/** The extensions of a request header: trace context, session tokens and durability. */
+/** The extensions of a request header: trace context, eighth, session tokens and durability. */
 final class RequestExtensions implements HeaderExtensions.Reader {
 
   /** Optional, so a node that predates traces skips it. */
   private static final int TRACE = 7;
+
+  /** Optional, so a node that predates eighths reads a request about a whole number. */
+  private static final int EIGHTH = 8;
 
   /** Must be understood: skipping it would break the session's guarantees. */
   private static final int TOKENS = HeaderExtensions.FIRST_MUST_UNDERSTAND;
@@ -29,6 +33,8 @@ final class RequestExtensions implements HeaderExtensions.Reader {
   private static final int SAMPLED = 1;
 
   private Optional<TraceContext> trace = Optional.empty();
+  private boolean aboutEighth;
+  private OptionalInt eighth = OptionalInt.empty();
   private Tokens tokens = Tokens.NONE;
   private Optional<Durability> durability = Optional.empty();
 
@@ -37,6 +43,7 @@ final class RequestExtensions implements HeaderExtensions.Reader {
   /** The block's size in bytes, excluding its length prefix. */
   static int sizeOf(Query query) {
     return (query instanceof Query.Traced ? HeaderExtensions.ENTRY_BYTES + TRACE_BYTES : 0)
+        + (isAboutEighth(query) ? HeaderExtensions.ENTRY_BYTES + eighthBytes(query) : 0)
         + sizeOf(tokensOf(query))
         + (durabilityOf(query).isPresent() ? HeaderExtensions.ENTRY_BYTES + 1 : 0);
   }
@@ -57,6 +64,11 @@ final class RequestExtensions implements HeaderExtensions.Reader {
       sink.i64(traced.trace().traceIdLow());
       sink.i64(traced.trace().spanId());
       sink.u8(SAMPLED);
+    }
+    if (isAboutEighth(query)) {
+      sink.u8(EIGHTH);
+      sink.u16(eighthBytes(query));
+      eighthOf(query).ifPresent(sink::u8);
     }
     Tokens tokens = tokensOf(query);
     if (!tokens.isEmpty()) {
@@ -83,6 +95,16 @@ final class RequestExtensions implements HeaderExtensions.Reader {
     return trace;
   }
 
+  /** Applies the eighth's entry to a lease request. Other requests ignore the entry. */
+  Query withEighth(Query body) {
+    if (aboutEighth && body instanceof Query.LeaseWorker lease) {
+      return new Query.LeaseEighth(lease.holder(), lease.kept(), eighth);
+    }
+    return eighth.isPresent() && body instanceof Query.ReturnWorker back
+        ? new Query.ReturnEighth(back.holder(), back.rest(), eighth.getAsInt())
+        : body;
+  }
+
   Tokens tokens() {
     return tokens;
   }
@@ -95,6 +117,7 @@ final class RequestExtensions implements HeaderExtensions.Reader {
   public boolean readEntry(int tag, int length, FieldSource source) {
     switch (tag) {
       case TRACE -> trace = readTrace(length, source);
+      case EIGHTH -> readEighth(length, source);
       case TOKENS -> tokens = readTokens(length, source);
       case DURABILITY -> durability = Optional.of(readDurability(length, source));
       default -> {
@@ -114,6 +137,15 @@ final class RequestExtensions implements HeaderExtensions.Reader {
     boolean isSampled = (source.u8() & SAMPLED) != 0;
     source.skip(length - TRACE_BYTES);
     return isSampled ? context : Optional.empty();
+  }
+
+  /** Ignores any bytes after the first, as an earlier node ignores the whole entry. */
+  private void readEighth(int length, FieldSource source) {
+    aboutEighth = true;
+    if (length > 0) {
+      eighth = OptionalInt.of(source.u8());
+      source.skip(length - 1);
+    }
   }
 
   private static Tokens readTokens(int length, FieldSource source) {
@@ -148,6 +180,21 @@ final class RequestExtensions implements HeaderExtensions.Reader {
 
   static Token readToken(FieldSource source) {
     return new Token(source.u8(), source.i64(), source.i64());
+  }
+
+  private static boolean isAboutEighth(Query query) {
+    return query instanceof Query.LeaseEighth || query instanceof Query.ReturnEighth;
+  }
+
+  private static int eighthBytes(Query query) {
+    return eighthOf(query).isPresent() ? 1 : 0;
+  }
+
+  private static OptionalInt eighthOf(Query query) {
+    if (query instanceof Query.ReturnEighth back) {
+      return OptionalInt.of(back.eighth());
+    }
+    return query instanceof Query.LeaseEighth lease ? lease.eighth() : OptionalInt.empty();
   }
 
   private static Tokens tokensOf(Query query) {

@@ -57,7 +57,7 @@ final class RequestFlags {
     }
     return regional && body instanceof Query.LeaseWorker lease
         ? new Query.LeaseForNode(lease.holder(), lease.kept())
-        : (Query) body;
+        : extensions.withEighth((Query) body);
   }
 
   private static ReadLevel levelOf(int flags, FieldSource source) {

@@ -15,6 +15,7 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.FindUsedChannels;
@@ -119,6 +120,15 @@ final class GoldenFrames {
     request(
         "return-worker",
         new Query.ReturnWorker(new UUID(1, 2), new WorkerLease(1, 17, LATER, LATER + 1)));
+    UUID holder = new UUID(1, 2);
+    WorkerLease lease = new WorkerLease(1, 17, LATER, LATER + 1);
+    request(
+        "lease-eighth", new Query.LeaseEighth(holder, OptionalInt.empty(), OptionalInt.empty()));
+    request(
+        "lease-eighth-kept", new Query.LeaseEighth(holder, OptionalInt.of(17), OptionalInt.of(5)));
+    request("return-eighth", new Query.ReturnEighth(holder, lease, 5));
+    reply(
+        "leased-eighth", new Reply.LeasedEighth(new EighthGrant(lease, 5, Duration.ofSeconds(60))));
   }
 
   private void handshakes() {

@@ -44,7 +44,9 @@ class GoldenFramesTest {
               57,
               "654cae23da816cdbd6bd52e6298a01d82ac76e96e5b766feb6c2026c5aaac672",
               58,
-              "400050d0f21af6751c0afd1147e79078f7265b13e40776045ea7d1e2d993b901"));
+              "400050d0f21af6751c0afd1147e79078f7265b13e40776045ea7d1e2d993b901",
+              62,
+              "c619fdf7c32fdbf1ac658e3c18e192127a5b4a7e4fd170c1808a4f8853b3300b"));
 
   private final List<String> lines;
 

@@ -15,6 +15,7 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.FindUsedChannels;
@@ -82,6 +83,9 @@ final class RandomFrames {
             () -> new Query.LeaseWorker(uuid(), worker()),
             () -> new Query.LeaseForNode(uuid(), worker()),
             () -> new Query.ReturnWorker(uuid(), lease()),
+            () -> new Query.LeaseEighth(uuid(), worker(), OptionalInt.empty()),
+            () -> new Query.LeaseEighth(uuid(), OptionalInt.of(17), OptionalInt.of(below(8))),
+            () -> new Query.ReturnEighth(uuid(), lease(), below(8)),
             () -> ask(new History(channel(), slice(), 1 + below(History.MAX_LIMIT))),
             () -> ask(new Get(channel(), new MessageId(random.nextLong()))),
             () -> ask(new Append(channel(), id(), random.nextLong(), body())),
@@ -109,6 +113,9 @@ final class RandomFrames {
             () -> new Reply.Refused(code(), text(200), Duration.ofMillis(below(1 << 30))),
             () -> new Reply.Table(table()),
             this::leased,
+            () ->
+                new Reply.LeasedEighth(
+                    new EighthGrant(lease(), below(8), Duration.ofMillis(below(1 << 30)))),
             () -> answered(page()),
             () -> answered(new Found(maybe(this::message))),
             () -> answered(new Acknowledged()),

@@ -2,20 +2,24 @@ package dev.weir.node.ids;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.node.store.LeaseRow;
+import dev.weir.node.store.LeaseSlots;
 import dev.weir.node.store.LeaseTable;
 import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
- * Counts the worker numbers that clients can still lease. Only the lease table knows, because any
- * node grants and renews leases.
+ * Counts the worker numbers and eighths that clients can still lease. Only the lease table knows,
+ * because any node grants and renews leases.
  *
  * <p>A scrape starts the table's read and reports the latest count. It never waits for the
  * database, and a node without a scraper reads nothing. Thread-safe.
@@ -27,11 +31,15 @@ public final class FreeWorkerNumbers {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  private record Counts(double numbers, double eighths) {}
+
+  private static final Counts UNKNOWN = new Counts(Double.NaN, Double.NaN);
+
   private final LeaseTable table;
   private final InstantSource wall;
   private final Ticker ticker;
   private Deadline nextRead;
-  private volatile double free = Double.NaN;
+  private volatile Counts free = UNKNOWN;
 
   private FreeWorkerNumbers(LeaseTable table, InstantSource wall, Ticker ticker) {
     this.table = table;
@@ -40,30 +48,40 @@ public final class FreeWorkerNumbers {
     this.nextRead = new Deadline(ticker.nanos());
   }
 
-  /** Registers the gauge. */
+  /** Registers the gauges. */
   public static void register(
       MeterRegistry registry, LeaseTable table, InstantSource wall, Ticker ticker) {
-    LeaseMetrics.FREE.observe(registry, new FreeWorkerNumbers(table, wall, ticker)::latest);
+    FreeWorkerNumbers free = new FreeWorkerNumbers(table, wall, ticker);
+    LeaseMetrics.FREE.observe(registry, () -> free.latest().numbers());
+    LeaseMetrics.FREE_EIGHTHS.observe(registry, () -> free.latest().eighths());
   }
 
-  private synchronized double latest() {
+  private synchronized Counts latest() {
     if (nextRead.hasPassed(ticker)) {
       nextRead = Deadline.in(INTERVAL, ticker);
       var _ =
           table
               .read(Call.by(Deadline.in(TIMEOUT, ticker)).at(ReadLevel.EVENTUAL))
-              .whenComplete((rows, failure) -> free = failure == null ? count(rows) : Double.NaN);
+              .whenComplete((rows, failure) -> free = failure == null ? count(rows) : UNKNOWN);
     }
     return free;
   }
 
-  private double count(Map<Integer, LeaseRow> rows) {
+  private Counts count(Map<Integer, LeaseRow> rows) {
     long nowMicros = TimeUnit.MILLISECONDS.toMicros(wall.millis());
-    long leased =
-        rows.entrySet().stream()
-            .filter(row -> row.getKey() < WorkerLeases.FOR_CLIENTS)
-            .filter(row -> !row.getValue().isOver(nowMicros))
-            .count();
-    return (double) (WorkerLeases.FOR_CLIENTS - leased);
+    IntFunction<Optional<LeaseRow>> lease =
+        slot -> Optional.ofNullable(rows.get(slot)).filter(row -> !row.isOver(nowMicros));
+    int numbers = 0;
+    int eighths = 0;
+    for (int worker = 0; worker < WorkerLeases.FOR_CLIENTS; worker++) {
+      Optional<LeaseRow> number = lease.apply(worker);
+      numbers += number.isEmpty() ? 1 : 0;
+      if (number.isEmpty() || number.get().isDivided()) {
+        for (int eighth = 0; eighth < EighthGrant.PER_WORKER; eighth++) {
+          eighths += lease.apply(LeaseSlots.of(worker, eighth)).isEmpty() ? 1 : 0;
+        }
+      }
+    }
+    return new Counts(numbers, eighths);
   }
 }

@@ -1,11 +1,13 @@
 package dev.weir.node.ids;
 
 import dev.weir.messages.Deadline;
+import dev.weir.messages.EighthGrant;
+import dev.weir.messages.Grant;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WorkerGrant;
-import dev.weir.messages.WorkerLease;
 import dev.weir.node.metrics.Metric;
 import dev.weir.node.metrics.MetricGroup;
+import dev.weir.node.store.LeaseSlots;
 import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -29,15 +31,23 @@ public final class LeaseMetrics {
       METRICS
           .gauge("weir.leases.free")
           .help(
-              ("The region's worker numbers that clients can still lease, of %d. A scrape starts a"
-                      + " new count at most every %d s. NaN until the database has answered.")
+              ("The region's whole worker numbers that clients can still lease, of %d. A number"
+                      + " that is divided into eighths is not free. A scrape starts a new count at"
+                      + " most every %d s. NaN until the database has answered.")
                   .formatted(WorkerLeases.FOR_CLIENTS, FreeWorkerNumbers.INTERVAL.toSeconds()));
+  public static final Metric FREE_EIGHTHS =
+      METRICS
+          .gauge("weir.leases.free.eighths")
+          .help(
+              ("The region's eighths of worker numbers that clients can still lease, of %d. It"
+                      + " includes those of free numbers, and is counted with them.")
+                  .formatted(WorkerLeases.FOR_CLIENTS * EighthGrant.PER_WORKER));
 
   private final Ticker ticker;
   private final Counter granted;
   private final Counter refused;
 
-  /** When each worker number's latest lease expires. Bounded by the region's worker numbers. */
+  /** When each slot's latest lease expires. Bounded by the region's slots. */
   private final Map<Integer, Deadline> expiries = new ConcurrentHashMap<>();
 
   LeaseMetrics(MeterRegistry registry, Ticker ticker) {
@@ -47,17 +57,22 @@ public final class LeaseMetrics {
     HELD.observe(registry, this::held);
   }
 
-  void granted(WorkerGrant grant) {
+  void granted(Grant grant) {
     granted.increment();
-    expiries.put(grant.lease().worker(), new Deadline(ticker.nanos() + grant.left().toNanos()));
+    int slot =
+        switch (grant) {
+          case WorkerGrant whole -> whole.lease().worker();
+          case EighthGrant part -> LeaseSlots.of(part.lease().worker(), part.eighth());
+        };
+    expiries.put(slot, new Deadline(ticker.nanos() + grant.left().toNanos()));
   }
 
   void refused() {
     refused.increment();
   }
 
-  void returned(WorkerLease lease) {
-    expiries.remove(lease.worker());
+  void returned(int slot) {
+    expiries.remove(slot);
   }
 
   private int held() {

@@ -4,10 +4,12 @@ import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.ErrorCode;
+import dev.weir.messages.Grant;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.node.server.ServerServices.LeaseHandler;
+import dev.weir.node.store.LeaseSlots;
 import dev.weir.node.store.WorkerLeases;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +19,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Leases the local region's worker numbers to clients and nodes. Never forwards a request to a
- * remote region. Thread-safe.
+ * Leases the local region's worker numbers and eighths to clients and nodes. Never forwards a
+ * request to a remote region. Thread-safe.
  */
 public final class WorkerLeaseService implements LeaseHandler {
 
@@ -50,14 +52,23 @@ public final class WorkerLeaseService implements LeaseHandler {
           leased(numbers.lease(holder, kept, deadline), deadline);
       case Query.LeaseForNode(var holder, var kept) ->
           leased(numbers.leaseForNode(holder, kept, deadline), deadline);
+      case Query.LeaseEighth(var holder, var kept, var eighth) ->
+          counted(numbers.leaseEighth(holder, kept, eighth, deadline), deadline)
+              .thenApply(Reply.LeasedEighth::new);
       case Query.ReturnWorker(var holder, var rest) ->
-          numbers
-              .end(holder, rest, deadline)
-              .thenApply(ended -> {
-                metrics.returned(rest);
-                return new Reply.Pong();
-              });
+          returned(numbers.end(holder, rest, deadline), rest.worker());
+      case Query.ReturnEighth(var holder, var rest, int eighth) ->
+          returned(
+              numbers.endEighth(holder, rest, eighth, deadline),
+              LeaseSlots.of(rest.worker(), eighth));
     };
+  }
+
+  private CompletionStage<Reply> returned(CompletionStage<Void> end, int slot) {
+    return end.thenApply(ended -> {
+      metrics.returned(slot);
+      return new Reply.Pong();
+    });
   }
 
   private CompletionStage<Reply> leased(CompletionStage<WorkerGrant> grant, Deadline deadline) {
@@ -66,8 +77,7 @@ public final class WorkerLeaseService implements LeaseHandler {
   }
 
   /** Applies the deadline to {@code lease} and counts the outcome. */
-  public CompletionStage<WorkerGrant> counted(
-      CompletionStage<WorkerGrant> lease, Deadline deadline) {
+  public <G extends Grant> CompletionStage<G> counted(CompletionStage<G> lease, Deadline deadline) {
     return byDeadline(lease, deadline)
         .whenComplete((grant, failure) -> {
           if (failure != null) {
@@ -82,9 +92,8 @@ public final class WorkerLeaseService implements LeaseHandler {
    * Fails the request at its own deadline, because it may be waiting behind others. A number
    * granted too late stays reserved, and the holder gets it on retry.
    */
-  private CompletionStage<WorkerGrant> byDeadline(
-      CompletionStage<WorkerGrant> grant, Deadline deadline) {
-    CompletableFuture<WorkerGrant> result = grant.toCompletableFuture().copy();
+  private <G> CompletionStage<G> byDeadline(CompletionStage<G> grant, Deadline deadline) {
+    CompletableFuture<G> result = grant.toCompletableFuture().copy();
     if (!result.isDone()) {
       Future<?> end =
           scheduler.schedule(

@@ -238,7 +238,7 @@ public final class Alerts {
           new Alert(
               "WeirWorkerNumbersLow",
               TICKET,
-              "Fewer than 45 worker numbers, a tenth, are free for a region's clients",
+              "Fewer than 45 whole worker numbers, a tenth, are free for a region's clients",
               "min by (home_region) (%s) < 45".formatted(Selector.of(LeaseMetrics.FREE)),
               ofMinutes(10),
               new Response(

@@ -76,7 +76,8 @@ public final class Dashboards {
                   "Free worker numbers",
                   COUNT,
                   "A client without a number asks a node for each message id.",
-                  new Query("free", "min(%s)".formatted(of(LeaseMetrics.FREE)))),
+                  new Query("free", "min(%s)".formatted(of(LeaseMetrics.FREE))),
+                  new Query("eighths", "min(%s)".formatted(of(LeaseMetrics.FREE_EIGHTHS)))),
               panel("CPU", SHARE, "Of the node's processors.", perNode(of(LibraryMetrics.CPU))),
               panel(
                   "Heap",

@@ -2,6 +2,7 @@ package dev.weir.node.server;
 
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.CodecException;
+import dev.weir.client.protocol.Feature;
 import dev.weir.client.protocol.Query;
 import dev.weir.client.protocol.Reply;
 import dev.weir.client.protocol.RequestFrame;
@@ -160,6 +161,8 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
       }
       case Query.NameMessage name -> name(request.id(), name.seenMicros());
       case Query.FollowTable follow -> writer.follow(follow.known());
+      case Query.AboutWorker lease when !reader.features().contains(Feature.EIGHTHS) ->
+          submitUnlessDraining(new RequestFrame(request.id(), request.left(), lease.whole()));
       case Query.AboutWorker _, Query.Ask _, Query.Traced _ -> submitUnlessDraining(request);
     }
   }

@@ -55,7 +55,11 @@ final class RequestAuthorization {
       case Query.Authenticate renewed -> authenticate(renewed.credentials());
       case Query.Ask ask -> require(ask, permissions -> permissions.missingFor(ask.request()));
       case Query.Traced traced -> require(traced.ask());
-      case Query.NameMessage _, Query.LeaseWorker _, Query.ReturnWorker _ ->
+      case Query.NameMessage _,
+          Query.LeaseWorker _,
+          Query.LeaseEighth _,
+          Query.ReturnWorker _,
+          Query.ReturnEighth _ ->
           require(query, permissions -> permissions.missingFor(Role.WRITE));
       // Nodes have every role. Applications must not lease the worker numbers reserved for nodes.
       case Query.LeaseForNode _ ->
@@ -110,7 +114,7 @@ final class RequestAuthorization {
   private WeirException forbidden(Query query, String missing) {
     String message = "'%s' lacks %s".formatted(subject(), missing);
     // Read-only clients also request a worker lease automatically.
-    if (!audited && !(query instanceof Query.LeaseWorker)) {
+    if (!audited && !(query instanceof Query.LeaseWorker || query instanceof Query.LeaseEighth)) {
       audited = true;
       audit.info("{} was denied a request: {}", channel.remoteAddress(), message);
     }

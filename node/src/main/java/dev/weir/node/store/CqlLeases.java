@@ -1,93 +1,117 @@
 package dev.weir.node.store;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.messages.Call;
 import dev.weir.messages.MessageId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 
-/** The {@code worker_leases} rows of one region. */
+/** One region's rows of {@code worker_leases} and {@code worker_eighths}. */
 final class CqlLeases implements LeaseTable {
 
-  /** Fits every possible row of every region. */
+  /** Fits every possible row of {@code worker_leases}, or the eighths of one region. */
   private static final int PAGE = (MessageId.MAX_REGION + 1) * (MessageId.MAX_WORKER + 1);
+
+  /** The statements on one of the two tables, which differ only in their keys. */
+  private record Statements(
+      PreparedStatement insert,
+      PreparedStatement take,
+      PreparedStatement renew,
+      PreparedStatement select) {}
 
   private final CqlExecutor database;
   private final int region;
-  private final PreparedStatement insert;
-  private final PreparedStatement take;
-  private final PreparedStatement renew;
-  private final PreparedStatement select;
+  private final Statements numbers;
+  private final Statements eighths;
 
   /** Blocks: prepares statements. */
   CqlLeases(CqlExecutor database, int region) {
     this.database = database;
     this.region = region;
-    insert =
+    numbers = prepare("worker_leases", List.of("region", "worker"));
+    eighths = prepare("worker_eighths", List.of("region", "worker", "eighth"));
+  }
+
+  private Statements prepare(String table, List<String> key) {
+    String columns = String.join(", ", key) + ", holder, since, until";
+    String where = String.join(" AND ", key.stream().map(part -> part + " = ?").toList());
+    return new Statements(
         database.prepare(
-            "INSERT INTO worker_leases (region, worker, holder, since, until)"
-                + " VALUES (?, ?, ?, ?, ?) IF NOT EXISTS");
-    take =
+            "INSERT INTO %s (%s) VALUES (%s?, ?, ?) IF NOT EXISTS"
+                .formatted(table, columns, "?, ".repeat(key.size()))),
         database.prepare(
-            "UPDATE worker_leases SET holder = ?, since = ?, until = ?"
-                + " WHERE region = ? AND worker = ?"
-                + " IF holder = ? AND since = ? AND until = ?");
-    renew =
+            ("UPDATE %s SET holder = ?, since = ?, until = ? WHERE %s"
+                    + " IF holder = ? AND since = ? AND until = ?")
+                .formatted(table, where)),
         database.prepare(
-            "UPDATE worker_leases SET until = ? WHERE region = ? AND worker = ?"
-                + " IF holder = ? AND since <= ? AND until <= ?");
-    select = database.prepare("SELECT region, worker, holder, since, until FROM worker_leases");
+            "UPDATE %s SET until = ? WHERE %s IF holder = ? AND since <= ? AND until <= ?"
+                .formatted(table, where)),
+        database.prepare("SELECT %s FROM %s".formatted(columns, table)));
   }
 
   @Override
-  public CompletionStage<LeaseOutcome> insert(int worker, LeaseRow wanted, Call call) {
-    return change(
-        insert.bind(region, worker, wanted.holder(), wanted.sinceMicros(), wanted.untilMicros()),
-        call);
+  public CompletionStage<LeaseOutcome> insert(int slot, LeaseRow wanted, Call call) {
+    return change(tableOf(slot).insert(), List.of(), slot, wanted, call);
   }
 
   @Override
-  public CompletionStage<LeaseOutcome> take(int worker, LeaseRow last, LeaseRow wanted, Call call) {
-    return change(
-        take.bind(
-            wanted.holder(),
-            wanted.sinceMicros(),
-            wanted.untilMicros(),
-            region,
-            worker,
-            last.holder(),
-            last.sinceMicros(),
-            last.untilMicros()),
-        call);
+  public CompletionStage<LeaseOutcome> take(int slot, LeaseRow last, LeaseRow wanted, Call call) {
+    return change(tableOf(slot).take(), values(wanted), slot, last, call);
   }
 
   /** The conditions keep a node with a slow clock from shortening or backdating the lease. */
   @Override
-  public CompletionStage<LeaseOutcome> renew(int worker, LeaseRow wanted, Call call) {
-    long until = wanted.untilMicros();
-    return change(
-        renew.bind(until, region, worker, wanted.holder(), wanted.sinceMicros(), until), call);
+  public CompletionStage<LeaseOutcome> renew(int slot, LeaseRow wanted, Call call) {
+    return change(tableOf(slot).renew(), List.of(wanted.untilMicros()), slot, wanted, call);
+  }
+
+  private Statements tableOf(int slot) {
+    return LeaseSlots.isEighth(slot) ? eighths : numbers;
+  }
+
+  /** Binds the values that the statement sets, then the slot's key, then a row. */
+  private CompletionStage<LeaseOutcome> change(
+      PreparedStatement statement, List<Object> set, int slot, LeaseRow row, Call call) {
+    List<Object> key =
+        LeaseSlots.isEighth(slot)
+            ? List.of(region, LeaseSlots.worker(slot), LeaseSlots.eighth(slot))
+            : List.of(region, slot);
+    Object[] bound = Stream.of(set, key, values(row)).flatMap(List::stream).toArray();
+    return database.writeIf(statement.bind(bound), call).thenApply(LeaseOutcome::of);
+  }
+
+  private static List<Object> values(LeaseRow row) {
+    return List.of(row.holder(), row.sinceMicros(), row.untilMicros());
   }
 
   @Override
   public CompletionStage<Map<Integer, LeaseRow>> read(Call call) {
+    return read(numbers, row -> row.getInt("worker"), call)
+        .thenCombine(
+            read(eighths, row -> LeaseSlots.of(row.getInt("worker"), row.getInt("eighth")), call),
+            (rows, more) -> {
+              rows.putAll(more);
+              return rows;
+            });
+  }
+
+  private CompletionStage<Map<Integer, LeaseRow>> read(
+      Statements table, ToIntFunction<Row> slot, Call call) {
     return database
-        .rows(select.bind().setPageSize(PAGE), call)
+        .rows(table.select().bind().setPageSize(PAGE), call)
         .thenApply(found -> {
           Map<Integer, LeaseRow> rows = new HashMap<>();
           for (Row row : found) {
             if (row.getInt("region") == region) {
-              LeaseRow.of(row).ifPresent(lease -> rows.put(row.getInt("worker"), lease));
+              LeaseRow.of(row).ifPresent(lease -> rows.put(slot.applyAsInt(row), lease));
             }
           }
           return rows;
         });
-  }
-
-  private CompletionStage<LeaseOutcome> change(BoundStatement statement, Call call) {
-    return database.writeIf(statement, call).thenApply(LeaseOutcome::of);
   }
 }

@@ -12,26 +12,25 @@ public final class InMemoryLeases implements LeaseTable {
   private final Map<Integer, LeaseRow> rows = new HashMap<>();
 
   @Override
-  public synchronized CompletionStage<LeaseOutcome> insert(int worker, LeaseRow wanted, Call call) {
-    return outcome(worker, rows.putIfAbsent(worker, wanted) == null);
+  public synchronized CompletionStage<LeaseOutcome> insert(int slot, LeaseRow wanted, Call call) {
+    return outcome(slot, rows.putIfAbsent(slot, wanted) == null);
   }
 
   @Override
   public synchronized CompletionStage<LeaseOutcome> take(
-      int worker, LeaseRow last, LeaseRow wanted, Call call) {
-    return outcome(worker, rows.replace(worker, last, wanted));
+      int slot, LeaseRow last, LeaseRow wanted, Call call) {
+    return outcome(slot, rows.replace(slot, last, wanted));
   }
 
   @Override
-  public synchronized CompletionStage<LeaseOutcome> renew(int worker, LeaseRow wanted, Call call) {
-    LeaseRow row = rows.get(worker);
+  public synchronized CompletionStage<LeaseOutcome> renew(int slot, LeaseRow wanted, Call call) {
+    LeaseRow row = rows.get(slot);
     return row != null
             && row.holder().equals(wanted.holder())
             && row.sinceMicros() <= wanted.sinceMicros()
             && row.untilMicros() <= wanted.untilMicros()
-        ? take(
-            worker, row, new LeaseRow(row.holder(), row.sinceMicros(), wanted.untilMicros()), call)
-        : outcome(worker, false);
+        ? take(slot, row, new LeaseRow(row.holder(), row.sinceMicros(), wanted.untilMicros()), call)
+        : outcome(slot, false);
   }
 
   @Override
@@ -39,9 +38,9 @@ public final class InMemoryLeases implements LeaseTable {
     return CompletableFuture.completedStage(Map.copyOf(rows));
   }
 
-  private CompletionStage<LeaseOutcome> outcome(int worker, boolean applied) {
+  private CompletionStage<LeaseOutcome> outcome(int slot, boolean applied) {
     return CompletableFuture.completedStage(
         new LeaseOutcome(
-            applied, applied ? Optional.empty() : Optional.ofNullable(rows.get(worker))));
+            applied, applied ? Optional.empty() : Optional.ofNullable(rows.get(slot))));
   }
 }

@@ -2,6 +2,7 @@ package dev.weir.node.store;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.EighthGrant;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
@@ -18,39 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases a region's worker numbers from its database. Leases of one number never overlap.
+ * Leases a region's worker numbers, and eighths of them, from its database. Thread-safe.
  *
- * <p>Each row holds a number's holder and period, and changes only by lightweight transactions. Let
- * {@code now} be the node's wall time before the transaction, and {@code life} the lease duration:
- *
- * <pre>
- *   insert   if there is no row                  holder, since = now, until = now + life
- *   take     if the row is as it was read,       holder, since = now, until = now + life
- *            and its until ≤ now
- *   renew    if the row is the holder's own,                          until = now + life
- *            its since ≤ now, its until ≤ now + life
- *   end      if the row is the holder's own      since = until = end
- * </pre>
- *
- * <p>A grant is [now, now + life), or [since, until) if the holder's row is ahead of the renewal. A
- * holder that releases its number promises to generate no id dated at or after {@code end}. Two
- * invariants follow for each number:
- *
- * <pre>
- *   time &lt; until    for every id of the current holder
- *   time &lt; since    for every id of all earlier holders
- * </pre>
- *
- * <p>The first holds because ids are dated within grants, and only a release lowers until. The
- * second holds because take sets since = now ≥ until, and since never decreases. A wrong clock can
- * delay, shorten or deny a lease, but cannot cause an overlap. Rows have no TTL, because expiry
- * would lose this order; there are at most 511.
- *
- * <p>A transaction that timed out may still be applied. The holder then gets that lease when it
- * retries; otherwise the lease expires.
+ * <p>This class searches for a free {@linkplain LeaseSlots slot}. {@link LeaseTransactions} keeps
+ * the leases of one slot apart. {@link DividedNumbers} keeps a number apart from its eighths.
  */
 public final class WorkerLeases {
 
@@ -61,7 +37,7 @@ public final class WorkerLeases {
 
   private static final int WAITING = 1_024;
 
-  /** Numbers tried for one request. */
+  /** Slots tried for one request. */
   private static final int TRIES = 12;
 
   /**
@@ -70,8 +46,11 @@ public final class WorkerLeases {
    */
   private static final int TRIES_AFTER_HINT = 8;
 
-  /** A release is tried against the cached row, then against the row that the database returned. */
-  private static final int TRIES_TO_END = 2;
+  /**
+   * The first try picks among this many free eighths, and each lost try doubles the count. Eighths
+   * thus stay packed, and spread only as far as concurrent requests need.
+   */
+  private static final int FIRST_WINDOW = 8;
 
   private static final int ALL = MessageId.IMPORT_WORKER;
 
@@ -89,13 +68,18 @@ public final class WorkerLeases {
   /** Independent of any request's deadline, because requests share the read. */
   private static final Duration HINT_TIMEOUT = Duration.ofSeconds(1);
 
+  private static final CompletionStage<Optional<LeaseRow>> NOT_GRANTED =
+      CompletableFuture.completedStage(Optional.empty());
+
   private final int region;
   private final Duration life;
   private final InstantSource wall;
   private final Ticker ticker;
   private final LeaseTable table;
   private final LeaseCache known = new LeaseCache();
-  private final BoundedTaskQueue transactions = new BoundedTaskQueue(MAX_TRANSACTIONS, WAITING);
+  private final LeaseTransactions transactions;
+  private final DividedNumbers divided;
+  private final BoundedTaskQueue queue = new BoundedTaskQueue(MAX_TRANSACTIONS, WAITING);
 
   /** Guards the fields below. */
   private final Object hintLock = new Object();
@@ -113,6 +97,8 @@ public final class WorkerLeases {
   public WorkerLeases(
       LeaseTable table, int region, Duration life, InstantSource wall, Ticker ticker) {
     this.table = table;
+    this.transactions = new LeaseTransactions(table, known);
+    this.divided = new DividedNumbers(transactions, known);
     this.region = region;
     this.life = life;
     this.wall = wall;
@@ -130,7 +116,7 @@ public final class WorkerLeases {
   }
 
   /**
-   * Leases a number to a client, preferring its current one.
+   * Leases a whole number to a client, preferring its current one.
    *
    * @param holder must be unique per process, or two processes get the same number
    * @param kept the holder's current number
@@ -138,13 +124,31 @@ public final class WorkerLeases {
    *     write
    */
   public CompletionStage<WorkerGrant> lease(UUID holder, OptionalInt kept, Deadline deadline) {
-    return lease(new Requester(holder, FOR_CLIENTS, Call.by(deadline)), kept);
+    return whole(new Requester(holder, FOR_CLIENTS, false, Call.by(deadline)), kept);
   }
 
-  /** Leases a number to a node, which may also get a reserved one. */
+  /** Leases a whole number to a node, which may also get a reserved one. */
   public CompletionStage<WorkerGrant> leaseForNode(
       UUID holder, OptionalInt kept, Deadline deadline) {
-    return lease(new Requester(holder, ALL, Call.by(deadline)), kept);
+    return whole(new Requester(holder, ALL, false, Call.by(deadline)), kept);
+  }
+
+  /**
+   * Leases an eighth to a client, preferring its current one. Fails like {@link #lease}.
+   *
+   * @param kept the holder's current number
+   * @param eighth its eighth of that number. If empty, the lease of the whole number is left to
+   *     expire, so that up to eight holders can use it
+   */
+  public CompletionStage<EighthGrant> leaseEighth(
+      UUID holder, OptionalInt kept, OptionalInt eighth, Deadline deadline) {
+    OptionalInt slot =
+        kept.isPresent() && eighth.isPresent()
+            ? OptionalInt.of(LeaseSlots.of(kept.getAsInt(), eighth.getAsInt()))
+            : OptionalInt.empty();
+    return lease(new Requester(holder, FOR_CLIENTS, true, Call.by(deadline)), kept, slot)
+        .thenApply(
+            won -> new EighthGrant(won.lease(), LeaseSlots.eighth(won.slot()), left(won.lease())));
   }
 
   /**
@@ -153,68 +157,81 @@ public final class WorkerLeases {
    * @param rest the unused period; the holder generates no id dated within it
    */
   public CompletionStage<Void> end(UUID holder, WorkerLease rest, Deadline deadline) {
-    return rest.region() == region
-        ? end(holder, rest, Call.by(deadline), TRIES_TO_END)
-        : CompletableFuture.completedStage(null);
+    return end(rest.worker(), holder, rest, deadline);
   }
 
-  private CompletionStage<Void> end(UUID holder, WorkerLease rest, Call call, int tries) {
-    int worker = rest.worker();
-    LeaseRow last =
-        known
-            .of(holder, worker)
-            .filter(row -> !row.isOver(rest.fromMicros())) // Another node has renewed it since.
-            .orElseGet(() -> new LeaseRow(holder, rest.fromMicros(), rest.untilMicros()));
-    if (tries == 0) {
-      return CompletableFuture.completedStage(null);
+  /** As {@link #end}, for an eighth. Its number stays divided until that lease expires. */
+  public CompletionStage<Void> endEighth(
+      UUID holder, WorkerLease rest, int eighth, Deadline deadline) {
+    return end(LeaseSlots.of(rest.worker(), eighth), holder, rest, deadline);
+  }
+
+  private CompletionStage<Void> end(int slot, UUID holder, WorkerLease rest, Deadline deadline) {
+    if (holder.equals(LeaseRow.DIVIDED)) {
+      return reservedHolder();
     }
-    LeaseRow end = last.endedAt(rest.fromMicros());
-    return transactions
-        .submit(() -> table.take(worker, last, end, call))
-        .thenCompose(outcome -> {
-          LeaseRow row = outcome.applied() ? end : outcome.current().orElse(end);
-          known.put(worker, row);
-          return row.holder().equals(holder) && !row.equals(end)
-              ? end(holder, rest, call, tries - 1)
-              : CompletableFuture.completedStage(null);
-        });
+    return rest.region() == region
+        ? queue.submit(() -> transactions.end(slot, holder, rest, Call.by(deadline)))
+        : CompletableFuture.completedStage(null);
   }
 
   /**
    * The client or node that requests a lease.
    *
-   * @param bound the exclusive upper bound of its number
+   * @param bound the exclusive upper bound of its worker number
+   * @param eighth whether it asks for an eighth
    */
-  private record Requester(UUID holder, int bound, Call call) {}
+  private record Requester(UUID holder, int bound, boolean eighth, Call call) {}
 
-  private CompletionStage<WorkerGrant> lease(Requester requester, OptionalInt kept) {
-    OptionalInt own = kept.isPresent() ? kept : known.of(requester.holder(), nowMicros());
-    return own.isPresent() ? renewed(requester, own.getAsInt()) : fresh(requester, TRIES);
+  /** A lease that the database has confirmed. */
+  private record Won(int slot, WorkerLease lease) {}
+
+  private CompletionStage<WorkerGrant> whole(Requester requester, OptionalInt kept) {
+    return lease(requester, kept, kept)
+        .thenApply(won -> new WorkerGrant(won.lease(), left(won.lease())));
   }
 
-  private CompletionStage<WorkerGrant> renewed(Requester requester, int worker) {
+  private CompletionStage<Won> lease(Requester requester, OptionalInt kept, OptionalInt keptSlot) {
+    if (requester.holder().equals(LeaseRow.DIVIDED)) {
+      return reservedHolder();
+    }
+    int worker = kept.orElse(0);
     if (worker < 0 || worker >= MessageId.IMPORT_WORKER) {
       return CompletableFuture.failedStage(
           WeirException.invalid("worker number %d is out of range".formatted(worker)));
     }
-    return transactions
+    // Dividing a reserved number would take it from the nodes.
+    OptionalInt own =
+        keptSlot.isPresent() && (!requester.eighth() || worker < requester.bound())
+            ? keptSlot
+            : known.slotOf(requester.holder(), requester.eighth(), nowMicros());
+    return own.isPresent() ? renewed(requester, own.getAsInt()) : fresh(requester, TRIES);
+  }
+
+  private static <T> CompletionStage<T> reservedHolder() {
+    return CompletableFuture.failedStage(
+        WeirException.invalid(
+            "holder %s is reserved; draw a random one".formatted(LeaseRow.DIVIDED)));
+  }
+
+  private CompletionStage<Won> renewed(Requester requester, int slot) {
+    Call call = requester.call();
+    return queue
         .submit(() -> {
           LeaseRow wanted = wanted(requester.holder());
-          return table
-              .renew(worker, wanted, requester.call())
-              .thenApply(outcome -> granted(worker, wanted, outcome));
+          return claim(slot, wanted, call, () -> transactions.renew(slot, wanted, call));
         })
-        .whenComplete((grant, failure) -> noteUnreachable(worker, failure))
-        .handle((grant, failure) -> next(requester, TRIES + 1, grant, failure))
+        .handle((won, failure) -> next(requester, TRIES + 1, won, failure))
         .thenCompose(Function.identity());
   }
 
-  private CompletionStage<WorkerGrant> fresh(Requester requester, int tries) {
-    CompletionStage<Void> hinted =
-        tries == TRIES_AFTER_HINT ? hint() : CompletableFuture.completedStage(null);
+  /** All nodes fill the same eighths first, so one lost try shows that the cache is stale. */
+  private CompletionStage<Won> fresh(Requester requester, int tries) {
+    boolean stale = tries == TRIES_AFTER_HINT || (requester.eighth() && tries == TRIES - 1);
+    CompletionStage<Void> hinted = stale ? hint() : CompletableFuture.completedStage(null);
     return hinted
-        .thenCompose(read -> transactions.submit(() -> tried(requester)))
-        .handle((grant, failure) -> next(requester, tries, grant, failure))
+        .thenCompose(read -> queue.submit(() -> tried(requester, tries)))
+        .handle((won, failure) -> next(requester, tries, won, failure))
         .thenCompose(Function.identity());
   }
 
@@ -223,13 +240,10 @@ public final class WorkerLeases {
    *
    * @param tries the remaining tries, including the one that just ended
    */
-  private CompletionStage<WorkerGrant> next(
-      Requester requester,
-      int tries,
-      @Nullable Optional<WorkerLease> grant,
-      @Nullable Throwable failure) {
-    if (grant != null && grant.isPresent()) {
-      return grantRest(grant.get());
+  private CompletionStage<Won> next(
+      Requester requester, int tries, @Nullable Optional<Won> won, @Nullable Throwable failure) {
+    if (won != null && won.isPresent()) {
+      return CompletableFuture.completedStage(won.get());
     }
     if (failure == null) {
       return tries > 1
@@ -242,27 +256,25 @@ public final class WorkerLeases {
     }
     ErrorCode code = WeirException.of(failure).code();
     if (code == ErrorCode.UNAVAILABLE && tries > 1) {
-      // Nothing was changed, and another number may have other replicas.
+      // Nothing was granted, and another slot may have other replicas.
       return fresh(requester, tries - 1);
     }
     if (code == ErrorCode.WORKERS_EXHAUSTED && tries > TRIES_AFTER_HINT) {
       // The cache may be stale.
       return fresh(requester, TRIES_AFTER_HINT);
     }
-    // After OUTCOME_UNKNOWN the holder may own the number, and gets it on retry.
+    // After OUTCOME_UNKNOWN the holder may own the slot, and gets it on retry.
     return CompletableFuture.failedStage(failure);
   }
 
-  private void noteUnreachable(int worker, @Nullable Throwable failure) {
-    if (failure != null && WeirException.of(failure).code() == ErrorCode.UNAVAILABLE) {
-      known.failed(worker, nowMicros());
-    }
-  }
-
-  private CompletionStage<Optional<WorkerLease>> tried(Requester requester) {
-    LeaseRow wanted = wanted(requester.holder());
+  private CompletionStage<Optional<Won>> tried(Requester requester, int tries) {
+    UUID holder = requester.holder();
+    LeaseRow wanted = wanted(holder);
+    long now = wanted.sinceMicros();
     Optional<LeaseCache.Free> free =
-        known.tryFor(requester.holder(), wanted.sinceMicros(), requester.bound());
+        requester.eighth()
+            ? known.tryEighthFor(holder, now, requester.bound(), FIRST_WINDOW << (TRIES - tries))
+            : known.tryFor(holder, now, requester.bound());
     if (free.isEmpty()) {
       return CompletableFuture.failedStage(
           new WeirException(
@@ -270,15 +282,35 @@ public final class WorkerLeases {
               "all %d eligible worker numbers of region %d are leased"
                   .formatted(requester.bound(), region)));
     }
-    int worker = free.get().worker();
-    return free.get()
-        .last()
-        .map(last -> table.take(worker, last, wanted, requester.call()))
-        .orElseGet(() -> table.insert(worker, wanted, requester.call()))
-        .thenApply(outcome -> granted(worker, wanted, outcome))
-        .whenComplete((grant, failure) -> {
-          noteUnreachable(worker, failure);
-          known.done(worker);
+    int slot = free.get().slot();
+    Call call = requester.call();
+    return claim(slot, wanted, call, () -> transactions.take(free.get(), wanted, call))
+        .whenComplete((won, failure) -> known.done(slot));
+  }
+
+  /**
+   * Runs a transaction on a slot. For an eighth, the number is divided first, and the grant is cut
+   * to the wanted period. The holder's own row may reach further, to when the number was whole.
+   */
+  private CompletionStage<Optional<Won>> claim(
+      int slot,
+      LeaseRow wanted,
+      Call call,
+      Supplier<CompletionStage<Optional<LeaseRow>>> transaction) {
+    int worker = LeaseSlots.worker(slot);
+    CompletionStage<Optional<LeaseRow>> granted =
+        LeaseSlots.isEighth(slot)
+            ? divided
+                .cover(worker, wanted, call)
+                .thenCompose(covered -> covered ? transaction.get() : NOT_GRANTED)
+                .thenApply(period -> period.flatMap(row -> row.within(wanted)))
+            : transaction.get();
+    return granted
+        .thenApply(period -> period.map(row -> new Won(slot, row.lease(region, worker))))
+        .whenComplete((won, failure) -> {
+          if (failure != null && WeirException.of(failure).code() == ErrorCode.UNAVAILABLE) {
+            known.failed(slot, nowMicros());
+          }
         });
   }
 
@@ -287,33 +319,15 @@ public final class WorkerLeases {
     return new LeaseRow(holder, now, now + TimeUnit.NANOSECONDS.toMicros(life.toNanos()));
   }
 
-  private Optional<WorkerLease> granted(int worker, LeaseRow wanted, LeaseOutcome outcome) {
-    if (outcome.applied()) {
-      known.put(worker, wanted);
-      return Optional.of(wanted.lease(region, worker));
-    }
-    if (outcome.current().isEmpty()) {
-      known.remove(worker);
-      return Optional.empty();
-    }
-    LeaseRow row = outcome.current().get();
-    known.put(worker, row);
-    return row.holder().equals(wanted.holder()) && !row.isOver(wanted.sinceMicros())
-        ? Optional.of(row.lease(region, worker))
-        : Optional.empty();
-  }
-
-  /** Grants the rest of a lease. Fails if it expired during the transaction. */
-  private CompletionStage<WorkerGrant> grantRest(WorkerLease lease) {
+  /** The rest of a lease. Throws if it expired during the transaction. */
+  private Duration left(WorkerLease lease) {
     Duration left =
         Duration.ofMillis(TimeUnit.MICROSECONDS.toMillis(lease.untilMicros() - nowMicros()));
     if (!left.isPositive()) {
-      return CompletableFuture.failedStage(
-          new WeirException(
-              ErrorCode.OVERLOADED, "the lease expired before the database confirmed it"));
+      throw new WeirException(
+          ErrorCode.OVERLOADED, "the lease expired before the database confirmed it");
     }
-    return CompletableFuture.completedStage(
-        new WorkerGrant(lease, left.compareTo(life) > 0 ? life : left));
+    return left.compareTo(life) > 0 ? life : left;
   }
 
   /**
@@ -334,7 +348,7 @@ public final class WorkerLeases {
             .read(Call.by(Deadline.in(HINT_TIMEOUT, ticker)).at(ReadLevel.EVENTUAL))
             .whenComplete((rows, error) -> {
               if (error == null) {
-                rows.forEach(known::put);
+                rows.forEach(known::putUnlessOlder);
               }
               read.complete(null);
             });

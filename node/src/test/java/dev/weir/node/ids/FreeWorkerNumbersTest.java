@@ -41,6 +41,20 @@ class FreeWorkerNumbersTest {
   }
 
   @Test
+  void dividedNumber_isNotFree_butItsOtherEighthsAre() {
+    new WorkerLeases(table, 0, LIFE, wall, ticker)
+        .leaseEighth(
+            UUID.randomUUID(), OptionalInt.empty(), OptionalInt.empty(), Deadline.in(LIFE, ticker))
+        .toCompletableFuture()
+        .join();
+    leaseAtAnotherNode();
+
+    assertThat(free()).isEqualTo(445);
+    assertThat(registry.get(LeaseMetrics.FREE_EIGHTHS.name()).gauge().value())
+        .isEqualTo(445 * 8 + 7);
+  }
+
+  @Test
   void numbersReservedForNodes_doNotCount() {
     LeaseRow row = new LeaseRow(UUID.randomUUID(), 0, Long.MAX_VALUE);
     table.insert(WorkerLeases.FOR_CLIENTS, row, Call.by(Deadline.in(LIFE, ticker)));

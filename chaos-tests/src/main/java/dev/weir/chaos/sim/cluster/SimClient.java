@@ -46,7 +46,10 @@ public final class SimClient {
         WeirClient.on(
             config,
             new SimPlatform(
-                host, cluster.network(), SeededRandom.of(cluster.seed(), name + "/client")));
+                host,
+                cluster.network(),
+                SeededRandom.of(cluster.seed(), name + "/client"),
+                LeaseKind.draw(SeededRandom.of(cluster.seed(), name + "/leases"))));
   }
 
   private static ClientConfig.Connecting connecting(ClientPlan plan) {

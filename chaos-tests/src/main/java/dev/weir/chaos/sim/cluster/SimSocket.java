@@ -21,8 +21,16 @@ final class SimSocket implements Ground.Socket {
   private boolean connected;
   private boolean awaitsWritable;
 
+  /** Whether HELLO is still to be written, and without the feature for eighths. */
+  private boolean hidesEighths;
+
   SimSocket(
-      SimNetwork network, SimTcpEndpoint stream, Ground.Watcher watcher, LoopScheduler scheduler) {
+      SimNetwork network,
+      SimTcpEndpoint stream,
+      Ground.Watcher watcher,
+      LoopScheduler scheduler,
+      boolean hidesEighths) {
+    this.hidesEighths = hidesEighths;
     this.network = network;
     this.stream = stream;
     this.watcher = watcher;
@@ -79,6 +87,10 @@ final class SimSocket implements Ground.Socket {
 
   @Override
   public int write(ByteBuffer source) throws IOException {
+    if (hidesEighths && source.hasRemaining()) {
+      hidesEighths = false;
+      LeaseKind.hideEighths(source);
+    }
     return stream.write(source);
   }
 

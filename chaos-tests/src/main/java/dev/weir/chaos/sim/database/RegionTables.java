@@ -14,17 +14,16 @@ import java.util.TreeMap;
 final class RegionTables {
 
   private final Map<Integer, LeaseRow> leases = new TreeMap<>();
-  private final List<String> shared = new ArrayList<>();
+  private final LeaseAudit audit = new LeaseAudit();
   private final List<RegionOverride> overrides = new ArrayList<>();
 
-  /** The mutable lease rows, by worker number. */
+  /** The mutable lease rows, by slot. */
   Map<Integer, LeaseRow> leases() {
     return leases;
   }
 
-  /** Descriptions of overlapping leases of one worker number. */
-  List<String> shared() {
-    return shared;
+  LeaseAudit audit() {
+    return audit;
   }
 
   List<RegionOverride> overrides() {

@@ -57,9 +57,9 @@ public final class SimDatabase {
     return faults.get(region);
   }
 
-  /** Descriptions of overlapping leases of one worker number. */
+  /** Descriptions of leases under which two processes could generate the same id. */
   public List<String> sharedNumbers() {
-    return tables.stream().flatMap(each -> each.shared().stream()).toList();
+    return tables.stream().flatMap(each -> each.audit().breaches().stream()).toList();
   }
 
   /** The tables that all regions share. */

@@ -30,22 +30,20 @@ public final class SimLeases implements LeaseTable {
   }
 
   @Override
-  public CompletionStage<LeaseOutcome> insert(int worker, LeaseRow wanted, Call call) {
-    return change(worker, row -> row.isPresent() ? Optional.empty() : Optional.of(wanted), call);
+  public CompletionStage<LeaseOutcome> insert(int slot, LeaseRow wanted, Call call) {
+    return change(slot, row -> row.isPresent() ? Optional.empty() : Optional.of(wanted), call);
   }
 
   @Override
-  public CompletionStage<LeaseOutcome> take(int worker, LeaseRow last, LeaseRow wanted, Call call) {
+  public CompletionStage<LeaseOutcome> take(int slot, LeaseRow last, LeaseRow wanted, Call call) {
     return change(
-        worker,
-        row -> row.equals(Optional.of(last)) ? Optional.of(wanted) : Optional.empty(),
-        call);
+        slot, row -> row.equals(Optional.of(last)) ? Optional.of(wanted) : Optional.empty(), call);
   }
 
   @Override
-  public CompletionStage<LeaseOutcome> renew(int worker, LeaseRow wanted, Call call) {
+  public CompletionStage<LeaseOutcome> renew(int slot, LeaseRow wanted, Call call) {
     return change(
-        worker,
+        slot,
         row ->
             row.filter(own ->
                     own.holder().equals(wanted.holder())
@@ -67,27 +65,18 @@ public final class SimLeases implements LeaseTable {
   }
 
   private CompletionStage<LeaseOutcome> change(
-      int worker, Function<Optional<LeaseRow>, Optional<LeaseRow>> rule, Call call) {
+      int slot, Function<Optional<LeaseRow>, Optional<LeaseRow>> rule, Call call) {
     return statements.change(
-        call, (coordinator, reply) -> inOrder(coordinator, reply, () -> changed(worker, rule)));
+        call, (coordinator, reply) -> inOrder(coordinator, reply, () -> changed(slot, rule)));
   }
 
-  private LeaseOutcome changed(int worker, Function<Optional<LeaseRow>, Optional<LeaseRow>> rule) {
+  private LeaseOutcome changed(int slot, Function<Optional<LeaseRow>, Optional<LeaseRow>> rule) {
     Map<Integer, LeaseRow> rows = database.registers(statements.region()).leases();
-    Optional<LeaseRow> standing = Optional.ofNullable(rows.get(worker));
+    Optional<LeaseRow> standing = Optional.ofNullable(rows.get(slot));
     Optional<LeaseRow> next = rule.apply(standing);
     next.ifPresent(row -> {
-      standing
-          .filter(last -> !last.holder().equals(row.holder()))
-          .filter(last -> row.sinceMicros() < last.untilMicros())
-          .ifPresent(last ->
-              database
-                  .registers(statements.region())
-                  .shared()
-                  .add(
-                      "overlapping leases of worker number %d: %s and %s"
-                          .formatted(worker, last, row)));
-      rows.put(worker, row);
+      database.registers(statements.region()).audit().changed(slot, standing, row);
+      rows.put(slot, row);
     });
     return next.isPresent()
         ? new LeaseOutcome(true, Optional.empty())

@@ -106,11 +106,25 @@ final class ClientBugs {
                 "I8")
             .in(
                 NODE + "store.LeaseCache",
-                "tryFor",
+                "isFree",
                 callGives("LeaseRow.isOver", ReplacementValue.of(true)))
             .in(
                 NODE + "store.LeaseCache",
                 "place",
-                callGives("LeaseCache.rank", ReplacementValue.of(0))));
+                callGives("LeaseCache.rank", ReplacementValue.of(0))),
+        PlantedBug.of(
+                "number-not-divided",
+                "An eighth is leased while its whole number stays free for others.",
+                "I8")
+            .in(
+                NODE + "store.DividedNumbers",
+                "cover",
+                callGives("DividedNumbers.covers", ReplacementValue.of(true)),
+                2),
+        PlantedBug.of("eighth-ignored", "Every client counts in the first eighth.", "I8")
+            .in(
+                MESSAGES + "MessageNamer",
+                "countIn",
+                callGives("OptionalInt.orElse", ReplacementValue.of(0))));
   }
 }

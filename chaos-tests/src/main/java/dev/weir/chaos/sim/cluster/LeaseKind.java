@@ -1,0 +1,46 @@
+package dev.weir.chaos.sim.cluster;
+
+import dev.weir.client.protocol.Feature;
+import java.nio.ByteBuffer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Which leases a simulated client gets. All clients run today's code. A connection whose HELLO
+ * hides {@link Feature#EIGHTHS} behaves like one with an earlier release at either end.
+ */
+enum LeaseKind {
+  EIGHTHS,
+  /** A client of an earlier release. */
+  WHOLE,
+  /** A client during an upgrade, whose renewals reach nodes of both releases. */
+  EITHER;
+
+  /** The first extension of HELLO lists the features: tag u8, length u16, values. */
+  private static final int FEATURES_LENGTH_AT = 22;
+
+  private static final byte UNKNOWN_FEATURE = (byte) 255;
+
+  /** Half of the clients get only eighths. */
+  static LeaseKind draw(RandomGenerator random) {
+    if (random.nextBoolean()) {
+      return EIGHTHS;
+    }
+    return random.nextBoolean() ? WHOLE : EITHER;
+  }
+
+  /** Whether the client's connection with this number, counted from 0, hides the feature. */
+  boolean hidesEighths(int connection) {
+    return this == WHOLE || (this == EITHER && connection % 2 == 1);
+  }
+
+  /** Rewrites the HELLO at the buffer's position. */
+  static void hideEighths(ByteBuffer hello) {
+    int lengthAt = hello.position() + FEATURES_LENGTH_AT;
+    int first = lengthAt + Short.BYTES;
+    for (int at = first; at < first + hello.getShort(lengthAt); at++) {
+      if (hello.get(at) == Feature.EIGHTHS.number()) {
+        hello.put(at, UNKNOWN_FEATURE);
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.node.store.LeaseRow;
+import dev.weir.node.store.LeaseSlots;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Checks each change of a region's leases (I8). Two leases of one slot never overlap. An eighth's
+ * lease ends within a period in which its number is divided, and a new one also starts in it.
+ */
+final class LeaseAudit {
+
+  /** Each row that has divided a number, by worker number. */
+  private final Map<Integer, List<LeaseRow>> divided = new HashMap<>();
+
+  private final List<String> breaches = new ArrayList<>();
+
+  void changed(int slot, Optional<LeaseRow> last, LeaseRow row) {
+    int worker = LeaseSlots.worker(slot);
+    boolean sameHolder = last.filter(before -> before.holder().equals(row.holder())).isPresent();
+    last.filter(before -> !sameHolder && row.sinceMicros() < before.untilMicros())
+        .ifPresent(before ->
+            breaches.add("overlapping leases of slot %d: %s and %s".formatted(slot, before, row)));
+    List<LeaseRow> periods = divided.computeIfAbsent(worker, _ -> new ArrayList<>());
+    if (row.isDivided()) {
+      periods.add(row);
+    }
+    boolean released = row.sinceMicros() == row.untilMicros();
+    if (LeaseSlots.isEighth(slot) && !released) {
+      // A renewal keeps the row's start, although the lease may have lapsed since then.
+      long from = sameHolder ? row.untilMicros() - 1 : row.sinceMicros();
+      LeaseRow claimed = new LeaseRow(row.holder(), from, row.untilMicros());
+      if (periods.stream().noneMatch(period -> period.covers(claimed))) {
+        breaches.add(
+            "an eighth of worker number %d is leased while the number is not divided: %s"
+                .formatted(worker, row));
+      }
+    }
+  }
+
+  List<String> breaches() {
+    return breaches;
+  }
+}

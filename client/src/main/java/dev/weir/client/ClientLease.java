@@ -1,0 +1,97 @@
+package dev.weir.client;
+
+import dev.weir.client.protocol.Query;
+import dev.weir.client.protocol.Reply;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.Grant;
+import dev.weir.messages.LeaseKeeper;
+import dev.weir.messages.MessageNamer;
+import dev.weir.messages.Ticker;
+import dev.weir.messages.WorkerLease;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.random.RandomGenerator;
+
+/**
+ * Acquires, renews and releases the client's worker lease. The client always asks for an eighth of
+ * a number. A node that predates eighths grants a whole number, and any renewal may switch between
+ * the two. Thread-safe.
+ */
+final class ClientLease {
+
+  /** Independent of the request timeout, because no caller waits for a lease. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final UUID holder;
+  private final MessageNamer generator;
+  private final ObservedClock seen;
+  private final RequestDispatcher dispatcher;
+  private final Ticker ticker;
+  private final LeaseKeeper keeper;
+
+  /**
+   * Requests nothing until {@link #start}.
+   *
+   * @param holder identifies this client in worker leases
+   * @param generator receives the leases
+   */
+  ClientLease(
+      UUID holder,
+      MessageNamer generator,
+      ObservedClock seen,
+      RequestDispatcher dispatcher,
+      Ticker ticker,
+      RandomGenerator random) {
+    this.holder = holder;
+    this.generator = generator;
+    this.seen = seen;
+    this.dispatcher = dispatcher;
+    this.ticker = ticker;
+    Timers timers = dispatcher.loop().timers();
+    this.keeper =
+        new LeaseKeeper(generator, this::request, timers::afterPersistently, ticker, random);
+  }
+
+  /** Requests the first lease. Call it once. */
+  void start() {
+    dispatcher
+        .loop()
+        .execute(() -> {
+          CompletableFuture<WorkerLease> unused = keeper.start();
+        });
+  }
+
+  /** Stops the generator, and releases its lease without waiting for the response. */
+  void end() {
+    generator.retire().ifPresent(this::release);
+  }
+
+  /** Runs on the event loop, like each switch of leases, so the eighth belongs to {@code kept}. */
+  private CompletionStage<Grant> request(OptionalInt kept) {
+    OptionalInt eighth = kept.isPresent() ? generator.eighth() : OptionalInt.empty();
+    return WeirClient.mapped(
+            send(new Query.LeaseEighth(holder, kept, eighth)), ClientLease::grantOf)
+        .thenApply(seen::requireNotFarAhead);
+  }
+
+  private static Grant grantOf(Reply reply) {
+    return reply instanceof Reply.LeasedEighth leased ? leased.grant() : RegionLink.grantOf(reply);
+  }
+
+  private void release(WorkerLease rest) {
+    OptionalInt eighth = generator.eighth();
+    CompletableFuture<Reply> unused =
+        send(
+            eighth.isPresent()
+                ? new Query.ReturnEighth(holder, rest, eighth.getAsInt())
+                : new Query.ReturnWorker(holder, rest));
+  }
+
+  /** Exempt from the application's in-flight limit. */
+  private CompletableFuture<Reply> send(Query query) {
+    return dispatcher.submitInternal(query, Deadline.in(TIMEOUT, ticker), Runnable::run);
+  }
+}

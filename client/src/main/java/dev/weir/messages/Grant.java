@@ -1,0 +1,13 @@
+package dev.weir.messages;
+
+import java.time.Duration;
+
+/** A granted lease of a whole worker number, or of an eighth of one. */
+public sealed interface Grant permits WorkerGrant, EighthGrant {
+
+  /** The worker number and the period. */
+  WorkerLease lease();
+
+  /** The duration on the requester's ticker, counted from before the request was sent. */
+  Duration left();
+}
