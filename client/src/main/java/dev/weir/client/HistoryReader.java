@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads pages so that an application following {@link Page#newer} misses no message. The race:
@@ -53,6 +54,12 @@ final class HistoryReader {
   private final LongUnaryOperator nodeMillis;
   private final CursorRegistry cursors = new CursorRegistry();
 
+  /** The readers of a flight get the same reply, so they can share a cursor and its state too. */
+  private volatile @Nullable Tracked lastTracked;
+
+  /** The result of {@link #trackCursor} for a reply without rescans. */
+  private record Tracked(History request, Reply reply, Optional<CursorState> known, Reply result) {}
+
   /**
    * Creates a reader.
    *
@@ -79,12 +86,10 @@ final class HistoryReader {
     CompletableFuture<Reply> page =
         pages.submit(Query.of(request, call), call.deadline(), callbacks);
     List<Rescan> due = known.map(state -> state.due(now)).orElse(List.of());
-    CompletableFuture<Reply> outcome = new CompletableFuture<>();
     if (due.isEmpty()) {
-      completeUnwrapped(
-          page.thenApply(reply -> trackCursor(request, reply, known, List.of(), now)), outcome);
-      return outcome;
+      return WeirClient.mapped(page, reply -> trackCursorOnce(request, reply, known, now));
     }
+    CompletableFuture<Reply> outcome = new CompletableFuture<>();
     CompletableFuture<Reply> unused =
         page.whenComplete((reply, failure) -> {
           if (failure != null) {
@@ -151,6 +156,21 @@ final class HistoryReader {
   /** Keeps only the session token. The page's own receipt reports degradation. */
   private static Receipt tokenOf(RescanResult results) {
     return new Receipt(results.receipt().token(), Optional.empty(), Optional.empty());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal replies of different requests may differ in age.
+  private Reply trackCursorOnce(
+      History request, Reply reply, Optional<CursorState> known, long sentNanos) {
+    Tracked last = lastTracked;
+    if (last != null
+        && last.reply == reply
+        && last.known.equals(known)
+        && last.request.equals(request)) {
+      return last.result;
+    }
+    Reply result = trackCursor(request, reply, known, List.of(), sentNanos);
+    lastTracked = new Tracked(request, reply, known, result);
+    return result;
   }
 
   private Reply trackCursor(

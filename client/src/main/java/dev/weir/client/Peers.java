@@ -95,6 +95,6 @@ public final class Peers implements AutoCloseable {
   }
 
   int inFlight() {
-    return dispatcher.inFlight();
+    return dispatcher.limit().requests();
   }
 }

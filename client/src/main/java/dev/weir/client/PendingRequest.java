@@ -25,18 +25,22 @@ import java.util.stream.Stream;
  * A request in progress: encoded once, sent again when connections break or stall, and completed
  * once. The calling thread creates it. After that, everything but {@link #outcome} is confined to
  * the event loop.
+ *
+ * <p>A read that waits for a {@link Flight} is never encoded. The flight sends a request of its
+ * own.
  */
 final class PendingRequest {
 
-  private final long id;
   private final Query query;
   private final Deadline deadline;
   private final Optional<NodeId> pinnedNode;
-  private final int size;
   private final Executor callbacks;
   private final Executor fallback;
   private final CompletableFuture<Reply> outcome = new CompletableFuture<>();
-  private ByteBuffer frame;
+  private long id;
+  private int size;
+  private ByteBuffer frame = FramedSocket.Outgoing.NOTHING;
+  private Optional<Flight> flight = Optional.empty();
   private List<NodeConnection> connections = List.of();
   private List<NodeAddress> failedAt = List.of();
   private int tries;
@@ -48,31 +52,56 @@ final class PendingRequest {
   private Runnable completion = () -> {};
 
   /**
-   * Encodes a request. The remaining time is filled in when the frame is sent.
+   * Creates a request without a frame.
    *
    * @param pinnedNode the node that must serve it; empty for any node
    * @param callbacks completes the outcome
    * @param fallback completes the outcome if {@code callbacks} rejects the task
-   * @throws WeirException INVALID_ARGUMENT or FRAME_TOO_LARGE
    */
   PendingRequest(
-      long id,
       Query query,
       Deadline deadline,
       Optional<NodeId> pinnedNode,
       Executor callbacks,
       Executor fallback) {
-    this.id = id;
     this.query = query.untraced();
     this.deadline = deadline;
     this.pinnedNode = pinnedNode;
     this.callbacks = callbacks;
     this.fallback = fallback;
-    RequestFrame whole = new RequestFrame(id, Duration.ZERO, query);
+  }
+
+  /**
+   * Creates the frame. The remaining time is filled in when it is sent.
+   *
+   * @param traced the query with its trace context, if it has one
+   * @throws WeirException INVALID_ARGUMENT or FRAME_TOO_LARGE
+   */
+  void encode(long frameId, Query traced) {
+    id = frameId;
+    RequestFrame whole = new RequestFrame(id, Duration.ZERO, traced);
     size = Codec.sizeOf(whole);
     frame = ByteBuffer.allocate(size);
     Codec.encode(whole, frame);
     frame.flip();
+  }
+
+  /** Whether the request is a read that waits for a flight. */
+  boolean isWaiter() {
+    return size == 0;
+  }
+
+  /** The flight that sent this request; empty if a caller did. */
+  Optional<Flight> flight() {
+    return flight;
+  }
+
+  void serve(Flight sender) {
+    flight = Optional.of(sender);
+  }
+
+  Query query() {
+    return query;
   }
 
   long id() {
@@ -192,8 +221,8 @@ final class PendingRequest {
     hasPermit = true;
   }
 
-  /** Returns whether the request held a permit, so that each permit is released only once. */
-  boolean revokePermit() {
+  /** Returns whether the request held a permit, so that it is released once. Thread-safe. */
+  synchronized boolean revokePermit() {
     boolean held = hasPermit;
     hasPermit = false;
     return held;

@@ -159,7 +159,7 @@ public final class RegionLink implements Room, AutoCloseable {
 
   /** The number of pending requests. */
   public int inFlight() {
-    return dispatcher.inFlight();
+    return dispatcher.limit().requests();
   }
 
   /**

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -27,7 +26,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Owns each request from submission to completion: in-flight limit, deadline, and exactly one
- * outcome, even across failures of the event loop. The {@link RequestRouter} decides where it goes.
+ * outcome, even across failures of the event loop. Identical reads share {@link Flights}. The
+ * {@link RequestRouter} decides where a request goes.
  *
  * <p>{@link WeirClient}, {@link Peers} and {@link RegionLink} each have one dispatcher, and call it
  * from any thread. Its callbacks for the router and the loop run on the event loop only.
@@ -43,17 +43,19 @@ final class RequestDispatcher implements EventLoop.Recovery {
   /** Lower ids belong to the connections' control frames. */
   private static final long FIRST_ID = 2;
 
-  private final ClientConfig.Limits limits;
+  private final InFlightLimit limit;
   private final Ticker ticker;
   private final EventLoop loop;
   private final Timers timers;
+  private final Executor fallback;
   private final BiConsumer<NodeAddress, ResponseFrame> frameListener;
   private final Supplier<RequestRouter> newRouter;
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final AtomicLong nextId = new AtomicLong(FIRST_ID);
-  private final AtomicInteger inFlight = new AtomicInteger();
-  private final AtomicLong bytesInFlight = new AtomicLong();
+  private final AtomicLong sharedReads = new AtomicLong();
   private volatile RequestRouter router;
+  private volatile boolean sharesReads;
+  private Flights flights;
 
   /** Accepted requests, with their deadline timers. */
   private Map<PendingRequest, Timers.Timer> pending = new LinkedHashMap<>();
@@ -77,11 +79,13 @@ final class RequestDispatcher implements EventLoop.Recovery {
       boolean failFast,
       Ground platform,
       BiConsumer<NodeAddress, ResponseFrame> frameListener) {
-    this.limits = limits;
+    this.limit = new InFlightLimit(limits);
     this.frameListener = frameListener;
     this.ticker = platform.ticker();
     this.loop = new EventLoop(platform);
     this.timers = loop.timers();
+    this.fallback = loop.fallbackExecutor();
+    this.flights = new Flights(this, loop);
     RandomGenerator random = platform.random();
     this.newRouter = () -> new RequestRouter(regions, limits.tries(), failFast, loop, random, this);
     this.router = newRouter.get();
@@ -103,13 +107,20 @@ final class RequestDispatcher implements EventLoop.Recovery {
   CompletableFuture<Reply> submitTo(
       Optional<NodeId> node, Query query, Deadline deadline, Executor callbacks) {
     try {
-      if (deadline.hasPassed(ticker)) {
+      long leftNanos = deadline.leftNanos(ticker);
+      if (leftNanos <= 0) {
         throw new WeirException(
             ErrorCode.DEADLINE_EXCEEDED, "the deadline had passed before the request was sent");
       }
-      PendingRequest request = encode(node, query, deadline, callbacks);
-      acquirePermit(request);
-      return enqueue(request);
+      PendingRequest request = create(node, query, deadline, callbacks, leftNanos);
+      limit.acquire(request);
+      try {
+        return enqueue(request);
+      } catch (StackOverflowError e) {
+        // The request may not be queued, and would then keep its permit for ever.
+        limit.release(request);
+        throw e;
+      }
     } catch (WeirException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -117,7 +128,8 @@ final class RequestDispatcher implements EventLoop.Recovery {
 
   /** Submits one of the client's own requests, which is exempt from the in-flight limit. */
   CompletableFuture<Reply> submitInternal(Query query, Deadline deadline, Executor callbacks) {
-    return enqueue(encode(Optional.empty(), query, deadline, callbacks));
+    return enqueue(
+        create(Optional.empty(), query, deadline, callbacks, deadline.leftNanos(ticker)));
   }
 
   EventLoop loop() {
@@ -137,8 +149,17 @@ final class RequestDispatcher implements EventLoop.Recovery {
     return connected;
   }
 
-  int inFlight() {
-    return inFlight.get();
+  InFlightLimit limit() {
+    return limit;
+  }
+
+  /** Off at first, because a node's requests to its peers are flights already. */
+  void setReadSharing(boolean on) {
+    sharesReads = on;
+  }
+
+  long sharedReads() {
+    return sharedReads.get();
   }
 
   /** Applies a range table of the home region, unless a newer one is known. */
@@ -159,38 +180,38 @@ final class RequestDispatcher implements EventLoop.Recovery {
     loop.stop();
   }
 
-  private PendingRequest encode(
-      Optional<NodeId> node, Query query, Deadline deadline, Executor callbacks) {
-    return new PendingRequest(
-        nextId.getAndIncrement(), query, deadline, node, callbacks, loop.fallbackExecutor());
+  /** Encodes the request, unless it will wait for a flight. */
+  private PendingRequest create(
+      Optional<NodeId> node, Query query, Deadline deadline, Executor callbacks, long leftNanos) {
+    PendingRequest request = new PendingRequest(query, deadline, node, callbacks, fallback);
+    if (!sharesReads || node.isPresent() || !Flights.mayShare(query, leftNanos)) {
+      request.encode(nextId.getAndIncrement(), query);
+    }
+    return request;
   }
 
-  private void acquirePermit(PendingRequest request) {
-    int requests = inFlight.incrementAndGet();
-    long bytes = bytesInFlight.addAndGet(request.size());
-    request.grantPermit();
-    if (requests > limits.inFlight() || bytes > limits.bytesInFlight()) {
-      releasePermit(request);
-      throw new WeirException(
-          ErrorCode.TOO_MANY_REQUESTS,
-          "%d requests of %d bytes are in flight, at most %d of %d"
-              .formatted(
-                  requests - 1, bytes - request.size(), limits.inFlight(), limits.bytesInFlight()));
-    }
-  }
-
-  private void releasePermit(PendingRequest request) {
-    if (request.revokePermit()) {
-      inFlight.decrementAndGet();
-      bytesInFlight.addAndGet(-request.size());
-    }
+  /**
+   * Creates a flight's request.
+   *
+   * @throws WeirException TOO_MANY_REQUESTS if its frame exceeds the limit on bytes
+   */
+  PendingRequest requestOf(Flight flight) {
+    Query query = flight.query();
+    PendingRequest request =
+        new PendingRequest(query, flight.deadline(), Optional.empty(), Runnable::run, fallback);
+    request.encode(nextId.getAndIncrement(), query);
+    request.serve(flight);
+    flight.sendAs(request);
+    limit.acquire(request);
+    sharedReads.addAndGet(flight.waiters().size() - 1);
+    return request;
   }
 
   private CompletableFuture<Reply> enqueue(PendingRequest request) {
     if (loop.execute(new Submission(this, request))) {
       return request.outcome();
     }
-    releasePermit(request);
+    limit.release(request);
     return CompletableFuture.failedFuture(clientClosed());
   }
 
@@ -209,6 +230,14 @@ final class RequestDispatcher implements EventLoop.Recovery {
     } else if (closed) {
       fail(request, clientClosed());
     } else {
+      start(request);
+    }
+  }
+
+  void start(PendingRequest request) {
+    if (request.isWaiter()) {
+      flights.add(request);
+    } else {
       startDeadline(request);
       router.route(request);
     }
@@ -219,28 +248,36 @@ final class RequestDispatcher implements EventLoop.Recovery {
   }
 
   private void onDeadline(PendingRequest request) {
-    // The response may already be waiting in a socket.
+    missDeadline(request).ifPresent(failure -> fail(request, failure));
+  }
+
+  /** Returns the error for a passed deadline; empty if the response was waiting in a socket. */
+  Optional<WeirException> missDeadline(PendingRequest request) {
     request.connections().forEach(NodeConnection::readPending);
-    if (!request.isDone()) {
-      WeirException failure = request.deadlineError(router.isAnyReady(), router.notConnected());
-      request.connections().forEach(connection -> connection.onDeadlineMissed(request));
-      fail(request, failure);
+    if (request.isDone()) {
+      return Optional.empty();
     }
+    WeirException failure = request.deadlineError(router.isAnyReady(), router.notConnected());
+    request.connections().forEach(connection -> connection.onDeadlineMissed(request));
+    return Optional.of(failure);
   }
 
   void onFrame(NodeAddress node, ResponseFrame frame) {
+    flights.observeClock(frame.clockMicros());
     frameListener.accept(node, frame);
   }
 
   void succeed(PendingRequest request, Reply reply) {
     release(request);
     request.succeed(reply);
+    request.flight().ifPresent(flight -> flights.succeed(flight, reply));
     pending.remove(request);
   }
 
   void fail(PendingRequest request, WeirException failure) {
     release(request);
     request.fail(failure);
+    request.flight().ifPresent(flight -> flights.fail(flight, failure));
     pending.remove(request);
   }
 
@@ -251,7 +288,7 @@ final class RequestDispatcher implements EventLoop.Recovery {
       timers.cancel(deadline);
     }
     router.cancel(request);
-    releasePermit(request);
+    limit.release(request);
   }
 
   /**
@@ -268,6 +305,7 @@ final class RequestDispatcher implements EventLoop.Recovery {
     suspect.ifPresent(all::add);
     unrecovered = all;
     pending = new LinkedHashMap<>();
+    flights = new Flights(this, loop);
     RequestRouter previous = router;
     RequestRouter next = newRouter.get();
     router = next;
@@ -283,24 +321,35 @@ final class RequestDispatcher implements EventLoop.Recovery {
 
   /** A request whose submission fails the loop twice is taken to be the cause. */
   private void resubmit(PendingRequest request, boolean suspect) {
-    if (request.isDone()) {
-      release(request);
-      request.notifyCaller();
+    if (isSettled(request)) {
       return;
     }
     request.detachAll();
-    startDeadline(request);
     if (suspect && request.recordLoopFailure()) {
       fail(
           request,
           new WeirException(ErrorCode.INTERNAL, "the client failed twice on this request"));
     } else if (request.tries() == 0) {
-      router.route(request);
+      start(request);
     } else {
+      startDeadline(request);
       router.retry(
           request,
           new WeirException(ErrorCode.CONNECTION_LOST, "the client restarted its event loop"));
     }
+  }
+
+  /**
+   * Releases a request that needs no new outcome. A flight's request needs none, because its
+   * waiters are handled one by one.
+   */
+  private boolean isSettled(PendingRequest request) {
+    boolean settled = request.isDone() || request.flight().isPresent();
+    if (settled) {
+      release(request);
+      request.notifyCaller();
+    }
+    return settled;
   }
 
   /** Timers do not run while turns fail, and queued requests may never be accepted. */
@@ -317,7 +366,7 @@ final class RequestDispatcher implements EventLoop.Recovery {
       // The turn may have failed during the notification.
       request.notifyCaller();
     } else if (request.deadline().hasPassed(ticker)) {
-      releasePermit(request);
+      limit.release(request);
       String message = "the client kept failing until the deadline: " + cause;
       request.fail(new WeirException(ErrorCode.DEADLINE_EXCEEDED, message, cause));
     }
@@ -328,10 +377,7 @@ final class RequestDispatcher implements EventLoop.Recovery {
     closed = true;
     router.close();
     for (PendingRequest request : allRequests()) {
-      if (request.isDone()) {
-        release(request);
-        request.notifyCaller();
-      } else {
+      if (!isSettled(request)) {
         fail(request, clientClosed());
       }
     }
@@ -340,6 +386,7 @@ final class RequestDispatcher implements EventLoop.Recovery {
   private Set<PendingRequest> allRequests() {
     Set<PendingRequest> all = new LinkedHashSet<>(unrecovered);
     all.addAll(pending.keySet());
+    all.addAll(flights.requests());
     return all;
   }
 

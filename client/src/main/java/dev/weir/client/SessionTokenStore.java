@@ -86,7 +86,10 @@ final class SessionTokenStore {
       } else {
         channels.put(channel, seen);
       }
-      TimedTokens ofRange = ranges.getOrDefault(rangeOf(channel), TimedTokens.NONE);
+      TimedTokens ofRange =
+          ranges.isEmpty()
+              ? TimedTokens.NONE
+              : ranges.getOrDefault(rangeOf(channel), TimedTokens.NONE);
       return seen.and(ofRange.recent(nowNanos)).and(resumed).tokens();
     }
   }

@@ -73,6 +73,9 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
   }
 
   Tokens tokens() {
+    if (listed.size() == 1) {
+      return new Tokens(List.of(listed.get(0).token()), more);
+    }
     return isEmpty()
         ? Tokens.NONE
         : new Tokens(listed.stream().map(TimedToken::token).toList(), more);
@@ -84,6 +87,9 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
 
   /** Adds a token. Within an incarnation the higher sequence wins. */
   TimedTokens and(TimedToken timed) {
+    if (listed.isEmpty()) {
+      return new TimedTokens(List.of(timed), more, moreNanos);
+    }
     List<TimedToken> next = new ArrayList<>(listed);
     for (int i = 0; i < next.size(); i++) {
       Token known = next.get(i).token();
@@ -141,6 +147,9 @@ record TimedTokens(List<TimedToken> listed, boolean more, long moreNanos) {
    * old, but replication to a remote region can lag that much.
    */
   TimedTokens recent(long nowNanos) {
+    if (listed.size() <= 1 && !more) {
+      return this;
+    }
     boolean stillMore = more && isRecent(moreNanos, nowNanos);
     List<TimedToken> left = new ArrayList<>(listed.size());
     for (int i = 0; i < listed.size(); i++) {

@@ -97,6 +97,7 @@ public final class WeirClient implements Room, AutoCloseable {
             /* failFast= */ false,
             secured,
             (node, frame) -> seen.observe(frame));
+    dispatcher.setReadSharing(true);
     this.historyReader =
         new HistoryReader(
             dispatcher::submit, dispatcher::submitInternal, ticker, wall::nodesMillis);
@@ -225,7 +226,20 @@ public final class WeirClient implements Room, AutoCloseable {
 
   /** Returns the number of requests that count against {@link ClientConfig.Limits#inFlight}. */
   public int inFlight() {
-    return dispatcher.inFlight();
+    return dispatcher.limit().requests();
+  }
+
+  /**
+   * Sets whether identical concurrent reads share one request; they do by default. The guarantees
+   * are the same either way. Turn it off if the nodes must count every read, as in a load test.
+   */
+  public void setReadSharing(boolean on) {
+    dispatcher.setReadSharing(on);
+  }
+
+  /** Returns how many reads so far have shared another read's request. */
+  public long sharedReads() {
+    return dispatcher.sharedReads();
   }
 
   /** Reports each later request of this client and its sessions to the listener. */
@@ -346,15 +360,19 @@ public final class WeirClient implements Room, AutoCloseable {
   }
 
   /** Like {@code thenApply}, but does not wrap failures. */
-  static <A> CompletionStage<A> mapped(
+  static <A> CompletableFuture<A> mapped(
       CompletableFuture<Reply> outcome, Function<Reply, A> answerOf) {
     CompletableFuture<A> answer = new CompletableFuture<>();
     CompletableFuture<Reply> unused =
         outcome.whenComplete((reply, failure) -> {
-          if (failure == null) {
-            answer.complete(answerOf.apply(reply));
-          } else {
+          if (failure != null) {
             answer.completeExceptionally(failure);
+            return;
+          }
+          try {
+            answer.complete(answerOf.apply(reply));
+          } catch (RuntimeException | Error e) {
+            answer.completeExceptionally(WeirException.of(e));
           }
         });
     return answer;

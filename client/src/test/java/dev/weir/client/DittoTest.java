@@ -83,6 +83,7 @@ class DittoTest extends ClientFixture {
           }
         });
     WeirClient client = connect(node);
+    client.setReadSharing(false);
     List<CompletableFuture<Page>> answers = new ArrayList<>();
     for (int i = 0; i < READERS; i++) {
       History request = new History(CHANNEL, Slice.newest(), 50);

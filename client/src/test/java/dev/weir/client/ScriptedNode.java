@@ -18,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** A node on a {@link FakePlatform}. By default it acknowledges every request. */
 final class ScriptedNode {
@@ -36,6 +37,15 @@ final class ScriptedNode {
     DOWN
   }
 
+  /** A request that the node left unanswered while it was {@code SLOW}. */
+  record HeldRequest(Query.Ask ask, Consumer<Reply> sender) {
+
+    void reply(Reply reply) {
+      sender.accept(reply);
+    }
+  }
+
+  private final List<HeldRequest> held = new ArrayList<>();
   private final String name;
   private final VirtualTime time;
   private final InetAddress address;
@@ -91,6 +101,10 @@ final class ScriptedNode {
   /** When requests arrived. */
   List<Long> arrivalNanos() {
     return arrivalNanos;
+  }
+
+  List<HeldRequest> held() {
+    return held;
   }
 
   /** When connection attempts arrived. */
@@ -154,7 +168,11 @@ final class ScriptedNode {
       if (query instanceof Query.Ask) {
         arrivalNanos.add(time.nowNanos());
       }
-      if (health == Health.FROZEN || health == Health.SLOW && query instanceof Query.Ask) {
+      if (health == Health.SLOW && query.untraced() instanceof Query.Ask ask) {
+        held.add(new HeldRequest(ask, reply -> reply(frame, reply)));
+        return;
+      }
+      if (health == Health.FROZEN) {
         return;
       }
       if (query instanceof Query.Hello) {

@@ -200,6 +200,7 @@ class SessionTest extends ClientFixture {
     List<RequestFrame> held = new CopyOnWriteArrayList<>();
     node.script((peer, frame) -> held.add(frame));
     CompletableFuture<Page> first = channel.latestAsync(1).toCompletableFuture();
+    await().until(() -> held.size() == 1);
     CompletableFuture<Page> second = channel.latestAsync(1).toCompletableFuture();
     await().until(() -> held.size() == 2);
 

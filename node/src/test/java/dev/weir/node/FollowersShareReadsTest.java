@@ -49,6 +49,7 @@ class FollowersShareReadsTest {
   private WeirClient client() {
     WeirClient client =
         WeirClient.on(ClientConfig.of("127.0.0.1:7401").withCallbacks(Runnable::run), network);
+    client.setReadSharing(false); // The node must do the sharing.
     time.advance(Duration.ofMillis(100));
     return client;
   }

@@ -57,6 +57,9 @@ class NodeTelemetryIT {
   }
 
   private static WeirClient connect(Node node, String name) {
-    return WeirClient.connect(ClientConfig.of(node.address().toString()).withName(name));
+    WeirClient client =
+        WeirClient.connect(ClientConfig.of(node.address().toString()).withName(name));
+    client.setReadSharing(false); // The tests count the reads at the node.
+    return client;
   }
 }

@@ -98,13 +98,16 @@ final class CoalescingTestRegion implements AutoCloseable {
     cluster.start(plan, node);
   }
 
-  /** Connects a client with these nodes as contact points. */
+  /** Connects a client that sends every read, so that the nodes do the coalescing. */
   static WeirClient clientOf(List<NodePlan> nodes) {
-    return WeirClient.connect(
-        ClientConfig.of(nodes.stream().map(NodePlan::listen).toList())
-            .withTimeout(TIMEOUT)
-            .withLimits(LIMITS)
-            .withConnecting(patient(ClientConfig.Connecting.DEFAULT)));
+    WeirClient client =
+        WeirClient.connect(
+            ClientConfig.of(nodes.stream().map(NodePlan::listen).toList())
+                .withTimeout(TIMEOUT)
+                .withLimits(LIMITS)
+                .withConnecting(patient(ClientConfig.Connecting.DEFAULT)));
+    client.setReadSharing(false);
+    return client;
   }
 
   private static ClientConfig.Connecting patient(ClientConfig.Connecting usual) {

@@ -71,6 +71,7 @@ final class RegionUnderLoad implements AutoCloseable {
     this.cluster = cluster;
     this.formedMillis = formedMillis;
     this.client = WeirClient.connect(ClientConfigs.of(region));
+    client.setReadSharing(false); // The load stands for many processes.
     this.load =
         new ChatLoad(
             client,

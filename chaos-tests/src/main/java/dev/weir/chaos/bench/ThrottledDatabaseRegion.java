@@ -195,7 +195,10 @@ final class ThrottledDatabaseRegion implements AutoCloseable {
   }
 
   private WeirClient connect() {
-    return WeirClient.connect(ClientConfigs.of(plan).withTimeout(FILL_TIMEOUT).withLimits(LIMITS));
+    WeirClient connected =
+        WeirClient.connect(ClientConfigs.of(plan).withTimeout(FILL_TIMEOUT).withLimits(LIMITS));
+    connected.setReadSharing(false); // The node must get the whole load.
+    return connected;
   }
 
   private static AppendAll messages(long channel) {

@@ -107,6 +107,8 @@ final class Demo implements AutoCloseable {
       ClientConfig config = ClientConfigs.of(region, regions).withName("chat-" + region.region());
       WeirClient client =
           Eventually.untilAvailable(FIRST_ANSWER, () -> WeirClient.connect(config), ticker);
+      // The load stands for many processes, whose reads meet only at the nodes.
+      client.setReadSharing(false);
       Eventually.untilAvailable(FIRST_ANSWER, () -> client.channel(ChatLoad.HOT).latest(1), ticker);
       client.channel(ChatLoad.HOT).append(1, "welcome to " + region.region());
       var _ =

@@ -183,6 +183,7 @@ class PagersBesideFollowersIT {
       List<WeirClient> all = new ArrayList<>();
       for (int i = 0; i < CLIENTS; i++) {
         all.add(WeirClient.connect(ClientConfig.of(List.of(node.listen()))));
+        all.getLast().setReadSharing(false); // The node must get every read.
       }
       return new Clients(all);
     }

@@ -69,6 +69,7 @@ class SessionThroughRestartsIT {
     try (LocalCluster cluster =
             LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
         WeirClient client = WeirClient.connect(ClientConfig.of(List.of(node.listen())))) {
+      client.setReadSharing(false); // The node must do the sharing.
       client.channel(CHANNEL).append(1, "hello");
       String carried = carriedFor(client, DAYS);
       long ofCarried = 0;

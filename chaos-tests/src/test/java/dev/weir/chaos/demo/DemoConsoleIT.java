@@ -92,6 +92,7 @@ class DemoConsoleIT {
           .nameChannels(new NameChannels(Map.of(STORMED, HOSTILE + "\nsale")), client.call())
           .toCompletableFuture()
           .join();
+      client.setReadSharing(false);
       History read = new History(STORMED, Slice.newest(), 50);
       Runnable burst =
           () ->

@@ -62,7 +62,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, eighths",
               1113,
-              "55659d55b79d5acaf9bbb877880eeabd5ceeee723981727b6bdea318072703f7"));
+              "55659d55b79d5acaf9bbb877880eeabd5ceeee723981727b6bdea318072703f7"),
+          new Seal(
+              "2026-12-25, shared reads",
+              1115,
+              "9329dd1659f1b8ef551482177217589a15c9c5027eb16e76d8a552d51324a608"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

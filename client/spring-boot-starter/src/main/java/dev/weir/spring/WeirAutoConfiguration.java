@@ -69,10 +69,12 @@ public final class WeirAutoConfiguration {
   @Lazy(false)
   WeirClient weirClient(ClientConfig config, WeirProperties properties, ClientCloser closer) {
     try {
-      return closer.closeLast(
+      WeirClient client =
           properties.failFast()
               ? WeirClient.connect(config)
-              : WeirClient.on(config, Ground.machine()));
+              : WeirClient.on(config, Ground.machine());
+      client.setReadSharing(properties.readSharing());
+      return closer.closeLast(client);
     } catch (WeirException e) {
       throw StartupException.notConnected(e);
     }

@@ -3,6 +3,7 @@ package dev.weir.spring;
 import dev.weir.client.RegionState;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.ErrorCode;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -31,6 +32,9 @@ final class WeirClientMetrics implements MeterBinder {
             .record(elapsed));
     Gauge.builder("weir.client.requests.in.flight", client, WeirClient::inFlight)
         .description("Requests that are sent or queued")
+        .register(registry);
+    FunctionCounter.builder("weir.client.reads.shared", client, WeirClient::sharedReads)
+        .description("Reads that shared another read's request")
         .register(registry);
     for (int index = 0; index < client.regions().size(); index++) {
       bindRegion(registry, index);

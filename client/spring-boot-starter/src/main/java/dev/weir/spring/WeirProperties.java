@@ -19,6 +19,7 @@ import org.springframework.util.unit.DataSize;
  * @param name Name of the client in the nodes' logs. Defaults to spring.application.name.
  * @param timeout Default request timeout, from 1 ms to 60 s.
  * @param failFast Whether the start waits for a node, and fails if none accepts the client.
+ * @param readSharing Whether identical concurrent reads share one request.
  * @param token Access token.
  * @param tokenFile File with the access token. The client follows its changes.
  */
@@ -30,6 +31,7 @@ record WeirProperties(
     @Nullable String name,
     @DefaultValue("5s") Duration timeout,
     @DefaultValue("true") boolean failFast,
+    @DefaultValue("true") boolean readSharing,
     @Nullable String token,
     @Nullable File tokenFile,
     @DefaultValue TlsSettings tls,

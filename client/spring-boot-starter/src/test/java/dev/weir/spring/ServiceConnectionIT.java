@@ -58,6 +58,7 @@ class ServiceConnectionIT {
     assertThat(requests("get", "ok").count()).isOne();
     assertThat(requests("get", "ok").totalTime(TimeUnit.NANOSECONDS)).isPositive();
     assertThat(meters.get("weir.client.requests.in.flight").gauge().value()).isZero();
+    assertThat(meters.get("weir.client.reads.shared").functionCounter().count()).isZero();
   }
 
   @Test

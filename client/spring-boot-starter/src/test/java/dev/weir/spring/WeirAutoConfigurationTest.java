@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -94,6 +96,20 @@ class WeirAutoConfigurationTest {
         .run(context ->
             assertThat(context.getBean(ClientConfig.class).security().credentials())
                 .isEqualTo(new TokenFile(token)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void readSharing_canBeTurnedOff(boolean on) {
+    contexts
+        .withPropertyValues("weir.read-sharing=" + on, "weir.timeout=200ms")
+        .run(context -> {
+          WeirClient client = context.getBean(WeirClient.class);
+          CompletableFuture<?>[] reads = new CompletableFuture<?>[500];
+          Arrays.setAll(reads, i -> client.channel(1).latestAsync(1).toCompletableFuture());
+          assertThat(CompletableFuture.allOf(reads)).failsWithin(seconds(10));
+          assertThat(client.sharedReads() > 0).isEqualTo(on);
+        });
   }
 
   @Test

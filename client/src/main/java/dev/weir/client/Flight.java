@@ -1,0 +1,147 @@
+package dev.weir.client;
+
+import dev.weir.client.protocol.Query;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.Request;
+import dev.weir.messages.Token;
+import dev.weir.messages.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Identical reads that share one request. The request carries the tokens of all waiters and the
+ * latest of their deadlines. Event loop only.
+ */
+final class Flight {
+
+  /**
+   * Identifies reads that can share a request.
+   *
+   * @param regions one bit for each region among the read's tokens. A remote token can delay or
+   *     degrade an answer, which must not affect sessions without one
+   * @param suspect the read's tokens if one is dated in the future, or else none. In a union, such
+   *     a token would hide another session's token, and nodes do not trust it
+   */
+  record Key(Request<?> request, ReadLevel level, int regions, Tokens suspect) {
+
+    /** Creates a key. Tokens after {@code latestMicros} count as dated in the future. */
+    static Key of(Query.Ask read, long latestMicros) {
+      Tokens tokens = read.tokens();
+      Tokens suspect = isAnyAfter(tokens, latestMicros) ? tokens : Tokens.NONE;
+      return new Key(read.request(), read.level(), regionsOf(tokens), suspect);
+    }
+
+    private static boolean isAnyAfter(Tokens tokens, long micros) {
+      for (Token token : tokens.listed()) {
+        if (token.sequence() > micros) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    private static int regionsOf(Tokens tokens) {
+      int regions = 0;
+      for (Token token : tokens.listed()) {
+        regions |= 1 << token.region();
+      }
+      return regions;
+    }
+  }
+
+  private final Key key;
+  private final List<PendingRequest> waiters = new ArrayList<>();
+  private Tokens tokens = Tokens.NONE;
+  private long earliestNanos;
+  private long latestNanos;
+  private boolean sorted;
+  private Optional<PendingRequest> request = Optional.empty();
+  private Optional<Timers.Timer> timer = Optional.empty();
+
+  Flight(Key key) {
+    this.key = key;
+  }
+
+  Key key() {
+    return key;
+  }
+
+  /** Adds a waiter, unless its tokens do not fit into the request. The first waiter always fits. */
+  boolean join(PendingRequest waiter, Tokens seen) {
+    Tokens all = tokens.and(seen);
+    if (all.more()) {
+      return false;
+    }
+    tokens = all;
+    long atNanos = waiter.deadline().atNanos();
+    if (waiters.isEmpty() || atNanos - earliestNanos < 0) {
+      earliestNanos = atNanos;
+    }
+    if (waiters.isEmpty() || atNanos - latestNanos > 0) {
+      latestNanos = atNanos;
+    }
+    waiters.add(waiter);
+    return true;
+  }
+
+  /** The request that serves all waiters. */
+  Query.Ask query() {
+    return new Query.Ask(key.request, key.level, false, false, Optional.empty(), tokens, false);
+  }
+
+  void sendAs(PendingRequest sent) {
+    request = Optional.of(sent);
+  }
+
+  /** Adds the waiters, and the flight's own request if it has one. */
+  void addRequestsTo(List<PendingRequest> all) {
+    all.addAll(waiters);
+    request.ifPresent(all::add);
+  }
+
+  Deadline deadline() {
+    return new Deadline(latestNanos);
+  }
+
+  List<PendingRequest> waiters() {
+    return waiters;
+  }
+
+  /** Whether a waiter's deadline precedes the request's. */
+  boolean hasEarlierDeadline() {
+    return earliestNanos != latestNanos;
+  }
+
+  long earliestNanos() {
+    return earliestNanos;
+  }
+
+  /**
+   * The waiter with the earliest deadline. Sorts on first use, because most flights end in time.
+   */
+  PendingRequest earliest() {
+    if (!sorted) {
+      waiters.sort((a, b) -> Long.signum(b.deadline().atNanos() - a.deadline().atNanos()));
+      sorted = true;
+    }
+    return waiters.get(waiters.size() - 1);
+  }
+
+  /** Removes the {@link #earliest} waiter. Requires {@link #hasEarlierDeadline}. */
+  void removeEarliest() {
+    waiters.remove(waiters.size() - 1);
+    earliestNanos = earliest().deadline().atNanos();
+  }
+
+  /** Sets the flight's only timer: the end of its hold, and later a waiter's deadline. */
+  void startTimer(Timers timers, long atNanos, Runnable task) {
+    timer = Optional.of(timers.at(atNanos, task));
+  }
+
+  void cancelTimer(Timers timers) {
+    timer.ifPresent(timers::cancel);
+    timer = Optional.empty();
+  }
+}

@@ -1,0 +1,212 @@
+package dev.weir.client;
+
+import dev.weir.client.protocol.Query;
+import dev.weir.client.protocol.Reply;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the identical reads of one client share a request. A read joins only a {@link Flight} that
+ * is not sent yet, so it gets an answer that its own request could have got. Joining later would
+ * break a guarantee, whatever the tokens say:
+ *
+ * <ol>
+ *   <li>The client sends request R, and the node's query reads.
+ *   <li>Another process writes M through that node, and tells a user of this process.
+ *   <li>The user reads without a token. The node would show M, but R's answer lacks it.
+ * </ol>
+ *
+ * <p>A flight is sent at the end of the turn in which it began. While {@value #MAX_SENT} identical
+ * requests are unanswered, it is held for the next answer, a millisecond at most.
+ *
+ * <p>A waiter has no frame and no timer. Event loop only.
+ */
+final class Flights {
+
+  /**
+   * So many identical requests are sent at once. A held read may miss a running query that it could
+   * have joined at the node, so holding pays only for many reads.
+   */
+  static final int MAX_SENT = 4;
+
+  static final long MAX_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** A read with less time left goes alone, because a hold would take too much of it. */
+  static final long MIN_LEFT_NANOS = 10 * MAX_HOLD_NANOS;
+
+  /** The lowest {@code limits.clock-drift}, so every node trusts a token that is less far ahead. */
+  private static final long TRUSTED_AHEAD_MICROS = TimeUnit.SECONDS.toMicros(1);
+
+  /** The flights of one key. */
+  private static final class Lane {
+
+    /** The flight that reads can join. */
+    private @Nullable Flight open;
+
+    /** Includes {@code open}. A flight stays until its waiters are notified, for the recovery. */
+    private final List<Flight> flights = new ArrayList<>(2);
+  }
+
+  private final RequestDispatcher dispatcher;
+  private final EventLoop loop;
+  private final Timers timers;
+
+  /** Bounded by the in-flight limit, because each flight has a waiter. */
+  private final Map<Flight.Key, Lane> lanes = new LinkedHashMap<>();
+
+  /** The node's time in the last response. */
+  private long nodeMicros;
+
+  Flights(RequestDispatcher dispatcher, EventLoop loop) {
+    this.dispatcher = dispatcher;
+    this.loop = loop;
+    this.timers = loop.timers();
+  }
+
+  /**
+   * Whether the query may share a request. A traced or explained read reports on its own request,
+   * and so needs one.
+   */
+  static boolean mayShare(Query query, long leftNanos) {
+    return query instanceof Query.Ask ask
+        && ask.request().isRead()
+        && ask.level() != ReadLevel.STRONG
+        && !ask.explained()
+        && !ask.forwarded()
+        && !ask.regional()
+        && !ask.tokens().more()
+        && leftNanos >= MIN_LEFT_NANOS;
+  }
+
+  void observeClock(long micros) {
+    nodeMicros = micros;
+  }
+
+  /** Adds a read that {@link #mayShare} to the open flight of its key, or opens one. */
+  void add(PendingRequest waiter) {
+    Query.Ask read = (Query.Ask) waiter.query();
+    Flight.Key key = Flight.Key.of(read, nodeMicros + TRUSTED_AHEAD_MICROS);
+    Lane lane = lanes.computeIfAbsent(key, unused -> new Lane());
+    Flight open = lane.open;
+    if (open != null && open.join(waiter, read.tokens())) {
+      return;
+    }
+    Flight flight = new Flight(key);
+    flight.join(waiter, read.tokens());
+    lane.flights.add(flight);
+    if (open != null) {
+      send(lane, open);
+    }
+    lane.open = flight;
+    loop.atTurnEnd(() -> sendOrHold(lane, flight));
+  }
+
+  private void sendOrHold(Lane lane, Flight flight) {
+    if (!flight.equals(lane.open)) {
+      return;
+    }
+    if (lane.flights.size() <= MAX_SENT) {
+      send(lane, flight);
+    } else {
+      flight.startTimer(timers, timers.nowNanos() + MAX_HOLD_NANOS, () -> send(lane, flight));
+    }
+  }
+
+  private void send(Lane lane, Flight flight) {
+    close(lane);
+    flight.cancelTimer(timers);
+    PendingRequest request;
+    try {
+      request = dispatcher.requestOf(flight);
+    } catch (WeirException e) {
+      fail(flight, e);
+      return;
+    }
+    watchDeadlines(flight, request);
+    dispatcher.start(request);
+  }
+
+  private static void close(Lane lane) {
+    lane.open = null;
+  }
+
+  /** The waiters with the latest deadline end with the request. */
+  private void watchDeadlines(Flight flight, PendingRequest request) {
+    if (flight.hasEarlierDeadline()) {
+      flight.startTimer(timers, flight.earliestNanos(), () -> expireWaiters(flight, request));
+    }
+  }
+
+  private void expireWaiters(Flight flight, PendingRequest request) {
+    long nowNanos = timers.nowNanos();
+    Optional<WeirException> failure = dispatcher.missDeadline(request);
+    if (failure.isEmpty()) {
+      return;
+    }
+    while (flight.hasEarlierDeadline() && flight.earliestNanos() - nowNanos <= 0) {
+      fail(flight.earliest(), failure.get());
+      flight.removeEarliest();
+    }
+    watchDeadlines(flight, request);
+  }
+
+  /** Gives all waiters the same reply, which is immutable. */
+  void succeed(Flight flight, Reply reply) {
+    for (PendingRequest waiter : flight.waiters()) {
+      dispatcher.limit().release(waiter);
+      waiter.succeed(reply);
+    }
+    remove(flight);
+  }
+
+  void fail(Flight flight, WeirException failure) {
+    for (PendingRequest waiter : flight.waiters()) {
+      fail(waiter, failure);
+    }
+    remove(flight);
+  }
+
+  /** Each waiter gets an exception of its own, because callers add suppressed ones to it. */
+  private void fail(PendingRequest waiter, WeirException failure) {
+    Throwable cause = failure.getCause();
+    dispatcher.limit().release(waiter);
+    waiter.fail(
+        cause == null
+            ? new WeirException(failure.code(), failure.getMessage(), failure.retryAfter())
+            : new WeirException(failure.code(), failure.getMessage(), cause));
+  }
+
+  private void remove(Flight flight) {
+    flight.cancelTimer(timers);
+    Lane lane = Objects.requireNonNull(lanes.get(flight.key()));
+    lane.flights.remove(flight);
+    Flight open = lane.open;
+    if (lane.flights.isEmpty()) {
+      lanes.remove(flight.key());
+    } else if (open != null) {
+      // At the turn's end, so that the readers that were just answered can join.
+      loop.atTurnEnd(() -> sendIfOpen(lane, open));
+    }
+  }
+
+  private void sendIfOpen(Lane lane, Flight flight) {
+    if (flight.equals(lane.open)) {
+      send(lane, flight);
+    }
+  }
+
+  /** The waiters and requests of all flights. */
+  List<PendingRequest> requests() {
+    List<PendingRequest> all = new ArrayList<>();
+    lanes.values().forEach(lane -> lane.flights.forEach(flight -> flight.addRequestsTo(all)));
+    return all;
+  }
+}
