@@ -14,12 +14,16 @@ final class BurstPacing implements Pacing {
 
   private static final long AT_ONCE_NANOS = 1_000;
   private static final long CLOSE_NANOS = 4_000_000;
+  private static final long STEP_NANOS = 4_000_000;
 
   private final EventQueue events;
   private final RandomGenerator random;
   private final LoadPlan plan;
+  private final boolean inStep;
 
-  BurstPacing(EventQueue events, RandomGenerator random, LoadPlan plan) {
+  /** With {@code inStep}, all sessions act at multiples of {@link #STEP_NANOS}. */
+  BurstPacing(EventQueue events, RandomGenerator random, LoadPlan plan, boolean inStep) {
+    this.inStep = inStep;
     this.events = events;
     this.random = random;
     this.plan = plan;
@@ -38,6 +42,7 @@ final class BurstPacing implements Pacing {
       long sinceBeat = Math.floorMod(events.nanos() - offset, every);
       wait = every - sinceBeat + random.nextLong(CLOSE_NANOS);
     }
-    events.after(Math.max(least, wait), task);
+    wait = Math.max(least, wait);
+    events.after(inStep ? wait + Math.floorMod(-events.nanos() - wait, STEP_NANOS) : wait, task);
   }
 }

@@ -40,9 +40,19 @@ final class PlanGenerator {
 
   private PlanGenerator() {}
 
-  /** One run in four is crowded: concurrent sessions on one hot channel, with many late packets. */
+  /**
+   * One run in three is crowded: concurrent sessions on one hot channel, with many late packets.
+   */
   private static boolean isCrowded(long seed) {
+    return isLooseCrowd(seed) || isCrowdInStep(seed);
+  }
+
+  private static boolean isLooseCrowd(long seed) {
     return SeededRandom.of(seed, "crowd").nextInt(4) == 0;
+  }
+
+  private static boolean isCrowdInStep(long seed) {
+    return !isLooseCrowd(seed) && SeededRandom.of(seed, "in step").nextInt(8) == 0;
   }
 
   /** The fraction of packets and reads that are delayed. */
@@ -55,6 +65,9 @@ final class PlanGenerator {
   }
 
   private static Set<RunTrait> traits(long seed) {
+    if (isCrowdInStep(seed)) {
+      return Set.of(RunTrait.IN_STEP);
+    }
     return isCrowded(seed) ? Set.of() : TraitGenerator.draw(seed);
   }
 

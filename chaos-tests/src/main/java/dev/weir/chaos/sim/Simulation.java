@@ -11,6 +11,7 @@ import dev.weir.chaos.evidence.RecoveryObservation;
 import dev.weir.chaos.fault.Fault;
 import dev.weir.chaos.fault.PlannedFault;
 import dev.weir.chaos.history.RecordedHistory;
+import dev.weir.chaos.sim.cluster.RunTrait;
 import dev.weir.chaos.sim.cluster.SimClient;
 import dev.weir.chaos.sim.cluster.SimCluster;
 import dev.weir.chaos.sim.cluster.SimNode;
@@ -186,7 +187,11 @@ public final class Simulation {
             plan.seed(),
             plan.load().behaviour()),
         events.ticker(),
-        new BurstPacing(events, SeededRandom.of(plan.seed(), "bursts"), plan.load()));
+        new BurstPacing(
+            events,
+            SeededRandom.of(plan.seed(), "bursts"),
+            plan.load(),
+            plan.cluster().traits().contains(RunTrait.IN_STEP)));
   }
 
   private SimResult run(List<InvariantBreach> logged) {

@@ -33,6 +33,7 @@ final class TraitGenerator {
       int count = SeededRandom.within(random, 1, MOST);
       List<RunTrait> left = new ArrayList<>(List.of(RunTrait.values()));
       left.removeAll(SMALL);
+      left.remove(RunTrait.IN_STEP); // Only crowded runs have it.
       while (drawn.size() < count) {
         drawn.add(left.remove(random.nextInt(left.size())));
       }

@@ -130,7 +130,7 @@ class OverridesTest {
               new SessionLoadConfig(
                   plan.sessions(), 1_000_000, 1, plan.channels(), seed, plan.behaviour()),
               events.ticker(),
-              new BurstPacing(events, SeededRandom.of(seed, "bursts"), plan));
+              new BurstPacing(events, SeededRandom.of(seed, "bursts"), plan, false));
       load.start();
     }
 

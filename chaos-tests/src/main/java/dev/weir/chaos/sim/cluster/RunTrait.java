@@ -19,5 +19,7 @@ public enum RunTrait {
   /** Messages are stored out of id order in a followed channel. */
   LATE_APPENDS,
   /** Imports claim the same channels concurrently. */
-  RIVAL_IMPORTS
+  RIVAL_IMPORTS,
+  /** A crowd of sessions acts at the same instants, so that reads share requests in the clients. */
+  IN_STEP
 }

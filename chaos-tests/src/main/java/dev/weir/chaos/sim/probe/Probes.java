@@ -51,6 +51,9 @@ public final class Probes {
     if (traits.contains(RunTrait.RIVAL_IMPORTS)) {
       all.add(new CompetingImports(cluster));
     }
+    if (traits.contains(RunTrait.IN_STEP)) {
+      all.add(new ImpatientReaders(cluster));
+    }
   }
 
   /**

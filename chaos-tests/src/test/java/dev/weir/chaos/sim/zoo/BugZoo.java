@@ -14,6 +14,7 @@ public final class BugZoo {
             FlightBugs.all(),
             LimitBugs.all(),
             ClientBugs.all(),
+            SharedReadBugs.all(),
             FailoverBugs.all(),
             OwnershipBugs.all(),
             DatabaseBugs.all(),
