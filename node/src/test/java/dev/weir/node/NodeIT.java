@@ -171,7 +171,7 @@ class NodeIT {
   }
 
   @Test
-  void busyWriters_generateIdsWithTheirOwnWorkerNumbers() throws Throwable {
+  void busyWriters_generateIdsWithTheirOwnEighths() throws Throwable {
     nameSome(client);
     await()
         .untilAsserted(
@@ -183,7 +183,8 @@ class NodeIT {
           .untilAsserted(() ->
               assertThat(get("/metrics").body()).containsPattern("weir_leases_held\\S+ [3-9]"));
       MessageId others = join(other.nameMessage());
-      assertThat(others.worker()).isNotEqualTo(own.worker());
+      assertThat(List.of(others.worker(), others.sequence() / 128))
+          .isNotEqualTo(List.of(own.worker(), own.sequence() / 128));
     }
   }
 
