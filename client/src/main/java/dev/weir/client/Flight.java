@@ -135,7 +135,7 @@ final class Flight {
     earliestNanos = earliest().deadline().atNanos();
   }
 
-  /** Sets the flight's only timer: the end of its hold, and later a waiter's deadline. */
+  /** Sets the flight's only timer, which must not be running. */
   void startTimer(Timers timers, long atNanos, Runnable task) {
     timer = Optional.of(timers.at(atNanos, task));
   }

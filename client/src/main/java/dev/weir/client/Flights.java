@@ -45,6 +45,12 @@ final class Flights {
   /** The lowest {@code limits.clock-drift}, so every node trusts a token that is less far ahead. */
   private static final long TRUSTED_AHEAD_MICROS = TimeUnit.SECONDS.toMicros(1);
 
+  /**
+   * A large flight notifies so many waiters one turn before the rest. Their next request then
+   * starts its query while the other callbacks run.
+   */
+  static final int FIRST_NOTIFIED = 64;
+
   /** The flights of one key. */
   private static final class Lane {
 
@@ -160,11 +166,28 @@ final class Flights {
 
   /** Gives all waiters the same reply, which is immutable. */
   void succeed(Flight flight, Reply reply) {
-    for (PendingRequest waiter : flight.waiters()) {
+    List<PendingRequest> waiters = flight.waiters();
+    if (waiters.size() < 2 * FIRST_NOTIFIED) {
+      succeed(waiters, reply);
+      remove(flight);
+      return;
+    }
+    flight.cancelTimer(timers);
+    succeed(waiters.subList(0, FIRST_NOTIFIED), reply);
+    Runnable rest =
+        () -> {
+          succeed(waiters.subList(FIRST_NOTIFIED, waiters.size()), reply);
+          remove(flight);
+        };
+    // A timer instead of a task, because a restart drops timers and takes over the waiters.
+    loop.atTurnEnd(() -> flight.startTimer(timers, timers.nowNanos(), rest));
+  }
+
+  private void succeed(List<PendingRequest> waiters, Reply reply) {
+    for (PendingRequest waiter : waiters) {
       dispatcher.limit().release(waiter);
       waiter.succeed(reply);
     }
-    remove(flight);
   }
 
   void fail(Flight flight, WeirException failure) {

@@ -246,6 +246,23 @@ class FlightsTest {
   }
 
   @Test
+  void largeFlight_letsItsFirstReadersAskAgain_beforeItNotifiesTheRest() {
+    List<Long> sharedSoFar = new ArrayList<>();
+    for (CompletionStage<Page> read : reads(200)) {
+      read.thenRun(() -> {
+        sharedSoFar.add(client.sharedReads());
+        send(client.call());
+      });
+    }
+
+    answer(0, 7);
+
+    assertThat(sharedSoFar).hasSize(200).startsWith(199L);
+    assertThat(sharedSoFar).endsWith(199L + Flights.FIRST_NOTIFIED - 1);
+    assertThat(client.sharedReads()).isEqualTo(199 + 198);
+  }
+
+  @Test
   void waiters_countAgainstTheInFlightLimit() {
     client = connect(config -> config.withLimits(new ClientConfig.Limits(3, 2 << 20, 3)));
     List<CompletableFuture<Page>> reads = reads(3);
