@@ -7,7 +7,6 @@ import dev.weir.node.cli.CliCommand;
 import dev.weir.node.cli.CommandContext;
 import dev.weir.node.cli.CommandGroup;
 import dev.weir.node.cli.ExitStatus;
-import dev.weir.node.cli.Output;
 import dev.weir.node.logging.LogFormat;
 import dev.weir.node.logging.LogLevel;
 import dev.weir.node.logging.LogSetup;
@@ -213,7 +212,7 @@ public final class BenchCommand extends CommandGroup {
       try {
         return chosen.run(context, options);
       } catch (InvalidMeasurementException e) {
-        return reportInvalid(context.output(), String.valueOf(e.getMessage()));
+        return BenchScenario.reportInvalid(context.output(), scenario, e);
       }
     }
 
@@ -224,15 +223,6 @@ public final class BenchCommand extends CommandGroup {
               option.originalStringValues().stream()
                   .map(value -> option.longestName() + "=" + value))
           .toList();
-    }
-
-    /** Bypasses the usual error handling, whose exit status could suggest a retry. */
-    private int reportInvalid(Output output, String why) {
-      output.note("weir: " + why);
-      if (output.isJson()) {
-        output.json(Map.of("scenario", scenario, "error", why));
-      }
-      return ExitStatus.FAILED;
     }
 
     private static int positive(int number) {

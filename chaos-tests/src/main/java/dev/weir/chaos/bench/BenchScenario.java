@@ -1,11 +1,15 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.report.BenchReport;
 import dev.weir.chaos.bench.report.RunOrigin;
 import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.ExitStatus;
+import dev.weir.node.cli.Output;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** A benchmark that {@code weir bench run} can run. */
@@ -27,6 +31,16 @@ interface BenchScenario {
       report.save(options.save().get(), origin);
     }
     return report.exitStatus();
+  }
+
+  /** Bypasses the usual error handling, whose exit status could suggest a retry. */
+  static int reportInvalid(Output output, String scenario, InvalidMeasurementException failure) {
+    String why = String.valueOf(failure.getMessage());
+    output.note("weir: " + why);
+    if (output.isJson()) {
+      output.json(Map.of("scenario", scenario, "error", why));
+    }
+    return ExitStatus.FAILED;
   }
 
   /** Creates a directory for the data and logs of the processes. */

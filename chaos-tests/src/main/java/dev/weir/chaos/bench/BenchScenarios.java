@@ -1,8 +1,13 @@
 package dev.weir.chaos.bench;
 
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.messages.WeirException;
-import java.util.Arrays;
+import dev.weir.node.cli.CommandContext;
+import dev.weir.node.cli.ExitStatus;
+import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** All scenarios, in the order of {@code weir bench ls}. */
 final class BenchScenarios {
@@ -41,9 +46,33 @@ final class BenchScenarios {
     if (!names.contains(",")) {
       return named(names);
     }
-    List<SideBySideScenario> all =
-        Arrays.stream(names.split(",", -1)).map(BenchScenarios::sharing).toList();
-    return (context, options) -> SideBySideScenario.runAll(all, context, options);
+    Map<String, SideBySideScenario> all = new LinkedHashMap<>();
+    for (String name : names.split(",", -1)) {
+      all.put(name, sharing(name));
+    }
+    return (context, options) -> runAll(all, context, options);
+  }
+
+  /**
+   * Runs scenarios one after the other on one database and node, which start and warm up once. An
+   * invalid measurement voids only its own scenario.
+   */
+  private static int runAll(
+      Map<String, SideBySideScenario> scenarios, CommandContext context, BenchOptions options)
+      throws IOException {
+    int worst = ExitStatus.OK;
+    try (SideBySideSetup setup = new SideBySideSetup(context, options)) {
+      for (Map.Entry<String, SideBySideScenario> each : scenarios.entrySet()) {
+        int status;
+        try {
+          status = BenchScenario.report(context, options, each.getValue().measure(setup, options));
+        } catch (InvalidMeasurementException e) {
+          status = BenchScenario.reportInvalid(context.output(), each.getKey(), e);
+        }
+        worst = Math.max(worst, status);
+      }
+    }
+    return worst;
   }
 
   private static SideBySideScenario sharing(String name) {

@@ -30,7 +30,7 @@ final class FanoutScenario implements BenchScenario {
   private static final RoundPlan PLAN = new RoundPlan(14, Duration.ofSeconds(1), 20);
 
   /** A server is warm after this many consecutive windows with idle JIT compilers. */
-  private static final int QUIET_WINDOWS = 2;
+  private static final int QUIET_WINDOWS = 3;
 
   /** The maximum ratio of Weir's CPU time to a rival's. */
   private record Goal(String id, String rival, double most) {}

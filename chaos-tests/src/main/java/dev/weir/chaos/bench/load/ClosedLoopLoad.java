@@ -3,6 +3,7 @@ package dev.weir.chaos.bench.load;
 import dev.weir.messages.Ticker;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -14,26 +15,42 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
 
   @Override
   public RoundResult run(RequestSender requests, Duration time, Ticker ticker) {
-    Run run = new Run(ticker, ticker.nanos() + time.toNanos());
     long begun = ticker.nanos();
+    Run run = new Run(requests, callers, ticker, begun + time.toNanos());
     for (int i = 0; i < callers; i++) {
-      run.sendNext(requests.forCaller(i));
+      run.startCaller();
     }
-    run.awaitEnd(callers);
+    run.callersGone.await(callers);
     return run.counts.sample(ticker.nanos() - begun, 0);
   }
 
   private static final class Run {
 
+    private final RequestSender senders;
+    private final int callers;
     private final Ticker ticker;
     private final long endNanos;
     private final RequestCounts counts = new RequestCounts();
     private final RequestCounts callersGone = new RequestCounts();
+    private final AtomicInteger started = new AtomicInteger();
     private final AtomicLong sent = new AtomicLong();
 
-    Run(Ticker ticker, long endNanos) {
+    Run(RequestSender senders, int callers, Ticker ticker, long endNanos) {
+      this.senders = senders;
+      this.callers = callers;
       this.ticker = ticker;
       this.endNanos = endNanos;
+    }
+
+    /**
+     * Starts a caller, if one is left. Each answer calls this too, because the first callers could
+     * keep the starting thread off the CPUs for much of a short round.
+     */
+    void startCaller() {
+      int caller = started.get() < callers ? started.getAndIncrement() : callers;
+      if (caller < callers) {
+        sendNext(senders.forCaller(caller));
+      }
     }
 
     /**
@@ -48,6 +65,7 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
           var _ =
               answer.whenComplete((value, failure) -> {
                 count(begun, failure);
+                startCaller();
                 sendNext(requests);
               });
           return;
@@ -63,10 +81,6 @@ public record ClosedLoopLoad(int callers) implements LoadGenerator {
       } else {
         counts.failed(failure);
       }
-    }
-
-    void awaitEnd(int callers) {
-      callersGone.await(callers);
     }
   }
 }
