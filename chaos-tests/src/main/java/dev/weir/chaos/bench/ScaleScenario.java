@@ -29,6 +29,8 @@ final class ScaleScenario implements BenchScenario {
   @Override
   public int run(CommandContext context, BenchOptions options) throws IOException {
     try (var setup = new SideBySideSetup(context, options)) {
+      // The measure is the node's cost per read, so every read must reach it.
+      setup.client().setReadSharing(false);
       ReportBuilder report = setup.report("scale");
       List<Contender> sizes = CHANNELS.stream().map(each -> side(setup, each)).toList();
       int callers = options.concurrency();

@@ -75,6 +75,8 @@ final class WatchedScenario implements BenchScenario {
   public int run(CommandContext context, BenchOptions options) throws IOException {
     try (SideBySideSetup setup = new SideBySideSetup(context, options);
         NodeWatchers watchers = new NodeWatchers(setup.node().admin())) {
+      // The measure is the node's cost per read, so every read must reach it.
+      setup.client().setReadSharing(false);
       FilledChannels filled = setup.fill(1, MESSAGES);
       ExpectedPage expected = filled.newestPage();
       Contender reads =
