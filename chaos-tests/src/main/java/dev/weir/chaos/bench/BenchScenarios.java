@@ -17,7 +17,8 @@ final class BenchScenarios {
 
   static final List<Entry> ALL =
       List.of(
-          sideBySide("storm", StormScenario::measure, "a hot channel, read by 1, 50 and 200 clients"),
+          sideBySide(
+              "storm", StormScenario::measure, "a hot channel, read by 1, 50 and 200 clients"),
           new Entry("watched", new WatchedScenario(), "a storm with console and scraper"),
           new Entry("fanout", new FanoutScenario(), "CPU per answer: Weir, Netty, gRPC, Redis"),
           sideBySide("spread", WriteScenarios::spread, "Zipf over 100,000 channels, 95 % reads"),

@@ -7,8 +7,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
 /**
- * A 90 % confidence interval. Each end is wrong in at most one run of twenty, and a verdict rests on
- * one end. Both methods take the rounds as independent, and assume no distribution.
+ * A 90 % confidence interval. Each end is wrong in at most one run of twenty, and a verdict rests
+ * on one end. Both methods take the rounds as independent, and assume no distribution.
  */
 public record Interval(double low, double high) {
 

@@ -98,7 +98,8 @@ class LoadGeneratorTest {
     AtomicLong first = new AtomicLong();
     RequestSender both =
         RequestSender.spreadOver(
-            List.of(_ -> CompletableFuture.completedFuture(first.incrementAndGet()), _ -> takes(0)));
+            List.of(
+                _ -> CompletableFuture.completedFuture(first.incrementAndGet()), _ -> takes(0)));
     both.sendAll(1_000, 1);
     assertThat(first.get()).isBetween(450L, 550L);
   }
@@ -116,8 +117,7 @@ class LoadGeneratorTest {
 
   @Test
   void rounds_refuseAFigureAfterAnError() {
-    AlternatingRounds rounds =
-        rounds(new RoundPlan(1, Duration.ofMillis(10), 0));
+    AlternatingRounds rounds = rounds(new RoundPlan(1, Duration.ofMillis(10), 0));
     Contender broken =
         new Contender(
             "rival",
@@ -135,8 +135,7 @@ class LoadGeneratorTest {
 
   @Test
   void warmUp_toleratesAndReportsAColdServer() {
-    AlternatingRounds rounds =
-        rounds(new RoundPlan(1, Duration.ofMillis(10), 4));
+    AlternatingRounds rounds = rounds(new RoundPlan(1, Duration.ofMillis(10), 4));
     long warm = 15 * MILLI;
     Contender cold =
         new Contender(

@@ -50,7 +50,8 @@ class MeasuredRatioTest {
   @CsvSource({"5, 1", "7, 1", "8, 2", "10, 2", "11, 3", "14, 4", "20, 6", "30, 11", "2000, 963"})
   void medianInterval_hasTheSignTestsRanks(int rounds, int rank) {
     List<Double> values = IntStream.rangeClosed(1, rounds).mapToObj(i -> (double) i).toList();
-    assertThat(Interval.ofMedian(values.reversed())).contains(new Interval(rank, rounds + 1 - rank));
+    assertThat(Interval.ofMedian(values.reversed()))
+        .contains(new Interval(rank, rounds + 1 - rank));
   }
 
   @Test

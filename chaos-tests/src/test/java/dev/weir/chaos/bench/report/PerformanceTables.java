@@ -128,7 +128,8 @@ final class PerformanceTables {
       for (String side : SHARING_SIDES) {
         row.add(
             side("storm", rate, side)
-                .map(each -> isCarried(each) ? text(each.path("queries_per_answer")) : "not carried")
+                .map(
+                    each -> isCarried(each) ? text(each.path("queries_per_answer")) : "not carried")
                 .orElse(""));
       }
       rows.add(row);
@@ -155,7 +156,8 @@ final class PerformanceTables {
     }
     return "The saved runs give n = %s, d = %s and s = %s.\n\n"
             .formatted(number(costs.node), number(costs.database), number(costs.shared))
-        + table(List.of("Reads of each channel", "Queries saved", "Node CPUs", "Database CPUs"), rows);
+        + table(
+            List.of("Reads of each channel", "Queries saved", "Node CPUs", "Database CPUs"), rows);
   }
 
   /** CPU µs of an unshared read on the node and the database, and of a shared one on the node. */
