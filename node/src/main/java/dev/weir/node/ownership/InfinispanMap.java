@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +27,7 @@ import org.infinispan.configuration.global.GlobalConfigurationBuilder;
 import org.infinispan.configuration.global.ShutdownHookBehavior;
 import org.infinispan.configuration.parsing.ConfigurationBuilderHolder;
 import org.infinispan.conflict.MergePolicy;
+import org.infinispan.container.entries.InternalCacheEntry;
 import org.infinispan.manager.DefaultCacheManager;
 import org.infinispan.notifications.Listener;
 import org.infinispan.notifications.cachemanagerlistener.annotation.Merged;
@@ -222,9 +222,11 @@ final class InfinispanMap implements SharedMap {
   @Override
   public OwnershipEvent.MapSeen read() {
     List<MemberRecord> records = new ArrayList<>();
-    for (Map.Entry<String, byte[]> entry : cache.entrySet()) {
-      if (entry.getKey().startsWith(RECORD_PREFIX)) {
-        records.add(MapCodec.record(entry.getValue()));
+    // The cache's own iterator is too costly for a poll, because it is built for remote entries.
+    for (InternalCacheEntry<String, byte[]> entry : cache.getAdvancedCache().getDataContainer()) {
+      byte[] bytes = entry.getKey().startsWith(RECORD_PREFIX) ? cache.get(entry.getKey()) : null;
+      if (bytes != null) {
+        records.add(MapCodec.record(bytes));
       }
     }
     return new OwnershipEvent.MapSeen(records, planned().map(MapCodec.PlannedTable::table));
