@@ -35,7 +35,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -59,7 +58,6 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(Node.class);
-  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
   private static final Duration RESTART_ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration LEASE_RETURN_TIMEOUT = Duration.ofMillis(500);
 
@@ -331,7 +329,7 @@ public final class Node implements AutoCloseable {
           throw e;
         }
         log.info("waiting for the database: {}", e.getMessage());
-        LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        DatabaseWait.pause(config.store().connection().contactPoints(), deadlineNanos, ticker);
       }
     }
     throw new CancellationException();
