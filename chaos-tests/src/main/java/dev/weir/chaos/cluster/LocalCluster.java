@@ -2,6 +2,7 @@ package dev.weir.chaos.cluster;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.embedded.CassandraInstallation;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
@@ -54,38 +55,58 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /**
-   * Starts the databases, then the nodes, and blocks until all are ready.
+   * Starts the databases and the nodes, and blocks until all are ready. If this build has run on
+   * the data before, the nodes start beside the databases. Otherwise they start afterwards, because
+   * a schema change must reach every database.
    *
    * @param directory holds data, configuration and logs; a later start reuses the data
    * @param progress receives short progress messages
    */
   public static LocalCluster start(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
-    LocalCluster cluster = startDatabases(regions, tuning, directory, progress);
-    try {
-      cluster.startNodes(progress);
-      return cluster;
-    } catch (WeirException e) {
-      cluster.close();
-      throw e;
-    }
+    LocalCluster cluster = launchDatabases(regions, tuning, directory, progress);
+    return cluster.closeOnFailure(() -> {
+      var mark = new SchemaMark(cluster.database.spec(), cluster.java.cache());
+      if (mark.isSet() && !cluster.java.isUntrained()) {
+        cluster.launchNodes(progress);
+        cluster.database.awaitReady();
+        cluster.awaitNodes();
+      } else {
+        cluster.awaitDatabases(progress);
+        cluster.startNodes(progress);
+        mark.set();
+      }
+    });
   }
 
   /** Starts only the databases. Call {@link #startNodes} next. */
   public static LocalCluster startDatabases(
       List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
+    LocalCluster cluster = launchDatabases(regions, tuning, directory, progress);
+    return cluster.closeOnFailure(() -> cluster.awaitDatabases(progress));
+  }
+
+  private static LocalCluster launchDatabases(
+      List<RegionPlan> regions, ClusterTuning tuning, Path directory, Consumer<String> progress) {
     progress.accept("starting " + regions.size() + " databases");
     List<CassandraMember> members =
         regions.stream().flatMap(region -> region.databaseMembers().stream()).toList();
-    EmbeddedCassandra database =
-        EmbeddedCassandra.start(
-            new DatabaseSpec("weir", members, directory.resolve("databases"), tuning.database()));
-    LocalCluster cluster = new LocalCluster(regions, tuning, directory, database);
+    var spec = new DatabaseSpec("weir", members, directory.resolve("databases"), tuning.database());
+    EmbeddedCassandra database = EmbeddedCassandra.launch(spec, CassandraInstallation.located());
+    return new LocalCluster(regions, tuning, directory, database);
+  }
+
+  private void awaitDatabases(Consumer<String> progress) {
+    database.awaitReady();
+    train(progress);
+  }
+
+  private LocalCluster closeOnFailure(Runnable steps) {
     try {
-      cluster.train(progress);
-      return cluster;
-    } catch (WeirException e) {
-      cluster.close();
+      steps.run();
+      return this;
+    } catch (RuntimeException e) {
+      close();
       throw e;
     }
   }
@@ -132,11 +153,19 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts all nodes at once and blocks until they are ready. */
   public void startNodes(Consumer<String> progress) {
+    launchNodes(progress);
+    awaitNodes();
+  }
+
+  private void launchNodes(Consumer<String> progress) {
     progress.accept(
         "starting " + regions.stream().mapToInt(r -> r.nodes().size()).sum() + " nodes");
     for (RegionPlan region : regions) {
       region.nodes().forEach(node -> launch(region, node));
     }
+  }
+
+  private void awaitNodes() {
     nodes.values().forEach(node -> node.awaitReady(READY_LIMIT));
   }
 

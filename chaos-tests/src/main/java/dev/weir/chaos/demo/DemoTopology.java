@@ -26,7 +26,9 @@ record DemoTopology(
   /** Selects the packets and statements that a partial fault hits. */
   private static final long SEED = 0;
 
-  private static final Map<String, String> SETTINGS = Map.of("admin.banner", "demo, blue");
+  /** A short warm-up suffices, because the demo's nodes have no optimising compiler to wait for. */
+  private static final Map<String, String> SETTINGS =
+      Map.of("admin.banner", "demo, blue", "warm-up", "200ms");
 
   DemoTopology {
     regions = List.copyOf(regions);

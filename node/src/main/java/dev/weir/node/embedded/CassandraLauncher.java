@@ -34,6 +34,10 @@ record CassandraLauncher(Path jar, Optional<Path> startupCache) {
     command.add("-Dcassandra.storagedir=" + directory.data());
     command.add("-Dcassandra-foreground=yes");
     command.addAll(quickGossip());
+    if (directory.hasRun()) {
+      // Skips two seconds of asking the others whether this member's address is its own.
+      command.add("-Dcassandra.allow_unsafe_join=true");
+    }
     if (!tuning.durable()) {
       command.add("-Dcassandra.unsafesystem=true");
       command.add("-Dcassandra.skip_sync=true");

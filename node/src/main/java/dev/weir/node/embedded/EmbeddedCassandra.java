@@ -46,16 +46,31 @@ public final class EmbeddedCassandra implements AutoCloseable {
    *     dies or the start limit passes; then nothing is left running
    */
   public static EmbeddedCassandra start(DatabaseSpec spec, CassandraInstallation installation) {
+    EmbeddedCassandra database = launch(spec, installation);
+    database.awaitReady();
+    return database;
+  }
+
+  /** Like {@link #start}, but returns while the members start. Call {@link #awaitReady} next. */
+  public static EmbeddedCassandra launch(DatabaseSpec spec, CassandraInstallation installation) {
     var database = new EmbeddedCassandra(spec, StartupCache.provide(installation));
     spec.members().forEach(database::requireFree);
+    database.killOnFailure(() -> spec.members().forEach(database::launch));
+    return database;
+  }
+
+  /** Blocks until the cluster is ready. Fails like {@link #start}. */
+  public void awaitReady() {
+    killOnFailure(this::awaitCluster);
+  }
+
+  private void killOnFailure(Runnable step) {
     try {
-      spec.members().forEach(database::launch);
-      database.awaitCluster();
+      step.run();
     } catch (RuntimeException e) {
-      database.processes.values().forEach(MemberProcess::kill);
+      processes.values().forEach(MemberProcess::kill);
       throw e;
     }
-    return database;
   }
 
   public DatabaseSpec spec() {

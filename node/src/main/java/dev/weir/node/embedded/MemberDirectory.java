@@ -17,6 +17,11 @@ record MemberDirectory(Path root) {
     return root.resolve("data");
   }
 
+  /** Whether a member has saved its identity and its peers here. */
+  boolean hasRun() {
+    return Files.isDirectory(data().resolve("tables/system"));
+  }
+
   Path conf(String file) {
     return root.resolve("conf").resolve(file);
   }

@@ -2,10 +2,13 @@ package dev.weir.node.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The child's command line. */
 final class CassandraLauncherTest {
@@ -22,6 +25,17 @@ final class CassandraLauncherTest {
         .contains("-Xms64m", "-Xmx384m", "-XX:TieredStopAtLevel=1", "-XX:AOTCache=/c.aot")
         .contains("-Dcassandra.config=file:///db/eu-1/conf/cassandra.yaml")
         .endsWith("-jar", "/l.jar", "/db/eu-1/lock", "" + ProcessHandle.current().pid());
+  }
+
+  @Test
+  void onlyAMemberWithData_skipsTheAddressCheck(@TempDir Path root) throws IOException {
+    var launcher = new CassandraLauncher(Path.of("/l.jar"), Optional.empty());
+    var directory = new MemberDirectory(root);
+    String skip = "-Dcassandra.allow_unsafe_join=true";
+
+    assertThat(launcher.command(directory, DatabaseTuning.DEFAULT, List.of())).doesNotContain(skip);
+    Files.createDirectories(directory.data().resolve("tables/system"));
+    assertThat(launcher.command(directory, DatabaseTuning.DEFAULT, List.of())).contains(skip);
   }
 
   @Test
