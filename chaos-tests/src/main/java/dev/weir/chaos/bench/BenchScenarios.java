@@ -28,6 +28,8 @@ final class BenchScenarios {
           sideBySide("poll", ReadScenarios::poll, "1,000 pollers of one channel, at different ids"),
           new Entry("cql", new CqlScenario(), "one driver, with and without the CQL endpoint"),
           new Entry("scale", new ScaleScenario(), "cost of more channels, connections and ranges"),
+          new Entry("idle", new IdleScenario(), "CPU and wake-ups of nodes without requests"),
+          new Entry("start", new DemoStartScenario(), "the time until weir demo serves"),
           new Entry("import", new ImportScenario(), "an import against the driver's inserts"),
           new Entry("ownership", new OwnershipScenario(), "node kill, freeze and rolling restart"),
           new Entry("placement", RangeTableTimings::placement, "planning ranges for 1,000 nodes"),

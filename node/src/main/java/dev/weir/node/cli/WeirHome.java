@@ -17,6 +17,11 @@ public record WeirHome(Path root) {
     return isInstallation() ? "weir" : "./weir";
   }
 
+  /** Returns the script that starts Weir. */
+  public Path launcher() {
+    return root.resolve(isInstallation() ? "bin/weir" : "weir");
+  }
+
   /** Returns a directory for a tool's data. An installation stays unchanged, even under root. */
   public Path workDirectory(String name) {
     return isInstallation()
