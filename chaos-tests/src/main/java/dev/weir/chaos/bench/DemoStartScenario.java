@@ -62,7 +62,8 @@ final class DemoStartScenario implements BenchScenario {
   private static Start start(Path launcher, Path data, Ticker ticker)
       throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(List.of(launcher.toString(), "demo", "--prompt", "--data", data.toString()));
+        new ArrayList<>(
+            List.of(launcher.toString(), "demo", "--prompt", "--data", data.toString()));
     command.addAll(PLACE);
     long begunNanos = ticker.nanos();
     Process demo = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -46,6 +46,7 @@ public final class Ownership implements AutoCloseable {
       new AtomicReference<>(Optional.empty());
   private final AtomicReference<Optional<MemberRecord>> recordToPut =
       new AtomicReference<>(Optional.empty());
+
   /** The counts of {@code table}. Confined to {@code thread}. */
   private RangeCounts rangeCounts = RangeCounts.NONE;
 

@@ -43,7 +43,10 @@ class StartingTogetherIT {
           new ClusterConfig(
               member, new Discovery.Fixed(members), Optional.empty(), Duration.ofSeconds(10));
       JChannel channel = JGroupsStack.channel(config);
-      channel.getProtocolStack().<GMS>findProtocol(GMS.class).setJoinTimeout(joinTimeout.toMillis());
+      channel
+          .getProtocolStack()
+          .<GMS>findProtocol(GMS.class)
+          .setJoinTimeout(joinTimeout.toMillis());
       channels.add(channel);
     }
     return channels.stream().map(each -> threads.submit(() -> each.connect("together"))).toList();
