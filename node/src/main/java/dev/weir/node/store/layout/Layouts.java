@@ -83,11 +83,6 @@ public final class Layouts {
             tables, new WidthPolicy(scale, wall), agreement, background, this::reload, events);
   }
 
-  /** Whether messages in format 2 can exist by now. */
-  public boolean isInUse(StorageFormat format) {
-    return format.fromMillis() <= wall.millis() + scale.aheadMillis();
-  }
-
   /** The layout, if it needs no statement. Renews an entry in the background before it expires. */
   public @Nullable ChannelLayout cached(StorageFormat format, ChannelId channel, long upToId) {
     long nowMillis = wall.millis();

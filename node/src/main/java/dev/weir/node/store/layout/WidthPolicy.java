@@ -1,6 +1,8 @@
 package dev.weir.node.store.layout;
 
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -126,8 +128,9 @@ final class WidthPolicy {
     return next < WIDTHS.size() ? Optional.of(WIDTHS.get(next)) : Optional.empty();
   }
 
-  private static long countFrom(List<Long> samples, long lowestId) {
-    return samples.stream().filter(id -> id >= lowestId).count();
+  private static int countFrom(List<Long> samples, long lowestId) {
+    int at = Collections.binarySearch(samples, lowestId, Comparator.reverseOrder());
+    return at >= 0 ? at + 1 : -at - 1;
   }
 
   /** The finalizer of SplitMix64. */
