@@ -31,9 +31,10 @@ final class ChannelBreakers {
 
   /**
    * A breaker is dropped this long after its last failure. Refused requests do not keep it alive,
-   * because a trial may end without a verdict.
+   * because a trial may end without a verdict. The last failure can come a timeout after an outage,
+   * and the channel must serve 10 s after that outage.
    */
-  private static final long STALE_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long STALE_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final int WINDOW = 10;
   private static final int MIN_CALLS = 5;

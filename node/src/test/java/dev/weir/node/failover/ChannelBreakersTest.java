@@ -30,7 +30,7 @@ class ChannelBreakersTest {
   @Test
   void trialWithoutAVerdict_doesNotKeepTheBreakerOpen() {
     fail(1, 5);
-    nowNanos += Duration.ofSeconds(8).toNanos();
+    nowNanos += Duration.ofSeconds(3).toNanos();
     assertThat(breakers.admits(channel(1))).as("the trial").isTrue();
     assertThat(breakers.admits(channel(1))).isFalse();
     nowNanos += Duration.ofSeconds(2).toNanos();
@@ -67,10 +67,10 @@ class ChannelBreakersTest {
   @Test
   void oldFailures_blockNoRequest() {
     fail(1, 5);
-    nowNanos += 9_000_000_000L;
+    nowNanos += 4_000_000_000L;
     assertThat(breakers.admits(channel(1))).isTrue();
     assertThat(breakers.admits(channel(1))).as("one is trying").isFalse();
-    nowNanos += 10_000_000_000L;
+    nowNanos += 1_000_000_000L;
     assertThat(breakers.admits(channel(1))).isTrue();
     assertThat(breakers.admits(channel(1))).isTrue();
   }
