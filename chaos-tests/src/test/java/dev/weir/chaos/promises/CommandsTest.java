@@ -54,7 +54,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25, saved reports",
               865,
-              "eba5360baf01ebe96f3faffb1ca98153bbeedbc01dda83f47f6bfb3fef8b7ea6"));
+              "eba5360baf01ebe96f3faffb1ca98153bbeedbc01dda83f47f6bfb3fef8b7ea6"),
+          new Seal(
+              "2026-12-25, idle",
+              867,
+              "68b856ef7cce69ddc2c4d30f23ffde2662e410876fb5dd5383fd9959fab3972d"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 
