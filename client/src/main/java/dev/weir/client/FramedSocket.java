@@ -181,7 +181,8 @@ final class FramedSocket implements Ground.Watcher {
 
     /**
      * Reads the available bytes and passes on each complete frame, without its length prefix. Never
-     * blocks.
+     * blocks. A read that leaves room in the buffer is the last, because the next would cost a
+     * system call and find nothing.
      *
      * @throws CodecException if a frame is too large, or if the consumer throws it
      */
@@ -198,7 +199,11 @@ final class FramedSocket implements Ground.Watcher {
           return new ReadResult(bytes, read < 0);
         }
         bytes += read;
+        boolean mayHaveMore = !buffer.hasRemaining();
         splitFrames(frames);
+        if (!mayHaveMore) {
+          break;
+        }
       }
       return new ReadResult(bytes, false);
     }

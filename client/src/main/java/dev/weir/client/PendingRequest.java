@@ -191,7 +191,10 @@ final class PendingRequest {
   }
 
   void attach(NodeConnection connection) {
-    connections = Stream.concat(connections.stream(), Stream.of(connection)).toList();
+    connections =
+        connections.isEmpty()
+            ? List.of(connection)
+            : Stream.concat(connections.stream(), Stream.of(connection)).toList();
   }
 
   void markSent(long nowNanos) {
@@ -200,7 +203,10 @@ final class PendingRequest {
   }
 
   void detach(NodeConnection connection) {
-    connections = connections.stream().filter(other -> other != connection).toList();
+    connections =
+        connections.size() == 1 && connections.contains(connection)
+            ? List.of()
+            : connections.stream().filter(other -> other != connection).toList();
   }
 
   /** Detaches all connections. Their nodes may have served the request. */

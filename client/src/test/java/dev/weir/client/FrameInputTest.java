@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.weir.client.FramedSocket.FrameInput;
 import dev.weir.client.protocol.Codec;
 import dev.weir.client.protocol.CodecException;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,18 @@ class FrameInputTest {
     ByteBuffer length = ByteBuffer.allocate(4).putInt(0, Codec.MAX_FRAME + 1);
     assertThatThrownBy(() -> input.readFrom(channel(length.array()), this::receive))
         .isInstanceOf(CodecException.class);
+  }
+
+  @Test
+  void readThatLeavesRoom_isTheLastSystemCall() throws IOException {
+    byte[] small = bytesOf(List.of(new byte[5_000]));
+    ReadableByteChannel channel = Channels.newChannel(new ByteArrayInputStream(small));
+
+    assertThat(input.readFrom(channel, this::receive))
+        .as("a second read would have met the end")
+        .isEqualTo(new FramedSocket.ReadResult(small.length, false));
+    assertThat(received).hasSize(1);
+    assertThat(input.readFrom(channel, this::receive).ended()).isTrue();
   }
 
   private int sizes(int i) {

@@ -93,8 +93,10 @@ final class FieldSource {
     if (length == 0) {
       return Payload.EMPTY;
     }
-    Payload payload = Payload.of(frame.slice(frame.position(), length));
-    skip(length);
+    // A slice would be as large as the payload of a short message.
+    int end = frame.limit();
+    Payload payload = Payload.of(frame.limit(frame.position() + length));
+    frame.limit(end);
     return payload;
   }
 
