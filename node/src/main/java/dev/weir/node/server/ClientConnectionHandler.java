@@ -17,7 +17,9 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,11 +56,18 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
   private final RequestAuthorization authorization;
   private final ConnectionRequests requests;
 
+  /** The frames that remained of a socket read when reading paused. */
+  private final Queue<Object> held = new ArrayDeque<>(0);
+
   private State state = State.NEW;
   private boolean refused;
+  private boolean dispatchingHeld;
 
   /** Whether the connection closes as soon as the backlog is written. */
   private boolean closing;
+
+  /** Whether the frames of a socket read are arriving. They share one time of arrival. */
+  private boolean reading;
 
   private long lastReadNanos;
 
@@ -96,6 +105,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
   public void channelInactive(ChannelHandlerContext context) {
     cancel(helloCutOff);
     cancel(idleCutOff);
+    held.clear();
     writer.close();
   }
 
@@ -116,23 +126,25 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object read) {
-    if (refused) {
-      return;
+    if (!reading) {
+      reading = true;
+      lastReadNanos = serverContext.ticker().nanos();
     }
-    if (read instanceof RequestFrame request) {
-      onFrame(request);
-    } else if (read instanceof FrameReader.DiscardedFrame(long id)) {
-      writer.refuse(id, Optional.empty(), tooMuchHalfRead());
-    } else {
-      onMalformedFrame((CodecException) read);
+    if (held.isEmpty() && channel.config().isAutoRead()) {
+      dispatch(read);
+    } else if (!refused) {
+      held.add(read);
     }
   }
 
-  private static WeirException tooMuchHalfRead() {
-    return new WeirException(
-        ErrorCode.OVERLOADED,
-        "this node has no memory left for partially received requests",
-        ResponseWriter.BACK_OFF);
+  private void dispatch(Object read) {
+    if (read instanceof RequestFrame request) {
+      onFrame(request);
+    } else if (read instanceof FrameReader.DiscardedFrame discarded) {
+      writer.refuse(discarded.id(), Optional.empty(), discarded.refusal());
+    } else {
+      onMalformedFrame((CodecException) read);
+    }
   }
 
   private void onMalformedFrame(CodecException failure) {
@@ -171,7 +183,7 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
     if (state == State.DRAINING) {
       answer(request.id(), draining());
     } else {
-      requests.submit(request);
+      requests.submit(request, lastReadNanos);
     }
   }
 
@@ -186,8 +198,8 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
   /** Flushes immediate responses first, because the client may be about to close its side. */
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
+    reading = false;
     writer.flush();
-    lastReadNanos = serverContext.ticker().nanos();
   }
 
   /** Sends the refusal before it returns false. */
@@ -315,15 +327,38 @@ final class ClientConnectionHandler extends ChannelInboundHandlerAdapter {
 
   /** Applies backpressure: reads only while the connection can handle more requests. */
   private void updateAutoRead() {
-    boolean mayRead =
-        !refused
-            && requests.count() < serverContext.config().inFlight()
-            && channel.isWritable()
-            && !writer.hasBacklog();
+    if (dispatchingHeld) {
+      return;
+    }
+    if (!held.isEmpty()) {
+      dispatchHeld();
+    }
+    boolean mayRead = hasRoom();
     if (channel.config().isAutoRead() != mayRead) {
       reader.resumed();
       channel.config().setAutoRead(mayRead);
     }
+  }
+
+  private void dispatchHeld() {
+    dispatchingHeld = true;
+    try {
+      while (!held.isEmpty() && hasRoom()) {
+        lastReadNanos = serverContext.ticker().nanos();
+        dispatch(held.remove());
+      }
+    } catch (RuntimeException | Error e) {
+      channel.pipeline().fireExceptionCaught(e);
+    } finally {
+      dispatchingHeld = false;
+    }
+  }
+
+  private boolean hasRoom() {
+    return !refused
+        && requests.count() < serverContext.config().inFlight()
+        && channel.isWritable()
+        && !writer.hasBacklog();
   }
 
   @Override

@@ -18,7 +18,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.flow.FlowControlHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.time.Duration;
@@ -145,9 +144,7 @@ public final class ConnectionAcceptor {
       FrameReader reader = new FrameReader(serverContext);
       channel
           .pipeline()
-          .addLast(reader)
-          .addLast(new FlowControlHandler())
-          .addLast(new ClientConnectionHandler(serverContext, reader, channel));
+          .addLast(reader, new ClientConnectionHandler(serverContext, reader, channel));
     }
 
     private void reject(Channel channel) {

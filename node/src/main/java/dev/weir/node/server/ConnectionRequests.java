@@ -81,14 +81,16 @@ final class ConnectionRequests {
   /**
    * Submits a request. No response is written before this returns, because that would resume
    * reading and recurse without bound.
+   *
+   * @param nowNanos the time of its arrival
    */
-  void submit(RequestFrame frame) {
+  void submit(RequestFrame frame, long nowNanos) {
     count++;
     changed.run();
     submitting = true;
     try {
       if (frame.query().untraced() instanceof Query.Ask ask) {
-        submit(frame, ask);
+        submit(frame, ask, nowNanos);
       } else if (frame.query() instanceof Query.AboutWorker query) {
         submitLeaseQuery(frame, query);
       }
@@ -105,7 +107,7 @@ final class ConnectionRequests {
         .leaseHandler()
         .answer(query, deadline)
         .whenComplete((reply, failure) ->
-            finish(() ->
+            later(() ->
                 finished(
                     id,
                     Optional.empty(),
@@ -113,8 +115,7 @@ final class ConnectionRequests {
                     failure)));
   }
 
-  private void submit(RequestFrame frame, Query.Ask ask) {
-    long nowNanos = serverContext.ticker().nanos();
+  private void submit(RequestFrame frame, Query.Ask ask, long nowNanos) {
     PendingResponse response = new PendingResponse(frame.id(), ask, nowNanos);
     if (frame.query() instanceof Query.Traced traced) {
       response.startSpan(traced.trace());
@@ -162,17 +163,19 @@ final class ConnectionRequests {
 
     @Override
     public void accept(@Nullable Served<?> served, @Nullable Throwable thrown) {
-      finish(() -> {
-        onEnded(serverContext.ticker().nanos());
-        failure = thrown == null ? null : WeirException.of(thrown);
-        serverContext.services().observers().answered(this);
-        finished(id, read(), () -> writer.respond(id, read(), requireNonNull(served)), thrown);
-      });
+      if (channel.eventLoop().inEventLoop() && !submitting) {
+        end(served, thrown);
+      } else {
+        later(() -> end(served, thrown));
+      }
     }
 
-    /** The channel, if it was a read. */
-    private Optional<ChannelId> read() {
-      return request.isRead() ? request.routingKey() : Optional.empty();
+    private void end(@Nullable Served<?> served, @Nullable Throwable thrown) {
+      onEnded(serverContext.ticker().nanos());
+      failure = thrown == null ? null : WeirException.of(thrown);
+      serverContext.services().observers().answered(this);
+      Optional<ChannelId> read = request.isRead() ? request.routingKey() : Optional.empty();
+      finished(id, read, () -> writer.respond(id, read, requireNonNull(served)), thrown);
     }
 
     @Override
@@ -233,12 +236,8 @@ final class ConnectionRequests {
     }
   }
 
-  /** Runs {@code end} on the event loop. Called on any thread. */
-  private void finish(Runnable end) {
-    if (channel.eventLoop().inEventLoop() && !submitting) {
-      end.run();
-      return;
-    }
+  /** Runs {@code end} as a task of the event loop. Called on any thread. */
+  private void later(Runnable end) {
     try {
       channel.eventLoop().execute(end);
     } catch (RejectedExecutionException e) {

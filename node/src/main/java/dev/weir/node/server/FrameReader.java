@@ -29,7 +29,15 @@ import org.jspecify.annotations.Nullable;
 final class FrameReader extends ByteToMessageDecoder {
 
   /** A request that was skipped for lack of memory. */
-  record DiscardedFrame(long id) {}
+  record DiscardedFrame(long id) {
+
+    WeirException refusal() {
+      return new WeirException(
+          ErrorCode.OVERLOADED,
+          "this node has no memory left for partially received requests",
+          ResponseWriter.BACK_OFF);
+    }
+  }
 
   /** Each connection's allowance outside the budget, so that small frames are always accepted. */
   private static final int FREE_BYTES = Codec.LENGTH_BYTES + Codec.MAX_HELLO;

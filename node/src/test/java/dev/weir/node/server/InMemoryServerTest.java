@@ -19,6 +19,9 @@ import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,6 +135,38 @@ class InMemoryServerTest {
     }
     assertThat(client.answers()).hasSize(IN_FLIGHT + 3);
     assertThat(client.connection.unread()).isZero();
+  }
+
+  @Test
+  void framesOfOneRead_beyondTheLimit_waitInOrder() throws Exception {
+    InMemoryClient client = client().welcomed();
+    int requests = 3 * IN_FLIGHT;
+    ByteArrayOutputStream atOnce = new ByteArrayOutputStream();
+    for (int id = 1; id <= requests; id++) {
+      Query get = new Query.Ask(new Get(new ChannelId(id), ID), ReadLevel.SESSION);
+      atOnce.writeBytes(RawClient.encode(new RequestFrame(id, Duration.ofSeconds(1), get)));
+    }
+    client.say(atOnce.toByteArray());
+    client.say(99, new Query.Ping());
+    server.runTasks();
+
+    // The connection is unwritable while the answers come, so all slots become free at once.
+    Channel channel = acceptor.group().iterator().next();
+    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+    for (int first = 1; first <= requests; first += IN_FLIGHT) {
+      assertThat(messages.waiting()).isEqualTo(IN_FLIGHT);
+      buffer.setUserDefinedWritability(1, false);
+      for (int id = first; id < first + IN_FLIGHT; id++) {
+        FakeMessages.Asked asked = messages.take();
+        assertThat(asked.request().routingKey()).contains(new ChannelId(id));
+        asked.answer(new Found(Optional.empty()));
+      }
+      server.runTasks();
+      assertThat(messages.waiting()).isZero();
+      buffer.setUserDefinedWritability(1, true);
+      server.runTasks();
+    }
+    assertThat(client.answers()).extracting(ResponseFrame::id).hasSize(requests + 1).contains(99L);
   }
 
   @Test

@@ -100,7 +100,7 @@ class ResponseWriterTest {
     channel.config().setAllocator(memory);
     ConnectionRequests requests = new ConnectionRequests(serverContext, channel, writer, () -> {});
     Query get = new Query.Ask(new Get(new ChannelId(1), MessageId.MIN), ReadLevel.SESSION);
-    requests.submit(new RequestFrame(1, Duration.ofSeconds(5), get));
+    requests.submit(new RequestFrame(1, Duration.ofSeconds(5), get), System.nanoTime());
 
     memory.empty = true;
     messages.take().answer(new Found(Optional.empty()));

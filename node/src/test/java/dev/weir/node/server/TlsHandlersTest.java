@@ -152,6 +152,7 @@ class TlsHandlersTest {
   @Test
   void sharedAnswer_reachesEachClient() throws Exception {
     WeirClient client = secured.connect(secured.config(secured.authority.issue("peer", true)));
+    client.setReadSharing(false);
     List<CompletableFuture<Found>> asked = Stream.generate(() -> get(client)).limit(100).toList();
     Found found = new Found(Optional.of(message(300)));
     try (EncodeOnce whole = new EncodeOnce(found)) {
