@@ -63,7 +63,9 @@ final class MessageFields {
     sink.i64(message.author());
     writeBody(sink, message.body());
     sink.flag(message.editedAt().isPresent());
-    message.editedAt().ifPresent(at -> sink.i64(micros(at)));
+    if (message.editedAt().isPresent()) {
+      sink.i64(micros(message.editedAt().get()));
+    }
   }
 
   static Message readMessage(FieldSource source) {

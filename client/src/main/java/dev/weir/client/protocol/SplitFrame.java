@@ -26,9 +26,8 @@ public final class SplitFrame {
 
   /** Returns a message's encoded size in bytes. */
   public static int sizeOf(Message message) {
-    CountingSink size = new CountingSink();
-    MessageFields.writeMessage(size, message);
-    return Math.toIntExact(size.size());
+    int editedAt = message.editedAt().isPresent() ? Long.BYTES : 0;
+    return Math.addExact(MessageFields.MIN_MESSAGE + editedAt, message.body().bytes());
   }
 
   /**
