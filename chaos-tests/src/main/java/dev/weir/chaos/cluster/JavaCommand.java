@@ -21,6 +21,7 @@ public final class JavaCommand {
           "--sun-misc-unsafe-memory-access=allow",
           "-XX:+UseCompactObjectHeaders",
           "-Dio.netty.recycler.maxCapacityPerThread=0",
+          "-Dio.netty.leakDetection.level=disabled",
           "-Dio.netty.allocator.lowMemory=false");
 
   /** Only Linux JVMs accept this flag. */
