@@ -36,8 +36,8 @@ final class IdleScenario implements BenchScenario {
   private static final RegionPlan ALONE =
       new RegionPlan(EU.region(), 0, EU.databaseAddress(), List.of(NodePlan.local("alone", 7_445)));
 
-  /** The JIT compilers work off the start during this time. */
-  private static final Duration SETTLE = Duration.ofSeconds(60);
+  /** The JIT compilers work off the start during this many rounds. */
+  private static final int WARM_UP = 18;
 
   private static final Duration ROUND = Duration.ofSeconds(10);
   private static final int ROUNDS = 7;
@@ -61,9 +61,10 @@ final class IdleScenario implements BenchScenario {
       // The oldest node of a region has all special roles.
       cluster.start(EU, EU.nodes().getFirst());
       List.of(EU, US, ALONE).forEach(cluster::startNodes);
-      progress.accept("waiting %d s for the JIT compilers".formatted(SETTLE.toSeconds()));
+      Duration settle = ROUND.multipliedBy(options.warmUp().orElse(WARM_UP));
+      progress.accept("waiting %d s for the JIT compilers".formatted(settle.toSeconds()));
       Ticker ticker = context.ticker();
-      Eventually.sleep(SETTLE, ticker);
+      Eventually.sleep(settle, ticker);
       List<Watched> nodes =
           List.of(
               new Watched("alone", cluster.pid(ALONE.nodes().getFirst().id()), ticker),
