@@ -26,6 +26,11 @@ import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.failover.CatchUpRepair;
 import dev.weir.node.failover.Clocks;
+import dev.weir.node.store.layout.Agreement;
+import dev.weir.node.store.layout.ChangeLog;
+import dev.weir.node.store.layout.LayoutScale;
+import dev.weir.node.store.layout.StorageFormat;
+import dev.weir.node.store.layout.Width;
 import dev.weir.topology.NodeAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,11 +59,16 @@ final class TwoRegionsIT {
 
   private static final SettableClock WALL = CqlStores.wall();
   private static final RecordingEvents EVENTS = new RecordingEvents();
+  private static final StorageFormat FORMAT_2 =
+      new StorageFormat(WALL.millis() - Duration.ofDays(1).toMillis(), true);
 
   @TempDir private static Path directory;
   private static EmbeddedCassandra database;
   private static CqlStore eu;
   private static CqlStore us;
+
+  /** A channel of format 2 that is written while the second region is away. */
+  private static StoreFixture cutOff;
 
   @BeforeAll
   static void start() {
@@ -185,6 +195,19 @@ final class TwoRegionsIT {
   }
 
   @Test
+  @Order(4)
+  void whileARegionIsAway_format2IsWrittenButKeepsItsWidth() {
+    awaitKnownToBeAway();
+    try (CqlStore store = CqlStores.open(settings(0), WALL, EVENTS, FORMAT_2)) {
+      cutOff = new StoreFixture(store, WALL, System::nanoTime);
+      assertThat(proposeHours(cutOff)).isFalse();
+      MessageId recent = cutOff.append(cutOff.idAgo(Duration.ZERO, 0));
+      MessageId imported = cutOff.append(cutOff.idAgo(Duration.ofDays(100), 0));
+      assertThat(cutOff.ids(Slice.newest(), 5)).containsExactly(recent, imported);
+    }
+  }
+
+  @Test
   @Order(5)
   void writeAcknowledgedOnlyRemotely_isSeenOnlyByStrongReads() {
     awaitKnownToBeAway();
@@ -211,9 +234,38 @@ final class TwoRegionsIT {
     assertThat(here.ids(Slice.since(new MessageId(id.value() - 1)), 5)).containsExactly(id);
   }
 
-  /** A range deletion either finds buckets that only the remote region knows, or fails. */
+  /** The second store has no hints, so its page depends on the repaired head row. */
   @Test
   @Order(6)
+  void regionThatReturns_learnsOlderMessagesAndLetsWidthsChange() {
+    try (CqlStore store = CqlStores.open(settings(1), WALL, EVENTS, FORMAT_2)) {
+      StoreFixture here = cutOff.at(store);
+      assertThat(here.ids(Slice.newest(), 5)).isEmpty();
+      History newest = new History(here.channel(), Slice.newest(), 5);
+      assertThat(here.execute(newest, here.call().at(ReadLevel.STRONG)).messages()).hasSize(2);
+    }
+    try (CqlStore store = CqlStores.open(settings(1), WALL, EVENTS, FORMAT_2)) {
+      assertThat(cutOff.at(store).ids(Slice.newest(), 5)).hasSize(2);
+    }
+    await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> proposeHours(cutOff));
+  }
+
+  /** Proposes a change in the first region, and returns whether it is committed. */
+  private static boolean proposeHours(StoreFixture subject) {
+    try (CqlSessions sessions = CqlStores.sessions(settings(0))) {
+      var database =
+          new CqlExecutor(sessions, System::nanoTime, Duration.ofSeconds(10), Durability.REGION);
+      ChangeLog log = new CqlLayoutTables(database, EVENTS).channel(subject.channel());
+      return new Agreement(LayoutScale.REAL, WALL, new Random())
+          .propose(log, Width.HOUR, subject.call())
+          .toCompletableFuture()
+          .join();
+    }
+  }
+
+  /** A range deletion either finds buckets that only the remote region knows, or fails. */
+  @Test
+  @Order(7)
   void deletionOfEverythingBefore_needsEveryRegion_andFindsWhatOnlyAnotherHas() {
     database.kill("us-1");
     awaitKnownToBeAway();
@@ -240,7 +292,7 @@ final class TwoRegionsIT {
 
   /** The hints are lost, and no reader has a session token of the failover region. */
   @Test
-  @Order(7)
+  @Order(8)
   @Tag("longest")
   void regionThatReturns_isRepairedInTheBackground() {
     StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
