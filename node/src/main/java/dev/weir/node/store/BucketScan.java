@@ -287,7 +287,8 @@ final class BucketScan {
           }
           case TAKEN -> {}
         }
-      } else if (scrubsLeft > 0 && context.scrubber().found(bounds.channel(), range.bucket(), row)) {
+      } else if (scrubsLeft > 0
+          && context.scrubber().found(bounds.channel(), range.bucket(), row)) {
         scrubsLeft--;
       }
       edge = row.id().value();

@@ -201,7 +201,9 @@ final class CqlExecutor implements AutoCloseable {
         DriverErrors::ofWrite);
   }
 
-  /** Like {@link #writeIf}, but serialized over all regions: it needs a majority of all replicas. */
+  /**
+   * Like {@link #writeIf}, but serialized over all regions: it needs a majority of all replicas.
+   */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> writeIfInAllRegions(
       T statement, Call call) {
     return run(

@@ -88,7 +88,8 @@ final class HistoryReader {
       return fromHome(channel, Budget.all(request), call)
           .thenApply(side -> counted(newestPage(side)));
     }
-    long upToId = request.slice() instanceof Slice.Before(MessageId id) ? id.value() : Long.MAX_VALUE;
+    long upToId =
+        request.slice() instanceof Slice.Before(MessageId id) ? id.value() : Long.MAX_VALUE;
     CompletionStage<Page> page =
         layouts
             .forRead(format, channel, upToId, call)
@@ -140,7 +141,8 @@ final class HistoryReader {
             error == null
                 ? layouts
                     .learn(format, channel, home.head().changes(), sent, call)
-                    .thenCompose(layout -> withHome(new Source(channel, layout, call), home, budget))
+                    .thenCompose(
+                        layout -> withHome(new Source(channel, layout, call), home, budget))
                 : withoutHome(channel, error, budget, call))
         .thenCompose(side -> side);
   }
@@ -282,7 +284,9 @@ final class HistoryReader {
         bounds.call().level() == ReadLevel.STRONG
             ? Optional.empty()
             : newest.only(bounds, budget.limit);
-    return only.isPresent() ? within(only.get(), bounds, budget) : byIndex(newScan(bounds, budget), bounds, budget);
+    return only.isPresent()
+        ? within(only.get(), bounds, budget)
+        : byIndex(newScan(bounds, budget), bounds, budget);
   }
 
   /** Scans only the newest bucket, and falls back to the index if that is not enough. */

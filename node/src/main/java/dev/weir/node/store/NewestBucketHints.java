@@ -55,7 +55,9 @@ final class NewestBucketHints {
 
   /** The bucket that a newest-first scan probably reads first. */
   Bucket likely(ChannelId channel, ChannelLayout layout) {
-    return find(channel).flatMap(seen -> layout.bucket(seen.bucket)).orElseGet(() -> present(layout));
+    return find(channel)
+        .flatMap(seen -> layout.bucket(seen.bucket))
+        .orElseGet(() -> present(layout));
   }
 
   /** Whether the channel's newest page probably needs its home bucket and no other. */

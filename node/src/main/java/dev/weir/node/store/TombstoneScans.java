@@ -71,8 +71,7 @@ final class TombstoneScans {
   }
 
   private synchronized void add(Counts counts) {
-    var key =
-        new Partition(new ChannelId(counts.read.getLong(0)), counts.read.getInt(1));
+    var key = new Partition(new ChannelId(counts.read.getLong(0)), counts.read.getInt(1));
     if (partitions.size() < MAX_PARTITIONS || partitions.containsKey(key)) {
       partitions.merge(key, counts, Counts::plus);
     }

@@ -20,12 +20,14 @@ final class BucketTest {
 
   @Test
   void buckets_areTenDaysFrom2015InBothDirections() {
-    assertThat(StoreFixture.tenDaysOf(StoreFixture.idAt("2015-01-01T00:00:00Z", 0))).isEqualTo(StoreFixture.tenDays(0));
+    assertThat(StoreFixture.tenDaysOf(StoreFixture.idAt("2015-01-01T00:00:00Z", 0)))
+        .isEqualTo(StoreFixture.tenDays(0));
     assertThat(StoreFixture.tenDaysOf(StoreFixture.idAt("2014-12-31T23:59:59.999Z", 1_023)))
         .isEqualTo(StoreFixture.tenDays(-1));
     assertThat(StoreFixture.tenDaysOf(StoreFixture.idAt("2015-01-10T23:59:59.999Z", 1_023)))
         .isEqualTo(StoreFixture.tenDays(0));
-    assertThat(StoreFixture.tenDaysOf(StoreFixture.idAt("2015-01-11T00:00:00Z", 0))).isEqualTo(StoreFixture.tenDays(1));
+    assertThat(StoreFixture.tenDaysOf(StoreFixture.idAt("2015-01-11T00:00:00Z", 0)))
+        .isEqualTo(StoreFixture.tenDays(1));
     assertThat(Instant.ofEpochMilli(StoreFixture.tenDays(0).endMillis()))
         .isEqualTo(Instant.parse("2015-01-11T00:00:00Z"));
   }
@@ -45,7 +47,8 @@ final class BucketTest {
   /** A bucket must leave the cache 12 hours before cleanup may remove it. */
   @Test
   void knownBucket_isForgottenLongBeforeItMayBeMarkedEmpty() {
-    SettableClock wall = new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(400).endMillis()));
+    SettableClock wall =
+        new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(400).endMillis()));
     IndexedBucketCache known = new IndexedBucketCache(10, wall);
     wall.advance(IndexedBucketCache.TRUSTED_AFTER_END.minusMinutes(1));
     assertThat(known.isKnown(CHANNEL, StoreFixture.tenDays(400), ID)).isFalse();

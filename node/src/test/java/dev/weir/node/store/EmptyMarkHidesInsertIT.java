@@ -111,7 +111,10 @@ final class EmptyMarkHidesInsertIT {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId late = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long readStart = WALL.millis() + Duration.ofSeconds(59).toMillis();
-    marks.remove(subject.channel(), StoreFixture.tenDaysOf(late), readStart).toCompletableFuture().join();
+    marks
+        .remove(subject.channel(), StoreFixture.tenDaysOf(late), readStart)
+        .toCompletableFuture()
+        .join();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent, late);
   }
 
@@ -164,7 +167,10 @@ final class EmptyMarkHidesInsertIT {
     MessageId recent = subject.append(subject.idAgo(Duration.ofHours(1), 0));
     MessageId hidden = subject.append(subject.idAgo(Duration.ofDays(100), 0));
     long tooLate = WALL.millis() + Duration.ofMinutes(10).toMillis();
-    marks.remove(subject.channel(), StoreFixture.tenDaysOf(hidden), tooLate).toCompletableFuture().join();
+    marks
+        .remove(subject.channel(), StoreFixture.tenDaysOf(hidden), tooLate)
+        .toCompletableFuture()
+        .join();
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(recent);
   }
 

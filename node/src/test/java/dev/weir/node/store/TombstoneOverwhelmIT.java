@@ -144,7 +144,8 @@ final class TombstoneOverwhelmIT {
   @Order(4)
   void followerBehindTombstones_missesNoNewMessage() {
     StoreSettings settings = database();
-    SettableClock wall = new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(400).endMillis()));
+    SettableClock wall =
+        new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(400).endMillis()));
     wall.advance(Duration.ofDays(3));
     try (CqlStore impatient =
         CqlStores.open(settings.with(settings.reads().withMaxBucketReads(2)), wall, EVENTS)) {
@@ -177,7 +178,8 @@ final class TombstoneOverwhelmIT {
   @Order(5)
   void latestPageThatWasCutInTheFuture_isFollowedFromThePast() {
     StoreSettings settings = database();
-    SettableClock wall = new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(410).endMillis()));
+    SettableClock wall =
+        new SettableClock(Instant.ofEpochMilli(StoreFixture.tenDays(410).endMillis()));
     wall.advance(Duration.ofDays(3));
     try (CqlStore impatient =
         CqlStores.open(settings.with(settings.reads().withMaxBucketReads(2)), wall, EVENTS)) {

@@ -44,7 +44,8 @@ final class UnindexedBucketIT {
 
   @Test
   void bucketBeforeTheBoundsOwn_isDeletedToo() {
-    MessageId bound = new MessageId(StoreFixture.tenDaysOf(subject.idAgo(Duration.ZERO, 0)).first() + 1);
+    MessageId bound =
+        new MessageId(StoreFixture.tenDaysOf(subject.idAgo(Duration.ZERO, 0)).first() + 1);
     MessageId inProgress = new MessageId(bound.value() - 2);
     assertThat(StoreFixture.tenDaysOf(inProgress)).isNotEqualTo(StoreFixture.tenDaysOf(bound));
     subject.deleteBelow(bound, WALL.micros());
