@@ -43,7 +43,7 @@ final class ResolvingTcpPing extends TCPPING {
 
   /** Blocks for {@link MemberAddressResolver#LOOKUP_WAIT} at most. */
   @Override
-  public void findMembers(List<Address> members, boolean initial, Responses responses) {
+  public void findMembers(@Nullable List<Address> members, boolean initial, Responses responses) {
     initial_hosts = names.addresses();
     if (initial) {
       firstAttempt.compareAndSet(null, responses);
