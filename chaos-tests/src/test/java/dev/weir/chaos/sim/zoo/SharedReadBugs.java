@@ -5,8 +5,8 @@ import static dev.weir.chaos.mutation.BytecodeChange.callGoesTo;
 import static dev.weir.chaos.mutation.BytecodeChange.returns;
 
 import dev.weir.chaos.mutation.ReplacementValue;
+import dev.weir.client.protocol.Query;
 import dev.weir.messages.ReadLevel;
-import dev.weir.messages.Tokens;
 import java.util.List;
 
 /** Bugs in the client's flights, with the replacement methods that their mutants call. */
@@ -27,12 +27,15 @@ public final class SharedReadBugs {
                 "I9")
             .in(FLIGHTS, "send", callGives("Flights.close", ReplacementValue.none())),
         PlantedBug.of(
-                "joiner-tokens-dropped",
-                "A shared request carries the tokens of one waiter only.",
+                "shared-tokens-dropped",
+                "A request with several waiters carries no tokens.",
                 "I4",
                 "I5",
                 "I9")
-            .in(FLIGHT, "join", callGoesTo("Tokens.and", SharedReadBugs.class, "firstTokens")),
+            .in(
+                "dev.weir.client.RequestDispatcher",
+                "requestOf",
+                callGoesTo("Flight.query", SharedReadBugs.class, "withoutSharedTokens")),
         PlantedBug.of(
                 "strong-read-shared",
                 "A STRONG read shares the request of SESSION reads.",
@@ -49,9 +52,11 @@ public final class SharedReadBugs {
             .in(FLIGHTS, "mayShare", returns(ReplacementValue.of(false))));
   }
 
-  /** {@code Tokens.and}: the first set that has tokens. */
-  public static Tokens firstTokens(Tokens some, Tokens others) {
-    return some.isEmpty() ? others : some;
+  /** A flight's query, without tokens if it has several waiters. */
+  public static Query.Ask withoutSharedTokens(Object flight) {
+    Query.Ask ask = (Query.Ask) ReflectiveAccess.call(flight, "query");
+    List<?> waiters = (List<?>) ReflectiveAccess.field(flight, "waiters");
+    return waiters.size() == 1 ? ask : new Query.Ask(ask.request(), ask.level());
   }
 
   /** The level of a read, but at most SESSION. */
