@@ -29,6 +29,9 @@ final class SystemLoopDriver implements Ground.Driver {
 
   private static final long LONGEST_SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** These small frames take more stack than the lock's methods do. */
+  private static final int LOCK_FRAMES = 64;
+
   /** The delay after a failed turn. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -70,7 +73,11 @@ final class SystemLoopDriver implements Ground.Driver {
   @Override
   public void wake() {
     turnRequested = true;
-    if (!asleep || turn.isHeldByCurrentThread() || !turn.tryLock()) {
+    if (!asleep || turn.isHeldByCurrentThread()) {
+      return;
+    }
+    requireStack(LOCK_FRAMES);
+    if (!turn.tryLock()) {
       return;
     }
     try {
@@ -86,6 +93,13 @@ final class SystemLoopDriver implements Ground.Driver {
       if (turnRequested || stopping) {
         selector.wakeup();
       }
+    }
+  }
+
+  /** Overflows a nearly full stack early. An overflow while locking or unlocking keeps the lock. */
+  private static void requireStack(int frames) {
+    if (frames > 0) {
+      requireStack(frames - 1);
     }
   }
 
