@@ -15,6 +15,7 @@ import dev.weir.node.operations.CqlViewMapper;
 import dev.weir.node.operations.FailoverViewMapper;
 import dev.weir.node.operations.NodeStatusSampler;
 import dev.weir.node.operations.RegionOperations;
+import dev.weir.node.operations.StorageOperations;
 import dev.weir.node.ownership.SharedMap;
 import dev.weir.node.server.ServerMetrics;
 import dev.weir.node.server.WeirServer;
@@ -165,11 +166,8 @@ public final class Node implements AutoCloseable {
         new NodeTelemetry.Parts(store, checks, cql, diagnostics.slow()::recent, advice::findings);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
-    advice.serve(admin, telemetry::snapshot);
     serving = Optional.of(new Serving(core, server, telemetry));
-    closeOnStop(
-        new NodeConsole(config, address, store, ground)
-            .serve(admin, telemetry::snapshot, advice::current));
+    serveSnapshots(admin, telemetry::snapshot, advice, store);
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(
@@ -186,6 +184,15 @@ public final class Node implements AutoCloseable {
     closeOnStop(ClockComparisonTask.start(core, store, ground));
     closeOnStop(() -> announceRestart(core));
     logStart();
+  }
+
+  /** Adds the admin routes that look at all regions. */
+  private void serveSnapshots(
+      AdminServer admin, Supplier<DeploymentSnapshot> all, NodeAdvice advice, CqlStore store) {
+    advice.serve(admin, all);
+    closeOnStop(new NodeConsole(config, address, store, ground).serve(admin, all, advice::current));
+    var storage = new StorageOperations(config.store(), store.format(), all, ground.wall());
+    closeOnStop(storage).serve(admin);
   }
 
   private RegionOperations regions(NodeCore core, Optional<RegionBridge> bridge) {

@@ -176,7 +176,8 @@ final class SimulatedDeployment implements AutoCloseable {
             4_000 + second % 1_000,
             (second + number) % 40,
             64,
-            new NodeDetails.Memory(heap, heap / 2, 4L << 30, second % 7));
+            new NodeDetails.Memory(heap, heap / 2, 4L << 30, second % 7),
+            Optional.of(2));
     var status = isReady ? NodeState.Status.READY : NodeState.Status.NOT_READY;
     return new NodeState(region, region + "-" + number, status, 32, Optional.of(details));
   }

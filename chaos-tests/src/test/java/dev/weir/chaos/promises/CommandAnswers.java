@@ -55,6 +55,8 @@ final class CommandAnswers {
       region declare-lost us --yes-i-am-sure
       region declare-back us
       region restore nowhere
+      storage status
+      storage downgrade
       """;
 
   /** These try an unreachable node, some for five seconds. */

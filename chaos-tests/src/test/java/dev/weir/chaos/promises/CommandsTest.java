@@ -58,7 +58,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25, idle",
               867,
-              "68b856ef7cce69ddc2c4d30f23ffde2662e410876fb5dd5383fd9959fab3972d"));
+              "68b856ef7cce69ddc2c4d30f23ffde2662e410876fb5dd5383fd9959fab3972d"),
+          new Seal(
+              "2026-12-25, storage format",
+              918,
+              "0db0a56942b1c61ac0fd76701e31be85405dc5de3f0aaedf83f6a396a6f4e94e"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

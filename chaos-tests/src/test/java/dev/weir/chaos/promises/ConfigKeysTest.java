@@ -43,7 +43,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-25, traces",
               121,
-              "4fd477c762d1fdfbf83c7945461cc04a268f19b5451393cc559f8d8e3dd16cb9"));
+              "4fd477c762d1fdfbf83c7945461cc04a268f19b5451393cc559f8d8e3dd16cb9"),
+          new Seal(
+              "2026-12-25, storage format",
+              122,
+              "dab42279098114ea368cc82810f7889ba20eda4df5494438ca1d9b05be7153d3"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -48,6 +48,10 @@ final class HttpAnswers implements AutoCloseable {
       POST /regions/us/declare-lost?sure
       POST /regions/us/declare-back
       POST /regions/nowhere/restore
+      GET /storage
+      GET /storage/upgrade
+      POST /storage/upgrade?nonsense
+      POST /storage/downgrade
       """;
 
   private final String address;

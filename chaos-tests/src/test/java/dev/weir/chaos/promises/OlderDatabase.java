@@ -119,7 +119,7 @@ final class OlderDatabase implements AutoCloseable {
     }
   }
 
-  private static void unpack(Path archive, Path directory) throws IOException {
+  static void unpack(Path archive, Path directory) throws IOException {
     try (InputStream in = Files.newInputStream(archive);
         ZipInputStream zip = new ZipInputStream(in)) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

@@ -59,7 +59,7 @@ final class OlderNode implements AutoCloseable {
         List.of(
             "node",
             "--until-input-ends",
-            "--listen=127.0.0.1:0",
+            "--set=listen=127.0.0.1:0",
             "--set=admin.listen=127.0.0.1:0",
             "--set=database.contact-points=" + database,
             "--set=database.keyspace=" + KEYSPACE,

@@ -53,7 +53,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, advice",
               429,
-              "63d2e13d511be70f080f3f45526f59e2a198b11a596e1c7e3ff96d54eaa1dc45"));
+              "63d2e13d511be70f080f3f45526f59e2a198b11a596e1c7e3ff96d54eaa1dc45"),
+          new Seal(
+              "2026-12-25, storage format",
+              446,
+              "b996235745066561b713bbe32652cf002d04e9a934705852b5490340d139b6b5"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -74,7 +78,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, advice",
               258,
-              "73e49e34373b90bfb9e45dba5748dcb8893c9ebc2b3a7d3429920ba5728fbd92"));
+              "73e49e34373b90bfb9e45dba5748dcb8893c9ebc2b3a7d3429920ba5728fbd92"),
+          new Seal(
+              "2026-12-25, storage format",
+              280,
+              "3182da62b65daec0cf42bc02fb825b4589aaad2f5dba936e5c2e2cad1cb92857"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",

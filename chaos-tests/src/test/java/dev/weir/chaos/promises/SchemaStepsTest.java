@@ -30,7 +30,11 @@ class SchemaStepsTest {
           new Seal(
               "2026-12-25, eighths",
               8,
-              "e95166f51e30b945ae855584941454905c56900d69cb50d4f03678d894e8a853"));
+              "e95166f51e30b945ae855584941454905c56900d69cb50d4f03678d894e8a853"),
+          new Seal(
+              "2026-12-25, storage format",
+              10,
+              "12e13f013a2f4523eb21cf4605eba9810f912031bf51af78749b1abc65d50019"));
 
   @Test
   void releasedSteps_keepEveryByte() throws IOException {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -49,13 +50,14 @@ public final class AdminServer implements AutoCloseable {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String PATHS =
       "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
-          + " /cql, /regions, /advice,"
-          + " or POST to /drain, /drain?undo,"
+          + " /cql, /regions, /advice, /storage,"
+          + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
 
   private final PrometheusMeterRegistry registry;
   private final HttpListener http;
   private final Map<String, AdminRoute> routes = new ConcurrentHashMap<>();
+  private final Map<String, Function<Optional<String>, ?>> changes = new ConcurrentHashMap<>();
   private final Map<String, HttpAnswer> files = new ConcurrentHashMap<>();
 
   /** The current start-up step. */
@@ -107,6 +109,15 @@ public final class AdminServer implements AutoCloseable {
     add(path, _ -> json(document.get()));
   }
 
+  /**
+   * Adds a POST route that needs the role {@code admin}.
+   *
+   * @param change takes the query string, and returns a JSON document
+   */
+  public void addChange(String path, Function<Optional<String>, ?> change) {
+    changes.put(path, change);
+  }
+
   /** Adds a file that needs no credentials, so it must say nothing about the deployment. */
   public void addPublicFile(String path, HttpAnswer file) {
     files.put(path, file);
@@ -147,17 +158,17 @@ public final class AdminServer implements AutoCloseable {
       case FAILED -> "outcome unknown";
       case CONFLICT -> {
         String code = AdminJson.read(answer.body(), ErrorView.class).code();
-        yield (code.equals(ErrorCode.EVACUATION_REFUSED.name())
-                ? "not done, "
-                : "outcome unknown, ")
-            + code;
+        boolean refused =
+            code.equals(ErrorCode.EVACUATION_REFUSED.name())
+                || code.equals(ErrorCode.FORMAT_CHANGE_STOPPED.name());
+        yield (refused ? "not done, " : "outcome unknown, ") + code;
       }
       default -> "not done, status " + answer.status();
     };
   }
 
-  private static boolean changesNode(String path) {
-    return path.equals("/drain") || RegionCommandParser.matches(path);
+  private boolean changesNode(String path) {
+    return path.equals("/drain") || changes.containsKey(path) || RegionCommandParser.matches(path);
   }
 
   private HttpAnswer answerOrRefusal(HttpCall call) {
@@ -196,6 +207,12 @@ public final class AdminServer implements AutoCloseable {
     }
     if (!path.equals("/livez") && !path.equals("/readyz")) {
       open.gate().authorize(call, method.equals("POST"));
+    }
+    Function<Optional<String>, ?> change = changes.get(path);
+    if (change != null) {
+      return isFromWebPage(call)
+          ? notFromWebPages()
+          : json(change.apply(Optional.ofNullable(call.uri().getQuery())));
     }
     return switch (path) {
       case "/livez" -> alive(call);

@@ -32,6 +32,7 @@ public final class AdminClient implements AutoCloseable {
 
   private static final int OK = 200;
   private static final int NOT_FOUND = 404;
+  private static final int METHOD_NOT_ALLOWED = 405;
   private static final int MAX_ERROR_CHARS = 200;
   private static final String JSON = "application/json";
 
@@ -165,8 +166,9 @@ public final class AdminClient implements AutoCloseable {
     if (answer.headers().firstValue("Content-Type").filter(JSON::equals).isPresent()) {
       return refused(node, answer.body());
     }
-    ErrorCode code =
-        answer.statusCode() == NOT_FOUND ? ErrorCode.UNKNOWN_OPERATION : ErrorCode.UNAVAILABLE;
+    // A node answers a POST to a path that it does not know with 405.
+    boolean unknown = answer.statusCode() == NOT_FOUND || answer.statusCode() == METHOD_NOT_ALLOWED;
+    ErrorCode code = unknown ? ErrorCode.UNKNOWN_OPERATION : ErrorCode.UNAVAILABLE;
     String body = new String(answer.body(), StandardCharsets.UTF_8).strip();
     return new WeirException(
         code,

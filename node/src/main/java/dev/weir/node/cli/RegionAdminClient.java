@@ -9,6 +9,7 @@ import dev.weir.node.admin.NodeView;
 import dev.weir.node.admin.OrderResultView;
 import dev.weir.node.admin.RangesView;
 import dev.weir.node.admin.RegionsView;
+import dev.weir.node.admin.StorageView;
 import dev.weir.node.advice.AdviceReport;
 import dev.weir.topology.NodeAddress;
 import java.time.Duration;
@@ -17,10 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A client for the admin ports of a whole region. The first contact that answers lists the members,
@@ -30,6 +33,12 @@ final class RegionAdminClient implements AutoCloseable {
 
   /** Short, so that one hanging member delays the report little. */
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final Set<ErrorCode> FINAL_REFUSALS =
+      Set.of(
+          ErrorCode.EVACUATION_REFUSED,
+          ErrorCode.FORMAT_CHANGE_STOPPED,
+          ErrorCode.INVALID_ARGUMENT);
 
   private final AdminClient client;
   private final List<NodeAddress> contacts;
@@ -74,6 +83,42 @@ final class RegionAdminClient implements AutoCloseable {
     return firstThatAnswers(contact -> client.post(contact, path, OrderResultView.class));
   }
 
+  /** Returns the keyspace's storage format, from the first contact that answers. */
+  StorageView storage() {
+    return withStorage(contact -> client.get(contact, "/storage", StorageView.class));
+  }
+
+  /**
+   * A change of the storage format on one node.
+   *
+   * @param progress asks that node again
+   */
+  record StorageChange(StorageView started, Supplier<StorageView> progress) {}
+
+  /** Starts a change of the storage format at the first contact that answers. */
+  StorageChange changeStorage(String path) {
+    return withStorage(contact ->
+        new StorageChange(
+            client.post(contact, path, StorageView.class),
+            () -> client.get(contact, "/storage", StorageView.class)));
+  }
+
+  private <T> T withStorage(Function<NodeAddress, T> request) {
+    return firstThatAnswers(contact -> {
+      try {
+        return request.apply(contact);
+      } catch (WeirException e) {
+        throw e.code() == ErrorCode.UNKNOWN_OPERATION
+            ? new WeirException(
+                ErrorCode.UNKNOWN_OPERATION,
+                "the node at %s runs an older version, which has only storage format 1"
+                    .formatted(contact),
+                e)
+            : e;
+      }
+    });
+  }
+
   /**
    * Returns one node's range table.
    *
@@ -99,7 +144,7 @@ final class RegionAdminClient implements AutoCloseable {
       try {
         return request.apply(contact);
       } catch (WeirException e) {
-        if (e.code() == ErrorCode.EVACUATION_REFUSED || e.code() == ErrorCode.INVALID_ARGUMENT) {
+        if (FINAL_REFUSALS.contains(e.code())) {
           throw e;
         }
         failures.add(e);

@@ -80,6 +80,7 @@ public final class Weir {
                 new RangesCommand(),
                 new DrainCommand(),
                 new RegionCommands(),
+                new StorageCommands(),
                 new ConfigCommand(),
                 new TokenCommand(),
                 new ErrorsCommand(),

@@ -1,5 +1,6 @@
 package dev.weir.node.store;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
@@ -31,7 +32,9 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
 import dev.weir.node.overrides.OverrideStore;
-import dev.weir.node.store.layout.StorageFormat;
+import dev.weir.node.store.format.FormatGate;
+import dev.weir.node.store.format.FormatKeyspace;
+import dev.weir.node.store.format.FormatRow;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,6 +43,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -53,21 +57,32 @@ public final class CqlStore implements Store, AutoCloseable {
   private final Ticker ticker;
   private final FutureTimestampCheck timestamps;
   private final FormatMessages.Tables tables;
-  private final FormatMessages messages;
+  private final FormatGate<FormatMessages> gate;
+  private final FormatKeyspace formatKeyspace;
   private final ImportClaimProtocol importClaims;
   private final ImportProgressTable imports;
   private final ChannelNameTable names;
   private final DatabaseAvailability availability;
   private final PreparedStatement selectClock;
 
-  private CqlStore(FormatMessages.Tables tables, Ticker ticker, StorageFormat format) {
+  private CqlStore(
+      FormatMessages.Tables tables, CqlSession session, Ticker ticker, Optional<FormatRow> fixed) {
     StoreSettings settings = tables.settings;
     InstantSource wall = tables.wall;
     this.database = tables.database;
     this.ticker = ticker;
     this.timestamps = new FutureTimestampCheck(wall, settings.clockDrift());
     this.tables = tables;
-    this.messages = new FormatMessages(tables, format);
+    this.gate =
+        new FormatGate<>(
+            fixed.isPresent()
+                ? _ -> CompletableFuture.completedStage(fixed.get())
+                : FormatTable.reader(database),
+            format -> new FormatMessages(tables, format),
+            wall,
+            ticker,
+            FormatGate.LEASE);
+    this.formatKeyspace = new CqlFormatKeyspace(session, () -> new FormatCopy(tables, ticker));
     WriteLimits writes = settings.writes();
     var claims = new ImportClaimTable(database, writes, wall);
     this.importClaims = new ImportClaimProtocol(claims);
@@ -91,29 +106,34 @@ public final class CqlStore implements Store, AutoCloseable {
       Ticker ticker,
       StoreEvents events,
       DriverResources resources) {
-    return open(settings, wall, ticker, events, resources, StorageFormat.ONE);
+    return open(settings, wall, ticker, events, resources, Optional.empty());
   }
 
-  /** Opens a store with a fixed format, for tests. */
+  /** Tests may fix the format, whatever the keyspace says. */
   static CqlStore open(
       StoreSettings settings,
       InstantSource wall,
       Ticker ticker,
       StoreEvents events,
       DriverResources resources,
-      StorageFormat format) {
+      Optional<FormatRow> fixed) {
     StoreConnection connection = settings.connection();
     CqlSessions sessions = CqlSessions.open(connection, resources);
     try {
-      new SchemaMigrations(sessions.first(), connection.keyspace(), wall).apply();
+      new SchemaMigrations(sessions.first(), connection.keyspace(), wall)
+          .apply(connection.createFormat(), settings.clockDrift());
       LwtSupportCheck.tryOne(sessions.first(), connection.keyspace());
       var database =
           new CqlExecutor(sessions, ticker, connection.requestTimeout(), settings.durability());
       var random = new Random(resources.random().nextLong());
-      return new CqlStore(
-          new FormatMessages.Tables(database, settings, wall, ticker, events, random),
-          ticker,
-          format);
+      var tables = new FormatMessages.Tables(database, settings, wall, ticker, events, random);
+      CqlStore store = new CqlStore(tables, sessions.first(), ticker, fixed);
+      var _ =
+          store.gate.open(Call.by(Deadline.in(Deadline.MAX, ticker))).toCompletableFuture().join();
+      return store;
+    } catch (CompletionException e) {
+      sessions.close();
+      throw WeirException.of(e);
     } catch (DriverException e) {
       sessions.close();
       throw new ConnectErrors(connection).of(e);
@@ -125,19 +145,19 @@ public final class CqlStore implements Store, AutoCloseable {
 
   @Override
   public CompletionStage<Page> history(History request, Call call) {
-    return answer(() -> messages.history(request, call));
+    return answer(() -> gate.read(call, messages -> messages.history(request, call)));
   }
 
   @Override
   public CompletionStage<Found> get(Get request, Call call) {
-    return answer(() -> messages.get(request, call));
+    return answer(() -> gate.read(call, messages -> messages.get(request, call)));
   }
 
   @Override
   public CompletionStage<Acknowledged> append(Append request, Call call) {
     return answer(() -> {
       timestamps.check(request.id());
-      return messages.append(request, call);
+      return gate.write(call, messages -> messages.append(request, call));
     });
   }
 
@@ -153,7 +173,7 @@ public final class CqlStore implements Store, AutoCloseable {
 
   private CompletionStage<Acknowledged> write(List<AppendAll> batches, Call call) {
     batches.forEach(batch -> batch.messages().forEach(message -> timestamps.check(message.id())));
-    return messages.appendAll(batches, call);
+    return gate.write(call, messages -> messages.appendAll(batches, call));
   }
 
   @Override
@@ -167,7 +187,7 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return messages.edit(request, call);
+      return gate.write(call, messages -> messages.edit(request, call));
     });
   }
 
@@ -175,7 +195,7 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<Acknowledged> delete(Delete request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return messages.delete(request, call);
+      return gate.write(call, messages -> messages.delete(request, call));
     });
   }
 
@@ -183,7 +203,8 @@ public final class CqlStore implements Store, AutoCloseable {
   public CompletionStage<BulkProgress> deleteBulk(DeleteBulk request, Call call) {
     return answer(() -> {
       timestamps.check(request.atMicros());
-      return messages.deleteBulk(request, call);
+      return gate.write(
+          call, messages -> messages.deleteBulk(request, call), MessageDeleter::slower);
     });
   }
 
@@ -238,6 +259,11 @@ public final class CqlStore implements Store, AutoCloseable {
    */
   public LeaseTable leases(int region) {
     return new CqlLeases(database, region);
+  }
+
+  /** The keyspace's storage format, and the steps that change it. */
+  public FormatKeyspace format() {
+    return formatKeyspace;
   }
 
   /** Opens the table of region overrides. Blocks. */

@@ -56,13 +56,29 @@ final class KeyspaceReplication {
    * @param present the cluster's data centres; a strategy that names none may use them all
    */
   static boolean spansRegions(Map<String, String> replication, Set<String> present) {
-    Map<String, String> named =
-        replication.entrySet().stream()
-            .filter(entry -> !NO_DATA_CENTRES.contains(entry.getKey()))
-            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    return named.isEmpty()
-        ? present.size() > 1
-        : named.values().stream().filter(replicas -> !replicas.equals("0")).count() > 1;
+    return withReplicas(replication, present).size() > 1;
+  }
+
+  /** The data centres that hold the session's keyspace; all of them if it is unknown. */
+  static Set<String> dataCentresWithReplicas(CqlSession session) {
+    Metadata metadata = session.getMetadata();
+    return withReplicas(
+        session
+            .getKeyspace()
+            .flatMap(metadata::getKeyspace)
+            .map(KeyspaceMetadata::getReplication)
+            .orElse(Map.of()),
+        dataCentres(metadata));
+  }
+
+  private static Set<String> withReplicas(Map<String, String> replication, Set<String> present) {
+    if (NO_DATA_CENTRES.containsAll(replication.keySet())) {
+      return present;
+    }
+    return replication.entrySet().stream()
+        .filter(entry -> !NO_DATA_CENTRES.contains(entry.getKey()) && !entry.getValue().equals("0"))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   private static Set<String> dataCentres(Metadata metadata) {

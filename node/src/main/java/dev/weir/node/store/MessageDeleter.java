@@ -185,6 +185,17 @@ final class MessageDeleter {
     return deleteBelow(batch.channel(), buckets, bound, bound.unixMicros(), call);
   }
 
+  /** Of one deletion's progress in two formats, the one with more left to delete. */
+  static BulkProgress slower(BulkProgress one, BulkProgress other) {
+    return boundOfRest(one) >= boundOfRest(other) ? one : other;
+  }
+
+  private static long boundOfRest(BulkProgress progress) {
+    return progress.rest().map(DeleteBulk::selection).orElse(null) instanceof DeleteBulk.Before rest
+        ? rest.id().value()
+        : Long.MIN_VALUE;
+  }
+
   private static WeirException notLogged(Throwable error) {
     return DriverErrors.unknown(
         "the messages were deleted, but an import may restore them; repeat the deletion",

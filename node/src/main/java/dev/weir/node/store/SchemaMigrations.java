@@ -31,6 +31,8 @@ import java.util.stream.Stream;
  */
 final class SchemaMigrations {
 
+  private static final String FORMAT_STEP = "009-storage-format.cql";
+
   /** The steps in order. A released step never changes. */
   static final List<String> STEPS =
       List.of(
@@ -41,11 +43,13 @@ final class SchemaMigrations {
           "005-import-claims.cql",
           "006-channel-names.cql",
           "007-worker-eighths.cql",
-          "008-storage-format-2.cql");
+          "008-storage-format-2.cql",
+          FORMAT_STEP);
 
   /**
    * Later steps only add tables, and are recorded under negative versions. A node rejects a version
-   * higher than it knows, and older nodes must still start.
+   * higher than it knows, and older nodes must still start. Only a switch to format 2 records a
+   * higher one, {@link FormatTable#BARRING_VERSION}.
    */
   private static final int LAST_NUMBERED = 3;
 
@@ -85,33 +89,56 @@ final class SchemaMigrations {
   /**
    * Applies the missing steps. Blocks until the database reaches schema agreement.
    *
+   * @param newFormat the storage format if the keyspace is new
+   * @param clockDrift backdates format 2, so that it covers the first ids of slow clocks
    * @throws WeirException SCHEMA_TOO_NEW if a newer Weir has changed the schema; CONFIG_INVALID,
    *     before any change, if a foreign table has one of Weir's names; UNAVAILABLE if a table was
    *     dropped
    */
-  void apply() {
+  void apply(int newFormat, Duration clockDrift) {
     refuseForeign();
     change(HISTORY);
     Set<Integer> versions = versions();
     int version = versions.stream().max(Integer::compare).orElse(0);
-    if (version > LAST_NUMBERED) {
+    if (version > FormatTable.BARRING_VERSION) {
       throw new WeirException(
           ErrorCode.SCHEMA_TOO_NEW,
           "keyspace '%s' has schema version %d; this node knows versions up to %d"
-              .formatted(keyspace, version, LAST_NUMBERED));
+              .formatted(keyspace, version, FormatTable.BARRING_VERSION));
     }
     refuseMissing(versions);
+    if (newFormat == 2 && !versions.contains(1)) {
+      run(FORMAT_STEP);
+      new FormatTable(session).create(wall.millis() - clockDrift.toMillis());
+    }
     for (int step = 1; step <= STEPS.size(); step++) {
       if (versions.contains(recorded(step))) {
         continue;
       }
       String name = STEPS.get(step - 1);
-      for (String statement : COMMENT.matcher(read(name)).replaceAll("").split(";", -1)) {
-        if (!statement.isBlank()) {
-          change(statement);
-        }
-      }
+      run(name);
       record(recorded(step), name);
+    }
+    if (version == FormatTable.BARRING_VERSION) {
+      refuseLostFormat();
+    }
+  }
+
+  private void run(String step) {
+    for (String statement : COMMENT.matcher(read(step)).replaceAll("").split(";", -1)) {
+      if (!statement.isBlank()) {
+        change(statement);
+      }
+    }
+  }
+
+  /** Without its row the keyspace would pass for format 1, and hide the newer messages. */
+  private void refuseLostFormat() {
+    if (execute(SimpleStatement.newInstance(FormatTable.SELECT)).one() == null) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE,
+          "keyspace '%s' uses storage format 2, but its table storage_format is empty. Repair the table, or restore it from a backup"
+              .formatted(keyspace));
     }
   }
 

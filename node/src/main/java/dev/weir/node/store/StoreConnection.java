@@ -19,6 +19,7 @@ public record StoreConnection(
     String localDatacenter,
     String keyspace,
     Map<String, Integer> createReplication,
+    int createFormat,
     Duration requestTimeout,
     Optional<Login> login,
     Optional<DatabaseTls> tls) {
@@ -53,6 +54,11 @@ public record StoreConnection(
               "DATACENTER=REPLICAS, … with 1 to " + MAX_REPLICAS + " replicas, or nothing",
               StoreConnection::parseReplication)
           .help("Creates a missing keyspace with this replication. If empty, it must exist.");
+  private static final ConfigKey<Integer> FORMAT =
+      KEYS.number("database.format", 1, 1, 2, "")
+          .help(
+              "The storage format of a keyspace that has no tables yet. Older nodes cannot use"
+                  + " format 2. To change an existing keyspace, run weir storage upgrade.");
   private static final ConfigKey<String> USERNAME =
       KEYS.text("database.username", "")
           .help("The database user. If empty, the node does not log in.");
@@ -92,6 +98,7 @@ public record StoreConnection(
         datacenter.isEmpty() ? region.name() : datacenter,
         settings.get(KEYSPACE),
         settings.get(CREATE_REPLICATION),
+        settings.get(FORMAT),
         settings.get(REQUEST_TIMEOUT),
         username.isEmpty()
             ? Optional.empty()
@@ -126,6 +133,7 @@ public record StoreConnection(
         localDatacenter,
         keyspace,
         Map.of(),
+        FORMAT.defaultValue(),
         REQUEST_TIMEOUT.defaultValue(),
         Optional.empty(),
         Optional.empty());
@@ -134,12 +142,39 @@ public record StoreConnection(
   /** Returns a copy that creates a missing keyspace with this replication. */
   public StoreConnection creating(Map<String, Integer> replication) {
     return new StoreConnection(
-        contactPoints, localDatacenter, keyspace, replication, requestTimeout, login, tls);
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        replication,
+        createFormat,
+        requestTimeout,
+        login,
+        tls);
+  }
+
+  /** Returns a copy that starts a keyspace without tables in this storage format. */
+  public StoreConnection creatingFormat(int format) {
+    return new StoreConnection(
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        createReplication,
+        format,
+        requestTimeout,
+        login,
+        tls);
   }
 
   public StoreConnection timingOutAfter(Duration timeout) {
     return new StoreConnection(
-        contactPoints, localDatacenter, keyspace, createReplication, timeout, login, tls);
+        contactPoints,
+        localDatacenter,
+        keyspace,
+        createReplication,
+        createFormat,
+        timeout,
+        login,
+        tls);
   }
 
   public StoreConnection as(Login user) {
@@ -148,6 +183,7 @@ public record StoreConnection(
         localDatacenter,
         keyspace,
         createReplication,
+        createFormat,
         requestTimeout,
         Optional.of(user),
         tls);
@@ -159,6 +195,7 @@ public record StoreConnection(
         localDatacenter,
         keyspace,
         createReplication,
+        createFormat,
         requestTimeout,
         login,
         Optional.of(encryption));

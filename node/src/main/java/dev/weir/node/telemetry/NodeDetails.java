@@ -1,5 +1,7 @@
 package dev.weir.node.telemetry;
 
+import java.util.Optional;
+
 /**
  * A node's own figures.
  *
@@ -8,6 +10,7 @@ package dev.weir.node.telemetry;
  * @param problem its first failing readiness check; empty if it is ready
  * @param inFlight requests that run at the database or are queued for it
  * @param limit the adaptive limit of requests at the database
+ * @param storageFormat the highest storage format that it can use; empty from an older node
  */
 public record NodeDetails(
     String version,
@@ -18,7 +21,11 @@ public record NodeDetails(
     long p99Micros,
     long inFlight,
     long limit,
-    Memory memory) {
+    Memory memory,
+    Optional<Integer> storageFormat) {
+
+  /** The highest storage format of this version. */
+  static final int STORAGE_FORMAT = 2;
 
   /**
    * The JVM's heap.

@@ -6,6 +6,7 @@ import dev.weir.node.requests.SlowRequest;
 import dev.weir.node.route.TopChannels;
 import dev.weir.topology.ChannelId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -92,7 +93,8 @@ final class NodeSampler {
             latency.percentileMicros(99),
             load.inFlight(),
             load.limit(),
-            memory);
+            memory,
+            Optional.of(NodeDetails.STORAGE_FORMAT));
     return new NodeSample(
         self.node(), health.database(), details, latency, hot, newSlow(), events, findings);
   }

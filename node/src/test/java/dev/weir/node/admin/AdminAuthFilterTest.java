@@ -97,6 +97,14 @@ class AdminAuthFilterTest {
   }
 
   @Test
+  void addedChange_needsAnAdminAndPost() throws Exception {
+    server.addChange("/storage/upgrade", _ -> "started");
+    assertThat(ask("POST", "/storage/upgrade", Role.OBSERVE)).isEqualTo(403);
+    assertThat(ask("GET", "/storage/upgrade", Role.ADMIN)).isEqualTo(405);
+    assertThat(ask("POST", "/storage/upgrade", Role.ADMIN)).isEqualTo(200);
+  }
+
+  @Test
   void anonymousCaller_seesOnlyHealth() throws Exception {
     Tls anonymous = Tls.trusting(authority.certificate());
     assertThat(ask(anonymous, "GET", "/livez", Optional.empty())).isEqualTo(200);

@@ -2,6 +2,8 @@ package dev.weir.node.store;
 
 import dev.weir.node.embedded.SharedCassandra;
 import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.format.FormatStage;
 import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.NodeAddress;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /** Opens stores on the database and keyspace that this JVM's tests share. */
@@ -63,7 +66,10 @@ final class CqlStores {
         System::nanoTime,
         events,
         new DriverResources(EventLoops.start("weir-store-test"), registry, new Random(1)),
-        format);
+        Optional.of(
+            format.isSwitched()
+                ? new FormatRow(1, FormatStage.TWO, format.fromMillis(), format.sinceCreation())
+                : FormatRow.NONE));
   }
 
   /** A keyspace that was upgraded some time ago. */

@@ -20,12 +20,16 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.RequestHandler;
 import dev.weir.messages.Slice;
+import dev.weir.messages.WeirException;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.DatabaseTuning;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.node.failover.CatchUpRepair;
 import dev.weir.node.failover.Clocks;
+import dev.weir.node.store.format.FormatChange;
+import dev.weir.node.store.format.FormatGate;
+import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.layout.Agreement;
 import dev.weir.node.store.layout.ChangeLog;
 import dev.weir.node.store.layout.LayoutScale;
@@ -205,6 +209,19 @@ final class TwoRegionsIT {
       MessageId imported = cutOff.append(cutOff.idAgo(Duration.ofDays(100), 0));
       assertThat(cutOff.ids(Slice.newest(), 5)).containsExactly(recent, imported);
     }
+  }
+
+  @Test
+  @Order(4)
+  void whileARegionIsDown_theFormatCannotChange() {
+    awaitKnownToBeAway();
+    assertThat(eu.format().dataCentres()).isEqualTo(2);
+    assertThat(eu.format().obstacles()).anyMatch(text -> text.contains("unreachable"));
+    FormatChange change =
+        new FormatChange(
+            eu.format(), WALL, Duration.ofMinutes(1), WALL::advance, _ -> {}, FormatGate.LEASE);
+    assertThatThrownBy(() -> change.upgrade(List::of)).isInstanceOf(WeirException.class);
+    assertThat(eu.format().row()).isEqualTo(FormatRow.NONE);
   }
 
   @Test

@@ -34,7 +34,8 @@ final class Samples {
             micros,
             3,
             64,
-            new NodeDetails.Memory(reads * 7_919, micros * 7_907, 1L << 30, 4));
+            new NodeDetails.Memory(reads * 7_919, micros * 7_907, 1L << 30, 4),
+            Optional.empty());
     HotKey hot =
         new HotKey(
             HotKey.Kind.CHANNEL,

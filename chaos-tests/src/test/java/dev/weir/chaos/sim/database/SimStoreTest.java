@@ -81,6 +81,7 @@ class SimStoreTest {
             "eu",
             "chat",
             Map.of(),
+            1,
             Duration.ofSeconds(1),
             Optional.empty(),
             Optional.empty()),

@@ -18,8 +18,8 @@ import java.util.function.Function;
 /**
  * Runs each request in the formats of the keyspace's stage. Thread-safe; no method blocks.
  *
- * <p>A read of the stage is a lease for {@link #LEASE}, and {@link FormatChange} outwaits all leases
- * before it relies on a stage. Requests renew the lease, so an idle node reads nothing.
+ * <p>A read of the stage is a lease for {@link #LEASE}, and {@link FormatChange} outwaits all
+ * leases before it relies on a stage. Requests renew the lease, so an idle node reads nothing.
  *
  * <p>A request can outlast its lease:
  *

@@ -1,0 +1,169 @@
+package dev.weir.chaos.promises;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.client.ClientConfig;
+import dev.weir.client.WeirClient;
+import dev.weir.node.EmbeddedNode;
+import dev.weir.node.Node;
+import dev.weir.node.NodeConfig;
+import dev.weir.node.cli.CommandsInProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** An operator takes a release's data to format 2 and back, under load and with real waits. */
+@Tag("long")
+@Tag("longest")
+class StorageFormatIT {
+
+  private static final Logger log = LoggerFactory.getLogger(StorageFormatIT.class);
+  private static final String CHANNEL = "channel ";
+
+  private final String network =
+      "127.%d.%d."
+          .formatted(
+              ThreadLocalRandom.current().nextInt(2, 255),
+              ThreadLocalRandom.current().nextInt(256));
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
+  void releasedData_goesToFormatTwoAndBack(OlderRelease release) throws Exception {
+    Path data = directory.resolve("data");
+    OlderDatabase.unpack(release.folder().resolve("data.zip"), data);
+    NodeConfig config = EmbeddedNode.configure(Optional.empty(), Map.of(), member(2));
+    try (EmbeddedNode _ = EmbeddedNode.start(config, data);
+        RecordedLoad load = new RecordedLoad(network + "2:7400")) {
+      refuseWhileTheReleasedNodeRuns(release, load);
+      interruptAnUpgrade();
+      try (Node _ = start(1)) {
+        soon().until(() -> status().get("obstacles").isEmpty());
+        int failures = load.failures();
+        JsonNode upgraded = weir(2, "upgrade", 0);
+        assertThat(upgraded.get("stage").asString()).isEqualTo("format-2");
+        assertThatThrownBy(() -> released(release, alone())).hasMessageContaining("SCHEMA_TOO_NEW");
+        load.awaitMessages(30, Instant.parse(upgraded.get("from").asString()));
+        try (WeirClient client = WeirClient.connect(ClientConfig.of(network + "1:7400"))) {
+          assertShowsTheReleasedData(release, client);
+        }
+
+        assertThat(weir(1, "downgrade", 0).get("older_nodes_can_start").asBoolean()).isTrue();
+        load.stop();
+        log.info("{} requests failed during both changes", load.failures() - failures);
+      }
+      try (OlderNode older = released(release, alone());
+          WeirClient client = WeirClient.connect(ClientConfig.of(older.contact()))) {
+        log.info("the released node reads all {} messages", load.assertReadBy(client));
+        assertShowsTheReleasedData(release, client);
+      }
+    }
+  }
+
+  private void refuseWhileTheReleasedNodeRuns(OlderRelease release, RecordedLoad load)
+      throws IOException {
+    try (OlderNode _ = released(release, member(1))) {
+      soon().until(() -> status().get("obstacles").toString().contains("eu-1"));
+      load.awaitMessages(10, Instant.now());
+      assertThat(weir(2, "upgrade", 1).at("/error/message").asString())
+          .contains("nothing was changed", "older version", "eu-1");
+      assertThat(weir(1, "upgrade", 1).at("/error/message").asString()).contains("older version");
+      assertThat(status().get("older_nodes_can_start").asBoolean()).isTrue();
+    }
+  }
+
+  /** Stops the node that runs the change. */
+  private void interruptAnUpgrade() {
+    CompletableFuture<JsonNode> command;
+    try (Node _ = start(1)) {
+      soon().until(() -> weir(1, "status", 0).get("obstacles").isEmpty());
+      command =
+          CompletableFuture.supplyAsync(() -> weir(1, "upgrade", 1), Thread::startVirtualThread);
+      soon().until(() -> status().get("stage").asString().startsWith("both"));
+    }
+    assertThat(command.join().at("/error/code").asString()).isEqualTo("FORMAT_CHANGE_STOPPED");
+    assertThat(status().get("stage").asString()).startsWith("both");
+  }
+
+  private static void assertShowsTheReleasedData(OlderRelease release, WeirClient client)
+      throws IOException {
+    List<String> expected =
+        Files.readAllLines(release.folder().resolve("data.txt")).stream()
+            .dropWhile(line -> !line.startsWith(CHANNEL))
+            .toList();
+    assertThat(
+            expected.stream()
+                .filter(line -> line.startsWith(CHANNEL))
+                .map(line -> client.channel(Long.parseLong(line.substring(CHANNEL.length()))))
+                .flatMap(channel -> OlderDataText.channel(channel).stream()))
+        .isNotEmpty()
+        .isEqualTo(expected);
+  }
+
+  private static ConditionFactory soon() {
+    return await().atMost(Duration.ofSeconds(90)).pollInterval(Duration.ofSeconds(1));
+  }
+
+  private JsonNode status() {
+    return weir(2, "status", 0);
+  }
+
+  private JsonNode weir(int node, String command, int exitStatus) {
+    CommandsInProcess weir = new CommandsInProcess(Map.of("WEIR_ADMIN", network + node + ":7480"));
+    assertThat(weir.run("storage", command, "--timeout", "20s", "-o", "json"))
+        .as("%s%s", weir.out(), weir.err())
+        .isEqualTo(exitStatus);
+    log.info("weir storage {} at eu-{}: {}", command, node, weir.out().strip());
+    return JsonMapper.shared().readTree(weir.out());
+  }
+
+  private OlderNode released(OlderRelease release, Map<String, String> settings)
+      throws IOException {
+    return OlderNode.start(release, network + "2:9042", directory.resolve("node.log"), settings);
+  }
+
+  private Node start(int number) {
+    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), member(number)));
+  }
+
+  /** Outside the cluster, a node reads every channel itself. */
+  private static Map<String, String> alone() {
+    return Map.of("id", "eu-9", "database.keyspace", "weir");
+  }
+
+  private Map<String, String> member(int number) {
+    Map<String, String> flags = new HashMap<>();
+    flags.put("id", "eu-" + number);
+    flags.put("listen", network + number + ":7400");
+    flags.put("admin.listen", network + number + ":7480");
+    flags.put("cluster.discovery", "static");
+    flags.put("cluster.listen", network + number + ":7500");
+    flags.put("cluster.members", "%1$s1:7500, %1$s2:7500".formatted(network));
+    flags.put("database.contact-points", network + "2:9042");
+    flags.put("database.keyspace", "weir");
+    flags.put("database.request-timeout", "5s");
+    flags.put("limits.clock-drift", "6s");
+    flags.put("warm-up", "0s");
+    return flags;
+  }
+}

@@ -1,0 +1,57 @@
+package dev.weir.node.operations;
+
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import dev.weir.node.telemetry.NodeDetails;
+import dev.weir.node.telemetry.NodeState;
+import dev.weir.node.telemetry.RegionState;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Finds the nodes of all regions that may lack storage format 2. */
+final class OlderNodes {
+
+  private static final int MAX_NAMES = 10;
+
+  private OlderNodes() {}
+
+  /**
+   * Describes each doubt. Silence counts as one: a frozen node may resume.
+   *
+   * @param dataCentres the number of data centres that hold the keyspace
+   */
+  static List<String> in(DeploymentSnapshot snapshot, int dataCentres) {
+    List<String> doubts = new ArrayList<>();
+    for (RegionState region : snapshot.regions()) {
+      List<NodeState> nodes =
+          snapshot.nodes().stream().filter(node -> node.region().equals(region.region())).toList();
+      List<String> unconfirmed =
+          nodes.stream().filter(node -> !hasFormatTwo(node)).map(NodeState::node).toList();
+      if (region.freshness() != RegionState.Freshness.FRESH || nodes.isEmpty()) {
+        doubts.add("region %s does not report its nodes".formatted(region.region()));
+      } else if (region.split()) {
+        doubts.add("the nodes of region %s are split".formatted(region.region()));
+      } else if (!unconfirmed.isEmpty()) {
+        doubts.add(
+            "region %s has nodes of an older version, or nodes that do not report: %s"
+                .formatted(region.region(), names(unconfirmed)));
+      }
+    }
+    if (dataCentres > snapshot.regions().size()) {
+      doubts.add(
+          "the keyspace is in %d data centres, but this node has no bridge to %d of them; check their nodes yourself and use --force"
+              .formatted(dataCentres, dataCentres - snapshot.regions().size()));
+    }
+    return doubts;
+  }
+
+  private static boolean hasFormatTwo(NodeState node) {
+    return node.details().flatMap(NodeDetails::storageFormat).orElse(1) >= 2;
+  }
+
+  private static String names(List<String> nodes) {
+    return nodes.size() <= MAX_NAMES
+        ? String.join(", ", nodes)
+        : "%s and %d more"
+            .formatted(String.join(", ", nodes.subList(0, MAX_NAMES)), nodes.size() - MAX_NAMES);
+  }
+}

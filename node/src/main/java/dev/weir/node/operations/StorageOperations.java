@@ -1,0 +1,200 @@
+package dev.weir.node.operations;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.StorageView;
+import dev.weir.node.admin.StorageView.Change;
+import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.format.FormatChange;
+import dev.weir.node.store.format.FormatGate;
+import dev.weir.node.store.format.FormatKeyspace;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.format.FormatStage;
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shows and changes the keyspace's storage format for operators. A change runs on a thread of its
+ * own, so it outlasts the request that starts it. Thread-safe; methods block.
+ */
+public final class StorageOperations implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(StorageOperations.class);
+
+  /** A busy node's report can be late. Only a doubt that lasts this many looks undoes a change. */
+  private static final int LOOKS = 10;
+
+  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
+
+  private final StoreSettings settings;
+  private final FormatKeyspace keyspace;
+  private final Supplier<DeploymentSnapshot> snapshots;
+  private final InstantSource wall;
+  private volatile Optional<Change> change = Optional.empty();
+  private volatile Optional<Thread> thread = Optional.empty();
+
+  /** Starts no thread until an operator asks for a change. */
+  public StorageOperations(
+      StoreSettings settings,
+      FormatKeyspace keyspace,
+      Supplier<DeploymentSnapshot> snapshots,
+      InstantSource wall) {
+    this.settings = settings;
+    this.keyspace = keyspace;
+    this.snapshots = snapshots;
+    this.wall = wall;
+  }
+
+  /** Adds the routes under {@code /storage}. */
+  public void serve(AdminServer admin) {
+    admin.addJson("/storage", this::status);
+    admin.addChange("/storage/upgrade", query -> upgrade(hasFlag(query, "force")));
+    admin.addChange(
+        "/storage/downgrade",
+        query -> {
+          if (query.isPresent()) {
+            throw WeirException.invalid("POST to /storage/downgrade without parameters");
+          }
+          return downgrade();
+        });
+  }
+
+  private static boolean hasFlag(Optional<String> query, String flag) {
+    if (query.filter(given -> !given.equals(flag)).isPresent()) {
+      throw WeirException.invalid("the only parameter is " + flag);
+    }
+    return query.isPresent();
+  }
+
+  StorageView status() {
+    // Read before the row, so that a finished change comes with its last stage.
+    Optional<Change> latest = change;
+    FormatRow row = keyspace.row();
+    boolean runs = latest.filter(Change::runs).isPresent();
+    return view(row, runs ? List.of() : obstacles(row.stage() != FormatStage.TWO), latest);
+  }
+
+  private StorageView view(FormatRow row, List<String> obstacles, Optional<Change> latest) {
+    return new StorageView(
+        snapshots.get().node(),
+        settings.connection().keyspace(),
+        row.stage().readsTwo() ? 2 : 1,
+        row.stage().label(),
+        row.format().isSwitched()
+            ? Optional.of(Instant.ofEpochMilli(row.fromMillis()).toString())
+            : Optional.empty(),
+        !keyspace.barsOlderNodes(),
+        obstacles,
+        latest);
+  }
+
+  /**
+   * Starts an upgrade, unless this node already runs one.
+   *
+   * @param force skips the search for older nodes
+   */
+  StorageView upgrade(boolean force) {
+    return start(2, !force, steps -> steps.upgrade(force ? List::of : this::lastingOlderNodes));
+  }
+
+  StorageView downgrade() {
+    return start(1, false, FormatChange::downgrade);
+  }
+
+  private synchronized StorageView start(int to, boolean checksNodes, Consumer<FormatChange> run) {
+    Optional<Change> running = change.filter(Change::runs);
+    if (running.filter(other -> other.to() != to).isPresent()) {
+      throw new WeirException(
+          ErrorCode.FORMAT_CHANGE_STOPPED,
+          "%s is changing the keyspace to format %d; wait for the end, or restart that node"
+              .formatted(snapshots.get().node(), running.get().to()));
+    }
+    FormatRow row = keyspace.row();
+    if (running.isPresent()) {
+      return view(row, List.of(), running);
+    }
+    boolean reached =
+        to == 2
+            ? row.stage() == FormatStage.TWO
+            : row.stage() == FormatStage.ONE && !keyspace.barsOlderNodes();
+    if (reached) {
+      return view(row, List.of(), Optional.of(new Change(to, Change.DONE, "nothing to change")));
+    }
+    List<String> obstacles = obstacles(checksNodes);
+    if (!obstacles.isEmpty()) {
+      throw new WeirException(
+          ErrorCode.FORMAT_CHANGE_STOPPED,
+          "nothing was changed, because " + String.join("; ", obstacles));
+    }
+    StorageView started =
+        view(row, List.of(), Optional.of(new Change(to, Change.RUNNING, "starting")));
+    change = started.change();
+    thread =
+        Optional.of(Thread.ofPlatform().name("weir-format").daemon().start(() -> run(to, run)));
+    return started;
+  }
+
+  private void run(int to, Consumer<FormatChange> run) {
+    log.info("changing the keyspace to storage format {}", to);
+    Consumer<String> progress = step -> change = Optional.of(new Change(to, Change.RUNNING, step));
+    try {
+      run.accept(
+          new FormatChange(
+              keyspace,
+              wall,
+              settings.clockDrift(),
+              StorageOperations::sleep,
+              progress,
+              FormatGate.LEASE));
+      log.info("the keyspace is in storage format {}", to);
+      change = Optional.of(new Change(to, Change.DONE, ""));
+    } catch (RuntimeException e) {
+      log.warn("the change to storage format {} has stopped", to, e);
+      change = Optional.of(new Change(to, Change.STOPPED, WeirException.of(e).getMessage()));
+    }
+  }
+
+  private List<String> obstacles(boolean checksNodes) {
+    List<String> obstacles = new ArrayList<>(checksNodes ? olderNodes() : List.of());
+    obstacles.addAll(keyspace.obstacles());
+    return obstacles;
+  }
+
+  private List<String> olderNodes() {
+    return OlderNodes.in(snapshots.get(), keyspace.dataCentres());
+  }
+
+  private List<String> lastingOlderNodes() {
+    List<String> doubts = olderNodes();
+    for (int look = 1; look < LOOKS && !doubts.isEmpty(); look++) {
+      sleep(BETWEEN_LOOKS);
+      doubts = olderNodes();
+    }
+    return doubts;
+  }
+
+  private static void sleep(Duration time) {
+    try {
+      Thread.sleep(time);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new WeirException(ErrorCode.FORMAT_CHANGE_STOPPED, "the node is stopping", e);
+    }
+  }
+
+  /** Stops a running change at its present stage. */
+  @Override
+  public void close() {
+    thread.ifPresent(Thread::interrupt);
+  }
+}

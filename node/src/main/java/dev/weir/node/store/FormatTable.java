@@ -1,0 +1,130 @@
+package dev.weir.node.store;
+
+import static com.datastax.oss.driver.api.core.DefaultConsistencyLevel.ALL;
+import static com.datastax.oss.driver.api.core.DefaultConsistencyLevel.LOCAL_QUORUM;
+import static com.datastax.oss.driver.api.core.DefaultConsistencyLevel.SERIAL;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.messages.Call;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.format.FormatStage;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The row of {@code storage_format}, and the schema version that bars older nodes from format 2.
+ * Every method blocks, and throws the driver's exceptions.
+ */
+final class FormatTable {
+
+  static final String SELECT =
+      "SELECT revision, stage, from_millis, since_creation FROM storage_format WHERE place = 0";
+
+  /** Nodes without format 2 know the versions up to 3, and refuse a keyspace with a higher one. */
+  static final int BARRING_VERSION = 4;
+
+  private static final String VERSION = "SELECT version FROM schema_migrations WHERE version = ?";
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final CqlSession session;
+
+  FormatTable(CqlSession session) {
+    this.session = session;
+  }
+
+  /** Prepares the read that requests use, which does not block. */
+  static Function<Call, CompletionStage<FormatRow>> reader(CqlExecutor database) {
+    PreparedStatement select = database.prepare(SELECT);
+    return call -> database.read(select.bind(), call).thenApply(result -> parse(result.one()));
+  }
+
+  private static FormatRow parse(@Nullable Row row) {
+    if (row == null) {
+      return FormatRow.NONE;
+    }
+    String label = String.valueOf(row.getString(1));
+    FormatStage stage =
+        FormatStage.of(label)
+            .orElseThrow(() ->
+                new WeirException(
+                    ErrorCode.UNAVAILABLE,
+                    "the storage format has the unknown stage '%s'; upgrade this node"
+                        .formatted(label)));
+    return new FormatRow(row.getLong(0), stage, row.getLong(2), row.getBoolean(3));
+  }
+
+  FormatRow read(ConsistencyLevel level) {
+    return parse(execute(level, SELECT).one());
+  }
+
+  /** Replaces the previous revision on all replicas; returns false if the row has another. */
+  boolean replace(FormatRow next) {
+    String set =
+        "UPDATE storage_format SET revision = ?, stage = ?, from_millis = ?, since_creation = ?"
+            + " WHERE place = 0 IF revision = ";
+    return execute(
+            ALL,
+            set + (next.revision() == 1 ? "null" : Long.toString(next.revision() - 1)),
+            next.revision(),
+            next.stage().label(),
+            next.fromMillis(),
+            next.sinceCreation())
+        .wasApplied();
+  }
+
+  boolean barsOlderNodes() {
+    return execute(LOCAL_QUORUM, VERSION, BARRING_VERSION).one() != null;
+  }
+
+  /** The revision is the write timestamp, so neither clocks nor late writes matter. */
+  void barOlderNodes(boolean barred, long revision) {
+    if (barred) {
+      execute(
+          ALL,
+          "INSERT INTO schema_migrations (version, name, applied_at)"
+              + " VALUES (?, 'storage format 2', toTimestamp(now())) USING TIMESTAMP ?",
+          BARRING_VERSION,
+          revision);
+    } else {
+      execute(
+          ALL,
+          "DELETE FROM schema_migrations USING TIMESTAMP ? WHERE version = ?",
+          revision,
+          BARRING_VERSION);
+    }
+  }
+
+  /**
+   * Starts a new keyspace in format 2. Call it before the first schema step is recorded.
+   *
+   * <p>Concurrent creators agree on the first one's start. A creator that wants format 1 records
+   * the steps and then reads the row, while this method writes the row and then reads the steps. If
+   * the other creator may have missed the row, the keyspace keeps reading format 1.
+   */
+  void create(long fromMillis) {
+    var _ = replace(new FormatRow(1, FormatStage.BOTH_READ_TWO, fromMillis, true));
+    FormatRow row = read(ALL);
+    if (row.revision() == 1 && row.sinceCreation()) {
+      barOlderNodes(true, row.revision());
+      boolean overtaken = execute(ALL, VERSION, 1).one() != null;
+      var _ = replace(row.next(overtaken ? FormatStage.BOTH_READ_ONE : FormatStage.TWO));
+    }
+  }
+
+  private ResultSet execute(ConsistencyLevel level, String cql, Object... values) {
+    return session.execute(
+        SimpleStatement.newInstance(cql, values)
+            .setConsistencyLevel(level)
+            .setSerialConsistencyLevel(SERIAL)
+            .setTimeout(TIMEOUT));
+  }
+}

@@ -1,0 +1,97 @@
+package dev.weir.node.store.format;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.CompletableFuture.failedStage;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.weir.messages.Call;
+import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.SettableClock;
+import dev.weir.node.store.layout.StorageFormat;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** What the lease costs, and what happens without one. */
+class FormatGateTest {
+
+  private static final Call CALL = Call.by(new Deadline(Long.MAX_VALUE));
+  private static final FormatRow TWO = new FormatRow(4, FormatStage.TWO, 1_000, false);
+  private static final WeirException DOWN = new WeirException(ErrorCode.UNAVAILABLE, "down");
+
+  private final SettableClock wall = new SettableClock(Instant.parse("2026-06-06T12:00:00Z"));
+  private final List<ReadLevel> reads = new ArrayList<>();
+  private long nanos;
+  private Function<ReadLevel, CompletionStage<FormatRow>> database = _ -> completedStage(TWO);
+  private final FormatGate<StorageFormat> gate =
+      new FormatGate<>(
+          call -> {
+            reads.add(call.level());
+            return database.apply(call.level());
+          },
+          format -> format,
+          wall,
+          () -> nanos,
+          FormatGate.LEASE);
+
+  @Test
+  void busyNode_renewsOnceAheadOfTime_andNoRequestWaits() {
+    var _ = gate.open(CALL);
+    database = _ -> new CompletableFuture<>();
+    assertThat(read()).isCompletedWithValue(TWO.format());
+    nanos += FormatGate.LEASE.toNanos() / 2;
+    assertThat(read()).isCompletedWithValue(TWO.format());
+    assertThat(read()).isCompletedWithValue(TWO.format());
+    assertThat(reads).containsExactly(ReadLevel.SESSION, ReadLevel.EVENTUAL);
+  }
+
+  @Test
+  void suspendedNodeWithoutTheDatabase_doesNotGuess() {
+    var _ = gate.open(CALL);
+    database = _ -> failedStage(DOWN);
+    wall.advance(FormatGate.LEASE);
+    assertThat(code(read())).isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
+  void replicaThatLostTheRow_isOverruled() {
+    var _ = gate.open(CALL);
+    database = level -> completedStage(level == ReadLevel.EVENTUAL ? FormatRow.NONE : TWO);
+    nanos += FormatGate.LEASE.toNanos();
+    assertThat(read()).isCompletedWithValue(TWO.format());
+  }
+
+  @Test
+  void writeThatOutlastsItsLease_isNotAcknowledgedWithoutANewOne() {
+    CompletableFuture<String> stored = new CompletableFuture<>();
+    CompletionStage<String> answer = gate.write(CALL, _ -> stored);
+    nanos += FormatGate.LEASE.toNanos();
+    database = _ -> failedStage(DOWN);
+    stored.complete("stored");
+    assertThat(code(answer)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+  }
+
+  @Test
+  void writeStoredInOneFormat_hasAnUnknownOutcome() {
+    database = _ -> completedStage(TWO.next(FormatStage.BOTH_READ_TWO));
+    assertThat(
+            code(gate.write(CALL, at -> at.isSwitched() ? failedStage(DOWN) : completedStage(1))))
+        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    assertThat(code(gate.write(CALL, _ -> failedStage(DOWN)))).isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  private CompletableFuture<StorageFormat> read() {
+    return gate.read(CALL, CompletableFuture::completedStage).toCompletableFuture();
+  }
+
+  private static ErrorCode code(CompletionStage<?> failed) {
+    return WeirException.of(failed.toCompletableFuture().exceptionNow()).code();
+  }
+}
