@@ -9,6 +9,7 @@ import dev.weir.messages.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Identical reads that share one request. The request carries the tokens of all waiters and the
@@ -23,14 +24,26 @@ final class Flight {
    *     degrade an answer, which must not affect sessions without one
    * @param suspect the read's tokens if one is dated in the future, or else none. In a union, such
    *     a token would hide another session's token, and nodes do not trust it
+   * @param patience the time left of a read with tokens, rounded down by less than a third. A node
+   *     may wait half the request's time for a remote region, and must degrade in time for all
    */
-  record Key(Request<?> request, ReadLevel level, int regions, Tokens suspect) {
+  record Key(Request<?> request, ReadLevel level, int regions, Tokens suspect, long patience) {
+
+    /** Outlasts a node's longest wait for a remote region, which is 500 ms. */
+    private static final long MAX_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
     /** Creates a key. Tokens after {@code latestMicros} count as dated in the future. */
-    static Key of(Query.Ask read, long latestMicros) {
+    static Key of(Query.Ask read, long latestMicros, long leftNanos) {
       Tokens tokens = read.tokens();
       Tokens suspect = isAnyAfter(tokens, latestMicros) ? tokens : Tokens.NONE;
-      return new Key(read.request(), read.level(), regionsOf(tokens), suspect);
+      long patience = tokens.isEmpty() ? MAX_PATIENCE_NANOS : patienceOf(leftNanos);
+      return new Key(read.request(), read.level(), regionsOf(tokens), suspect, patience);
+    }
+
+    /** Keeps the two highest bits. */
+    private static long patienceOf(long leftNanos) {
+      long highest = Long.highestOneBit(leftNanos);
+      return leftNanos >= MAX_PATIENCE_NANOS ? MAX_PATIENCE_NANOS : leftNanos & (highest / 2 * 3);
     }
 
     private static boolean isAnyAfter(Tokens tokens, long micros) {

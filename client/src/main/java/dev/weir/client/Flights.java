@@ -99,7 +99,8 @@ final class Flights {
   /** Adds a read that {@link #mayShare} to the open flight of its key, or opens one. */
   void add(PendingRequest waiter) {
     Query.Ask read = (Query.Ask) waiter.query();
-    Flight.Key key = Flight.Key.of(read, nodeMicros + TRUSTED_AHEAD_MICROS);
+    long leftNanos = waiter.deadline().atNanos() - timers.nowNanos();
+    Flight.Key key = Flight.Key.of(read, nodeMicros + TRUSTED_AHEAD_MICROS, leftNanos);
     Lane lane = lanes.computeIfAbsent(key, unused -> new Lane());
     Flight open = lane.open;
     if (open != null && open.join(waiter, read.tokens())) {

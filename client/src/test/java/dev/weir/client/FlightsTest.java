@@ -178,6 +178,19 @@ class FlightsTest {
     assertThat(patient.isGood()).isTrue();
   }
 
+  /** A node may wait half the request's time for a remote region, and then degrade its answer. */
+  @Test
+  void hurriedReadWithTokens_sharesOnlyWithSimilarDeadlines() {
+    Tokens remote = Tokens.of(new Token(1, 2, 10));
+    for (long millis : List.of(140L, 190L, 250L, 800L, 5_000L)) {
+      send(within(millis).after(remote));
+    }
+    time.advance(ALL_SENT);
+
+    assertThat(requests).hasSize(3);
+    assertThat(client.sharedReads()).isEqualTo(2);
+  }
+
   @Test
   void withoutANode_everyWaiterIsToldSo() {
     node.mood(Health.DOWN);
