@@ -86,6 +86,8 @@ final class DrillLoad implements AutoCloseable {
       WeirClient client =
           Eventually.untilAvailable(
               spec.timing().patience(), () -> WeirClient.connect(config(target)), ticker);
+      // Hot reads stand for many processes, so each must reach a node.
+      client.setReadSharing(settings.hotReads() == 0);
       clients.add(client);
       homes.add(new RegionalClient(target.number(), client));
     }

@@ -35,12 +35,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class DrillLoadTest {
   private static final long FIRST_CHANNEL = 1L << 40;
 
   private final Set<Long> channels = ConcurrentHashMap.newKeySet();
+  private final AtomicLong readsAtNode = new AtomicLong();
 
   @Test
   void stormAndSurge_keepToTheChannelsOfTheDrill() {
@@ -65,6 +67,24 @@ final class DrillLoadTest {
             channel -> assertThat(channel).isBetween(FIRST_CHANNEL, FIRST_CHANNEL + 10_000));
   }
 
+  @Test
+  void everyHotRead_reachesTheNode() {
+    DrillSpec spec =
+        DrillSpec.read(ShippedDrills.file("hot-channel-storm"), Map.of("load.hot-reads", "5000"));
+    try (WeirServer node = new WeirServer(acceptor())) {
+      RegionEndpoints eu =
+          new RegionEndpoints(new Region("eu"), 0, List.of(node.start()), List.of());
+      try (DrillLoad drillLoad =
+          new DrillLoad(
+              spec, List.of(eu), ClientConfig.Security.NONE, FIRST_CHANNEL, System::nanoTime)) {
+        drillLoad.startHotReads();
+        await().until(() -> drillLoad.extra().reads() > 500);
+        long answered = drillLoad.extra().reads();
+        assertThat(readsAtNode.get()).isGreaterThanOrEqualTo(answered);
+      }
+    }
+  }
+
   private ConnectionAcceptor acceptor() {
     InMemoryStore store =
         new InMemoryStore(InstantSource.system(), System::nanoTime, Duration.ofMinutes(1));
@@ -75,6 +95,7 @@ final class DrillLoadTest {
               Request<A> request, Call call) {
             if (request instanceof History read) {
               channels.add(read.channel().value());
+              readsAtNode.incrementAndGet();
             }
             return RequestHandler.of(store).handle(request, call);
           }
