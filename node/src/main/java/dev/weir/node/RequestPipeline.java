@@ -273,14 +273,17 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
     return ticks;
   }
 
-  /** Returns 0 while a stage holds a request. Failover counts those of all later stages. */
+  /** Returns 0 while a stage has work. Failover counts the requests of all later stages. */
   private long idleNanos() {
     for (RequestHandler stage : stages) {
       if (stage instanceof Coalescer coalescer && !coalescer.isIdle()) {
         return 0;
       }
     }
-    return stage(InFlightLimitHandler.class).count() > 0 ? 0 : stage(Failover.class).idleNanos();
+    if (stage(InFlightLimitHandler.class).count() > 0 || !stage(CatchUpRepair.class).isIdle()) {
+      return 0;
+    }
+    return stage(Failover.class).idleNanos();
   }
 
   private BreakerState localBreaker() {

@@ -28,6 +28,7 @@ class IdleNodeTest {
 
   private final VirtualTime time = new VirtualTime();
   private final List<Long> probeNanos = new ArrayList<>();
+  private final List<Long> readNanos = new ArrayList<>();
   private Set<String> hanging = Set.of();
   private final VirtualNode node =
       new VirtualNode(1, time, new VirtualNetwork(time, 1), new VirtualRegion(), store());
@@ -41,6 +42,10 @@ class IdleNodeTest {
             (_, method, arguments) -> {
               if (method.getName().equals("probe")) {
                 probeNanos.add(time.nanos());
+              } else if (method.getName().equals("history")) {
+                readNanos.add(time.nanos());
+              } else if (method.getName().equals("spansRegions")) {
+                return true;
               }
               return hanging.contains(method.getName())
                   ? new CompletableFuture<>()
@@ -90,6 +95,23 @@ class IdleNodeTest {
     assertThat(breaker()).isEqualTo(BreakerState.CLOSED);
     pass(30);
     assertThat(breaker()).isEqualTo(BreakerState.OPEN);
+  }
+
+  @Test
+  void aRepairAfterAnOutage_readsOncePerTick() {
+    hanging = Set.of("probe");
+    pass(1_000);
+    for (int channel = 1; channel <= 50; channel++) {
+      var read = new History(new ChannelId(channel), Slice.newest(), 50);
+      var _ = node.core().handler().handle(read, Call.by(Deadline.in(Duration.ofSeconds(1), time)));
+    }
+    pass(1_000);
+    readNanos.clear();
+    hanging = Set.of();
+    pass(120_000);
+    assertThat(readNanos).hasSize(50);
+    assertThat(Duration.ofNanos(readNanos.getLast() - readNanos.getFirst()))
+        .isEqualTo(PipelineTimer.TICK.multipliedBy(49));
   }
 
   private BreakerState breaker() {

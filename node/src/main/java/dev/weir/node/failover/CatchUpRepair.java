@@ -165,6 +165,11 @@ public final class CatchUpRepair implements RequestHandler {
     }
   }
 
+  /** Whether no read runs or is due. Each {@link #tick} starts one read at most. */
+  public synchronized boolean isIdle() {
+    return !reading && (waiting.isEmpty() || clocks.ticker().nanos() - nextNanos < 0);
+  }
+
   private synchronized void noteOutage() {
     long now = clocks.ticker().nanos();
     MessageId from;
