@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -158,7 +159,10 @@ public final class RegionBridge implements AutoCloseable {
 
   /** Sends an extra digest if this node is the site master. Calls that pile up send one. */
   public void sendDigestSoon() {
-    if (digestRequested.compareAndSet(false, true)) {
+    if (!digestRequested.compareAndSet(false, true)) {
+      return;
+    }
+    try {
       thread.execute(() -> {
         digestRequested.set(false);
         try {
@@ -167,6 +171,8 @@ public final class RegionBridge implements AutoCloseable {
           log.debug("cannot send an extra digest", e);
         }
       });
+    } catch (RejectedExecutionException _) {
+      // Telemetry can outlive the bridge.
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.weir.node.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -106,6 +107,13 @@ class RegionBridgeIT {
               WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.PORT_TAKEN))
           .hasMessageContaining(String.valueOf(taken.getLocalPort()));
     }
+  }
+
+  @Test
+  void closedBridge_ignoresARequestForADigest() {
+    RegionBridge bridge = BridgeProcess.bridge("eu-1", PORT + 60, book(EU, ordersOfEu));
+    bridge.close();
+    assertThatCode(bridge::sendDigestSoon).doesNotThrowAnyException();
   }
 
   private static RegionOverride lost(RegionOverrides book) {
