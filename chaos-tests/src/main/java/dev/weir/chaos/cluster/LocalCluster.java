@@ -68,7 +68,9 @@ public final class LocalCluster implements AutoCloseable {
     return cluster.closeOnFailure(() -> {
       var mark = new SchemaMark(cluster.database.spec(), cluster.java.cache());
       if (mark.isSet() && !cluster.java.isUntrained()) {
-        cluster.launchNodes(progress);
+        // A node must not give up while its database may still start.
+        String wait = tuning.database().startLimit().toSeconds() + "s";
+        cluster.launchNodes(Map.of("database.wait", wait), progress);
         cluster.database.awaitReady();
         cluster.awaitNodes();
       } else {
@@ -124,7 +126,7 @@ public final class LocalCluster implements AutoCloseable {
     NodePlan trainee = NodePlan.local("pupil", region.nodes().getFirst().listen().port());
     Path cache = java.cache();
     Path unfinished = file("training", cache.getFileName().toString());
-    List<String> arguments = arguments(region, trainee);
+    List<String> arguments = arguments(region, trainee, Map.of());
     NodeProcess process =
         NodeProcess.launch(
             trainee,
@@ -153,15 +155,15 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Starts all nodes at once and blocks until they are ready. */
   public void startNodes(Consumer<String> progress) {
-    launchNodes(progress);
+    launchNodes(Map.of(), progress);
     awaitNodes();
   }
 
-  private void launchNodes(Consumer<String> progress) {
+  private void launchNodes(Map<String, String> defaults, Consumer<String> progress) {
     progress.accept(
         "starting " + regions.stream().mapToInt(r -> r.nodes().size()).sum() + " nodes");
     for (RegionPlan region : regions) {
-      region.nodes().forEach(node -> launch(region, node));
+      region.nodes().forEach(node -> launch(region, node, defaults));
     }
   }
 
@@ -169,8 +171,9 @@ public final class LocalCluster implements AutoCloseable {
     nodes.values().forEach(node -> node.awaitReady(READY_LIMIT));
   }
 
-  private void launch(RegionPlan region, NodePlan node) {
-    List<String> arguments = arguments(region, node);
+  /** The region's settings override {@code defaults}. */
+  private void launch(RegionPlan region, NodePlan node, Map<String, String> defaults) {
+    List<String> arguments = arguments(region, node, defaults);
     Path log = log(node.id());
     begin(log, nodes.containsKey(node.id()));
     ClusterTuning.NodeExtras extras = tuning.special(node.id());
@@ -195,18 +198,18 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private List<String> arguments(RegionPlan region, NodePlan node) {
+  private List<String> arguments(RegionPlan region, NodePlan node, Map<String, String> defaults) {
     List<String> arguments = new ArrayList<>();
     arguments.addAll(List.of("--config", configOf(region, node).toString()));
-    region
-        .settings()
-        .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
+    Map<String, String> settings = new LinkedHashMap<>(defaults);
+    settings.putAll(region.settings());
+    settings.forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
     return arguments;
   }
 
   /** Starts a node and blocks until it is ready. The node need not be in the region's plan. */
   public void start(RegionPlan region, NodePlan node) {
-    launch(region, node);
+    launch(region, node, Map.of());
     process(node.id()).awaitReady(READY_LIMIT);
   }
 
@@ -216,7 +219,7 @@ public final class LocalCluster implements AutoCloseable {
         alive(region).stream().map(node -> node.plan().id()).collect(Collectors.toSet());
     List<NodePlan> missing =
         region.nodes().stream().filter(node -> !running.contains(node.id())).toList();
-    missing.forEach(node -> launch(region, node));
+    missing.forEach(node -> launch(region, node, Map.of()));
     missing.forEach(node -> process(node.id()).awaitReady(READY_LIMIT));
   }
 
