@@ -41,11 +41,12 @@ final class SideBySideSetup implements AutoCloseable {
   static final String DATABASE = "127.0.1.10";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final ClientConfig.Limits LIMITS = new ClientConfig.Limits(20_000, 64 << 20, 3);
-  private static final BareDriver.Format FORMAT = BareDriver.Format.ONE;
+  private static final BareDriver.Format FORMAT = BareDriver.Format.TWO;
 
-  /** Limits high enough that the node accepts all callers on one connection. */
+  /** The limits are high enough that the node accepts all callers on one connection. */
   private static final Map<String, String> SETTINGS =
       Map.of(
+          "database.format", Integer.toString(FORMAT.number()),
           "limits.in-flight", "20000",
           "limits.connection-in-flight", "20000",
           "limits.connections", "20000");
