@@ -10,12 +10,13 @@ import dev.weir.messages.MessageId;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.IntFunction;
 
 /** The {@code channel_buckets} table, which lists the buckets in which a channel has messages. */
 final class BucketIndex {
@@ -60,21 +61,48 @@ final class BucketIndex {
       ScanDirection direction,
       int limit,
       Call call) {
-    return numbers(channel, layout.bucketOf(fromId).number(), direction, limit, call)
+    return collected(
+        layout,
+        layout.bucketOf(fromId).number(),
+        direction,
+        limit,
+        from -> numbers(channel, from, direction, limit, call),
+        new ArrayList<>());
+  }
+
+  /**
+   * Reads on until {@code limit} entries belong to the layout, because callers take a shorter list
+   * for the end of the channel. A node with a wrong clock can leave other entries anywhere.
+   *
+   * @param entries reads up to {@code limit} entries, starting at a number
+   * @param buckets those found so far
+   */
+  static CompletionStage<List<Bucket>> collected(
+      ChannelLayout layout,
+      int from,
+      ScanDirection direction,
+      int limit,
+      IntFunction<CompletionStage<List<Integer>>> entries,
+      List<Bucket> buckets) {
+    return entries
+        .apply(from)
         .thenCompose(numbers -> {
-          List<Bucket> buckets = own(layout, numbers);
-          if (numbers.size() < limit || buckets.size() == limit || !layout.format().isSwitched()) {
-            return CompletableFuture.completedStage(buckets);
+          numbers.forEach(number -> layout.bucket(number).ifPresent(buckets::add));
+          if (numbers.size() < limit || buckets.size() >= limit || !layout.format().isSwitched()) {
+            return CompletableFuture.completedStage(
+                buckets.subList(0, Math.min(limit, buckets.size())));
           }
-          // The skipped entries lie between the last bucket of format 1 and the home.
-          int next =
-              direction == ScanDirection.DOWN
-                  ? Math.min(numbers.getLast() - 1, lastOfFormat1(layout))
-                  : Math.max(numbers.getLast() + 1, Bucket.HOME);
-          return numbers(channel, next, direction, limit - buckets.size(), call)
-              .thenApply(
-                  rest -> Stream.concat(buckets.stream(), own(layout, rest).stream()).toList());
+          int next = after(numbers.getLast(), layout, direction);
+          return collected(layout, next, direction, limit, entries, buckets);
         });
+  }
+
+  /** Jumps over the entries between the last bucket of format 1 and the home. */
+  private static int after(int number, ChannelLayout layout, ScanDirection direction) {
+    return switch (direction) {
+      case DOWN -> number > Bucket.HOME ? number - 1 : Math.min(number - 1, lastOfFormat1(layout));
+      case UP -> Math.max(number + 1, Bucket.HOME);
+    };
   }
 
   private CompletionStage<List<Integer>> numbers(
@@ -90,10 +118,6 @@ final class BucketIndex {
     return database
         .rows(statement.setPageSize(limit), call)
         .thenApply(rows -> rows.stream().map(row -> row.getInt(0)).toList());
-  }
-
-  private static List<Bucket> own(ChannelLayout layout, List<Integer> numbers) {
-    return numbers.stream().map(layout::bucket).flatMap(Optional::stream).toList();
   }
 
   private static int lastOfFormat1(ChannelLayout layout) {
