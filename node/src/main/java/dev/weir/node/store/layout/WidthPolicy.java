@@ -86,6 +86,10 @@ final class WidthPolicy {
     if (!changes.isEmpty() && changes.getLast().fromMillis() > now) {
       return Optional.empty();
     }
+    // A slow clock would date the change in the past, and so move stored messages.
+    if (!samples.isEmpty() && Bucket.millisOf(samples.getFirst()) > now + scale.aheadMillis()) {
+      return Optional.empty();
+    }
     boolean atLimit = changes.size() >= MAX_CHANGES;
     Optional<Width> narrower = ending(layout, samples, now);
     if (narrower.isPresent()) {

@@ -122,6 +122,19 @@ class BucketSizeTest {
   }
 
   @Test
+  void importOnASlowNode_datesNoChangeInThePast() {
+    append(20, 2_500, ofMinutes(10), ofDays(2));
+    long newest = world.idNow();
+    world.skewMillis = -ofHours(36).toMillis();
+
+    node.appended(CHANNEL, layout(), Bucket.idAt(world.wall.millis()), 250_000);
+
+    world.skewMillis = 0;
+    node = world.node(world.us);
+    assertThat(layout().bucketOf(newest).isHome()).isTrue();
+  }
+
+  @Test
   void duringACut_theBucketOutgrowsTheBound_andSaysSo() {
     world.cut = true;
     append(20, 2_500, ofSeconds(10), ofHours(8));
