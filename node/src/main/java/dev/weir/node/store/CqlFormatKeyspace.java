@@ -112,8 +112,12 @@ final class CqlFormatKeyspace implements FormatKeyspace {
   }
 
   @Override
-  public void clearFormatTwo(long atMillis) {
+  public void unindexFormatTwo(long atMillis) {
     reading(copy).unindexFormatTwo(atMillis);
+  }
+
+  @Override
+  public void clearFormatTwo() {
     for (String name : FORMAT_TWO_TABLES) {
       SimpleStatement truncate = SimpleStatement.newInstance("TRUNCATE " + name);
       writing(() -> session.execute(truncate.setTimeout(TRUNCATE_TIMEOUT)));

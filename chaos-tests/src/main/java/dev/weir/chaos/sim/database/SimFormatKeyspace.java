@@ -92,8 +92,14 @@ final class SimFormatKeyspace implements FormatKeyspace {
     }
   }
 
+  /** The simulated index is derived from the rows. */
   @Override
-  public void clearFormatTwo(long atMillis) {
+  public void unindexFormatTwo(long atMillis) {
+    requireAll();
+  }
+
+  @Override
+  public void clearFormatTwo() {
     requireAll();
     for (Replica replica : database.replicas()) {
       replica.channels().replaceAll((_, rows) -> rows.inFormatOne());

@@ -121,7 +121,10 @@ public final class FormatChange {
       // Also proves that no other change has taken over during the wait.
       store(row.next(CLEARING, Math.max(row.fromMillis(), clearedMillis + driftMillis + 1)));
       progress.accept("removing the rows of format 2");
-      keyspace.clearFormatTwo(clearedMillis);
+      keyspace.unindexFormatTwo(clearedMillis);
+      // That visits every channel. An upgrade may have taken over since, and filled the tables.
+      store(row.next(CLEARING));
+      keyspace.clearFormatTwo();
       store(row.next(ONE));
     }
   }

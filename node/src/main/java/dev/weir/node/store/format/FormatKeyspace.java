@@ -39,9 +39,12 @@ public interface FormatKeyspace {
   void copyToFormatOne(StorageFormat from, Consumer<String> progress);
 
   /**
-   * Removes the rows of format 2.
+   * Removes the buckets of format 2 from the index.
    *
-   * @param atMillis the write time of the tombstones in the bucket index
+   * @param atMillis the write time of the tombstones
    */
-  void clearFormatTwo(long atMillis);
+  void unindexFormatTwo(long atMillis);
+
+  /** Empties the tables of format 2, whatever the write times of their rows. */
+  void clearFormatTwo();
 }

@@ -97,6 +97,21 @@ class FormatChangeTest {
     assertThat(world.keyspace.barsOlderNodes()).isTrue();
   }
 
+  @Test
+  void downgradeOvertakenWhileItUnindexes_emptiesNoTable() {
+    World world = new World(1);
+    world.change(World.UP);
+    world.keyspace.whileUnindexing =
+        () -> {
+          world.keyspace.whileUnindexing = () -> {};
+          world.change(World.UP);
+          world.pass(Duration.ofSeconds(30));
+        };
+    assertThatThrownBy(() -> world.change(FormatChange::downgrade))
+        .hasMessageContaining("taken over");
+    assertThat(world.keyspace.formatTwo).isNotEmpty();
+  }
+
   /** Four nodes in two regions, which send requests whenever time passes. */
   private static final class World {
 

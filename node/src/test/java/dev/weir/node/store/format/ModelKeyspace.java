@@ -18,6 +18,7 @@ final class ModelKeyspace implements FormatKeyspace {
 
   final Map<Long, Integer> tenDays = new HashMap<>();
   final Map<Long, Integer> formatTwo = new HashMap<>();
+  Runnable whileUnindexing = () -> {};
   private final BooleanSupplier fails;
   private long barRevision;
   private boolean barred;
@@ -87,7 +88,13 @@ final class ModelKeyspace implements FormatKeyspace {
   }
 
   @Override
-  public void clearFormatTwo(long atMillis) {
+  public void unindexFormatTwo(long atMillis) {
+    step();
+    whileUnindexing.run();
+  }
+
+  @Override
+  public void clearFormatTwo() {
     step();
     formatTwo.clear();
   }
