@@ -2,6 +2,7 @@ package dev.weir.node.store.format;
 
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
@@ -180,6 +181,13 @@ public final class FormatGate<M> {
   /** Keeps the messages of an unchanged format, with their caches. */
   private synchronized Lease<M> hold(FormatRow row, long sinceNanos, long sinceMillis) {
     Lease<M> held = lease;
+    // The row is never deleted. Format 1 would hide messages, and store new ones out of sight.
+    if (row.equals(FormatRow.NONE) && held.row.format().isSwitched()) {
+      throw new WeirException(
+          ErrorCode.UNAVAILABLE,
+          "the keyspace uses storage format 2, but its table storage_format is empty; restore the"
+              + " table, or restart this node if the keyspace was replaced");
+    }
     StorageFormat format = row.format();
     M highest = one;
     if (format.isSwitched()) {

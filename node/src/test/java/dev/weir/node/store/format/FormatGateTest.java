@@ -69,6 +69,16 @@ class FormatGateTest {
   }
 
   @Test
+  void emptiedTable_stopsRequestsUntilTheRowIsBack() {
+    var _ = gate.open(CALL);
+    database = _ -> completedStage(FormatRow.NONE);
+    nanos += FormatGate.LEASE.toNanos();
+    assertThat(code(read())).isEqualTo(ErrorCode.UNAVAILABLE);
+    database = _ -> completedStage(TWO);
+    assertThat(read()).isCompletedWithValue(TWO.format());
+  }
+
+  @Test
   void writeThatOutlastsItsLease_isNotAcknowledgedWithoutANewOne() {
     CompletableFuture<String> stored = new CompletableFuture<>();
     CompletionStage<String> answer = gate.write(CALL, _ -> stored);
