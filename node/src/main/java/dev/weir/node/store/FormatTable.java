@@ -111,13 +111,20 @@ final class FormatTable {
    * the other creator may have missed the row, the keyspace keeps reading format 1.
    */
   void create(long fromMillis) {
+    // A keyspace that is in use looks new from a data centre that has not received its rows.
+    if (hasFirstStep()) {
+      return;
+    }
     var _ = replace(new FormatRow(1, FormatStage.BOTH_READ_TWO, fromMillis, true));
     FormatRow row = read(ALL);
     if (row.revision() == 1 && row.sinceCreation()) {
       barOlderNodes(true, row.revision());
-      boolean overtaken = execute(ALL, VERSION, 1).one() != null;
-      var _ = replace(row.next(overtaken ? FormatStage.BOTH_READ_ONE : FormatStage.TWO));
+      var _ = replace(row.next(hasFirstStep() ? FormatStage.BOTH_READ_ONE : FormatStage.TWO));
     }
+  }
+
+  private boolean hasFirstStep() {
+    return execute(ALL, VERSION, 1).one() != null;
   }
 
   private ResultSet execute(ConsistencyLevel level, String cql, Object... values) {

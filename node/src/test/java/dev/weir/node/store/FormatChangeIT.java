@@ -174,6 +174,17 @@ final class FormatChangeIT {
     }
   }
 
+  @Test
+  void creatorThatMissedTheSchemaSteps_leavesTheKeyspaceAlone() {
+    StoreSettings inUse = settings("format_in_use");
+    try (CqlStore store = CqlStores.open(inUse, WALL, StoreEvents.NONE);
+        CqlSessions late = CqlStores.sessions(inUse)) {
+      new FormatTable(late.first()).create(WALL.millis());
+      assertThat(store.format().row().stage()).isEqualTo(FormatStage.ONE);
+      assertThat(store.format().barsOlderNodes()).isFalse();
+    }
+  }
+
   /** Stops the change once at each step, and repeats it. Both stores write at each step. */
   private void repeatUntilDone(Consumer<FormatChange> change) {
     Set<String> stopped = new HashSet<>();
