@@ -167,7 +167,7 @@ public final class Node implements AutoCloseable {
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
     serving = Optional.of(new Serving(core, server, telemetry));
-    serveSnapshots(admin, telemetry::snapshot, advice, store);
+    serveSnapshots(admin, telemetry::snapshot, advice, store, core);
     // After every slow step, because a rolling restart continues once /readyz returns 200.
     admin.serve(
         new NodeOperations(
@@ -188,10 +188,15 @@ public final class Node implements AutoCloseable {
 
   /** Adds the admin routes that look at all regions. */
   private void serveSnapshots(
-      AdminServer admin, Supplier<DeploymentSnapshot> all, NodeAdvice advice, CqlStore store) {
+      AdminServer admin,
+      Supplier<DeploymentSnapshot> all,
+      NodeAdvice advice,
+      CqlStore store,
+      NodeCore core) {
     advice.serve(admin, all);
     closeOnStop(new NodeConsole(config, address, store, ground).serve(admin, all, advice::current));
-    var storage = new StorageOperations(config.store(), store.format(), all, ground.wall());
+    var storage =
+        new StorageOperations(config.store(), store.format(), all, ground.wall(), core::clock);
     closeOnStop(storage).serve(admin);
   }
 

@@ -3,6 +3,7 @@ package dev.weir.node.operations;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.admin.StorageView;
 import dev.weir.node.admin.StorageView.Change;
 import dev.weir.node.store.StoreSettings;
@@ -40,6 +41,7 @@ public final class StorageOperations implements AutoCloseable {
   private final FormatKeyspace keyspace;
   private final Supplier<DeploymentSnapshot> snapshots;
   private final InstantSource wall;
+  private final Supplier<ReadinessCheck> clock;
   private volatile Optional<Change> change = Optional.empty();
   private volatile Optional<Thread> thread = Optional.empty();
 
@@ -48,11 +50,13 @@ public final class StorageOperations implements AutoCloseable {
       StoreSettings settings,
       FormatKeyspace keyspace,
       Supplier<DeploymentSnapshot> snapshots,
-      InstantSource wall) {
+      InstantSource wall,
+      Supplier<ReadinessCheck> clock) {
     this.settings = settings;
     this.keyspace = keyspace;
     this.snapshots = snapshots;
     this.wall = wall;
+    this.clock = clock;
   }
 
   /** Adds the routes under {@code /storage}. */
@@ -167,6 +171,11 @@ public final class StorageOperations implements AutoCloseable {
   private List<String> obstacles(boolean checksNodes) {
     List<String> obstacles = new ArrayList<>(checksNodes ? olderNodes() : List.of());
     obstacles.addAll(keyspace.obstacles());
+    // This clock dates the start of format 2 and the end of the copy.
+    ReadinessCheck time = clock.get();
+    if (!time.ok()) {
+      obstacles.add("this node's clock is wrong (%s)".formatted(time.detail()));
+    }
     return obstacles;
   }
 

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A keyspace of two regions in memory. Each message is a version, and the highest one wins. */
-final class ModelKeyspace implements FormatKeyspace {
+public final class ModelKeyspace implements FormatKeyspace {
 
   /** Each region's copy of the row. */
   final FormatRow[] rows = {FormatRow.NONE, FormatRow.NONE};
@@ -24,7 +24,7 @@ final class ModelKeyspace implements FormatKeyspace {
   private boolean barred;
 
   /** Calls {@code fails} before and within each step. True stops the change there. */
-  ModelKeyspace(BooleanSupplier fails) {
+  public ModelKeyspace(BooleanSupplier fails) {
     this.fails = fails;
   }
 

@@ -1,0 +1,41 @@
+package dev.weir.node.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.weir.node.admin.ReadinessCheck;
+import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.format.ModelKeyspace;
+import dev.weir.node.telemetry.DeploymentSnapshot;
+import dev.weir.topology.NodeAddress;
+import java.time.InstantSource;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What keeps a change of format from starting. */
+class StorageOperationsTest {
+
+  private static final NodeAddress UNUSED = new NodeAddress("127.0.0.1", 9042);
+  private static final DeploymentSnapshot ALONE =
+      new DeploymentSnapshot(
+          0, "eu-1", "eu", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
+          List.of());
+
+  @Test
+  void wrongClock_refusesEvenAForcedUpgrade() {
+    ModelKeyspace keyspace = new ModelKeyspace(() -> false);
+    try (var storage =
+        new StorageOperations(
+            StoreSettings.of(StoreConnection.of(List.of(UNUSED), "eu", "weir")),
+            keyspace,
+            () -> ALONE,
+            InstantSource.system(),
+            () -> new ReadinessCheck("clock", false, "300 s behind"))) {
+      assertThatThrownBy(() -> storage.upgrade(true))
+          .hasMessage("nothing was changed, because this node's clock is wrong (300 s behind)");
+    }
+    assertThat(keyspace.row()).isEqualTo(FormatRow.NONE);
+  }
+}
