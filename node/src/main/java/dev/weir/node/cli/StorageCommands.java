@@ -128,7 +128,7 @@ final class StorageCommands extends CommandGroup {
     ProgressLine line = new ProgressLine(output);
     int failures = 0;
     while (view.change().filter(Change::runs).isPresent()) {
-      line.show("%s: %s".formatted(view.node(), view.change().get().detail()));
+      line.show("%s: %s".formatted(view.node(), view.change().orElseThrow().detail()));
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       try {
         view = change.progress().get();

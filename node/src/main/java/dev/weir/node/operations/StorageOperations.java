@@ -121,7 +121,7 @@ public final class StorageOperations implements AutoCloseable {
       throw new WeirException(
           ErrorCode.FORMAT_CHANGE_STOPPED,
           "%s is changing the keyspace to format %d; wait for the end, or restart that node"
-              .formatted(snapshots.get().node(), running.get().to()));
+              .formatted(snapshots.get().node(), running.orElseThrow().to()));
     }
     FormatRow row = keyspace.row();
     if (running.isPresent()) {
