@@ -12,7 +12,9 @@ import dev.weir.node.sharedanswers.SharedAnswer;
 import dev.weir.node.sharedanswers.SharedAnswer.EncodeOnce;
 import dev.weir.topology.ChannelId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -45,11 +47,11 @@ final class FlightCompletion<A extends Answer> {
    */
   List<Waiter<A>> distribute(List<Waiter<A>> recipients) {
     List<Waiter<A>> unserved = new ArrayList<>(0);
-    List<Delivery> deliveries = new ArrayList<>(2);
+    Map<Executor, Delivery> deliveries = new LinkedHashMap<>();
     for (Waiter<A> waiter : recipients) {
       try {
         if (isServed(waiter)) {
-          deliveryOn(waiter.thread, deliveries).add(waiter);
+          deliveries.computeIfAbsent(waiter.caller.thread(), Delivery::new).add(waiter);
         } else {
           unserved.add(waiter);
         }
@@ -57,19 +59,8 @@ final class FlightCompletion<A extends Answer> {
         waiter.completeExceptionally(WeirException.of(e));
       }
     }
-    deliveries.forEach(Delivery::schedule);
+    deliveries.values().forEach(Delivery::schedule);
     return unserved;
-  }
-
-  /** Scans the list, which has at most one entry per event loop. */
-  private Delivery deliveryOn(Executor thread, List<Delivery> deliveries) {
-    for (Delivery delivery : deliveries) {
-      if (delivery.thread.equals(thread)) {
-        return delivery;
-      }
-    }
-    deliveries.add(new Delivery(thread));
-    return deliveries.getLast();
   }
 
   /** Whether the answer covers the waiter's request. Stores the matching part in the waiter. */

@@ -12,7 +12,6 @@ import dev.weir.node.requests.RequestProgress;
 import dev.weir.node.sharedanswers.SharedAnswer.PagePart;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +22,6 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implem
 
   final long deadlineNanos;
   final Caller caller;
-
-  /** The caller's thread. A copy, because another processor completes the flight. */
-  final Executor thread;
-
   final boolean explained;
 
   /** Whether a peer forwarded the read and will retry it on failure. */
@@ -51,7 +46,6 @@ final class Waiter<A extends Answer> extends CompletableFuture<Served<A>> implem
   Waiter(Call call) {
     this.deadlineNanos = call.deadline().atNanos();
     this.caller = call.caller();
-    this.thread = caller.thread();
     this.explained = call.explained();
     this.forwarded = call.forwarded();
   }
