@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Faults inside a node's JVM, injected through the debugger. */
 final class JvmFaults {
 
-  /** Name fragments of the timer threads of the node, the driver and the JVM. */
+  /** Name fragments of the timer threads of the node and the JVM. */
   static final List<String> TIMERS = List.of("weir-flights", "timer", "delay");
 
   private JvmFaults() {}
