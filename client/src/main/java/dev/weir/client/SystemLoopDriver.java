@@ -12,7 +12,6 @@ import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Runs the event loop on a selector thread. While that thread sleeps, the caller of {@link #wake}
@@ -29,9 +28,6 @@ final class SystemLoopDriver implements Ground.Driver {
 
   private static final long LONGEST_SLEEP_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** These small frames take more stack than the lock's methods do. */
-  private static final int LOCK_FRAMES = 64;
-
   /** The delay after a failed turn. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -41,7 +37,7 @@ final class SystemLoopDriver implements Ground.Driver {
   private final Thread thread;
 
   /** Held while running a turn or notifying watchers. */
-  private final ReentrantLock turn = new ReentrantLock();
+  private final TurnLock turn = new TurnLock();
 
   private volatile boolean turnRequested;
   private volatile boolean asleep;
@@ -73,11 +69,7 @@ final class SystemLoopDriver implements Ground.Driver {
   @Override
   public void wake() {
     turnRequested = true;
-    if (!asleep || turn.isHeldByCurrentThread()) {
-      return;
-    }
-    requireStack(LOCK_FRAMES);
-    if (!turn.tryLock()) {
+    if (!asleep || !turn.tryAcquire()) {
       return;
     }
     try {
@@ -89,17 +81,13 @@ final class SystemLoopDriver implements Ground.Driver {
       turnRequested = true;
       EventLoop.report(e);
     } finally {
-      turn.unlock();
+      turn.holder = null;
+      if (!asleep) {
+        LockSupport.unpark(thread);
+      }
       if (turnRequested || stopping) {
         selector.wakeup();
       }
-    }
-  }
-
-  /** Overflows a nearly full stack early. An overflow while locking or unlocking keeps the lock. */
-  private static void requireStack(int frames) {
-    if (frames > 0) {
-      requireStack(frames - 1);
     }
   }
 
@@ -154,12 +142,12 @@ final class SystemLoopDriver implements Ground.Driver {
   }
 
   private void notifyAndRunTurn() {
-    turn.lock();
+    turn.acquire();
     try {
       notifySelected();
       wakesAtNanos = runTurn();
     } finally {
-      turn.unlock();
+      turn.holder = null;
     }
   }
 
@@ -194,7 +182,7 @@ final class SystemLoopDriver implements Ground.Driver {
   }
 
   private void end() {
-    turn.lock();
+    turn.acquire();
     try {
       ended = true;
       turns.end();
@@ -202,7 +190,7 @@ final class SystemLoopDriver implements Ground.Driver {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot close the selector", e);
     } finally {
-      turn.unlock();
+      turn.holder = null;
     }
   }
 
