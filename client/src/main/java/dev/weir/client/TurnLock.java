@@ -21,6 +21,7 @@ final class TurnLock {
 
   volatile @Nullable Thread holder;
 
+  @SuppressWarnings("NullAway") // The updater accepts null as the expected value.
   boolean tryAcquire() {
     return HOLDER.compareAndSet(this, null, Thread.currentThread());
   }
