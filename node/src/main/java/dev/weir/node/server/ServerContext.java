@@ -26,6 +26,9 @@ final class ServerContext {
   private volatile Optional<EncodedTable> table = Optional.empty();
   private volatile boolean draining;
 
+  /** The time that a wrong clock reached. It stays wrong as wall time comes near it. */
+  private volatile long wrongUntilMicros;
+
   ServerContext(
       ServerConfig config,
       NodeIdentity identity,
@@ -66,7 +69,10 @@ final class ServerContext {
   long clockMicros() {
     long wall = clock.wallMicros();
     long lead = clock.lastMicros() - wall;
-    return lead > 0 && lead <= MAX_LEAD_MICROS ? wall + lead : wall;
+    if (lead > MAX_LEAD_MICROS) {
+      wrongUntilMicros = wall + lead;
+    }
+    return lead > 0 && wall >= wrongUntilMicros ? wall + lead : wall;
   }
 
   Ticker ticker() {
