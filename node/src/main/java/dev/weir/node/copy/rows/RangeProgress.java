@@ -1,0 +1,14 @@
+package dev.weir.node.copy.rows;
+
+/** Follows the work on a range, on the working thread. */
+public interface RangeProgress {
+  /**
+   * Counts finished rows. Runs after every page and every failed attempt, also with 0 rows.
+   *
+   * @throws java.util.concurrent.CancellationException to end the work
+   */
+  void onRows(int rows);
+
+  /** Receives each key that a comparison found different, or could not judge. */
+  void onRepairNeeded(KeyPrefix key);
+}

@@ -1,0 +1,30 @@
+package dev.weir.node.copy.rows;
+
+import java.util.List;
+
+/**
+ * The outcome of the work on a range.
+ *
+ * @param rows the source's rows that were copied or compared
+ * @param failures the parts that were left out; at most {@value #MAX_LISTED}, which may be merged
+ * @param differing the rows with a lasting difference
+ * @param examples describes at most {@value #MAX_LISTED} of them, by key and column, without values
+ * @param changing the rows that differed, but changed between all looks
+ */
+public record RangeResult(
+    long rows, List<Failure> failures, long differing, List<String> examples, long changing) {
+  public static final int MAX_LISTED = 10;
+
+  /** Which database failed. */
+  public enum Side {
+    SOURCE,
+    TARGET
+  }
+
+  /**
+   * A part that was left out.
+   *
+   * @param unreadable whether the database answers, but cannot read even the smallest slice
+   */
+  public record Failure(TokenRange range, Side side, boolean unreadable, String error) {}
+}

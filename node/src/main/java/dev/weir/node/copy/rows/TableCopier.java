@@ -1,0 +1,22 @@
+package dev.weir.node.copy.rows;
+
+/**
+ * Copies, compares and repairs the rows of one table. Thread-safe; methods block. Each may run any
+ * number of times, beside the application's writes.
+ */
+public interface TableCopier {
+  /** Writes a range's rows to the target. Parts that cannot be read or written are failures. */
+  RangeResult copy(TokenRange range, RangeProgress progress);
+
+  /** Looks for lasting differences in a range, and changes nothing. */
+  RangeResult compare(TokenRange range, RangeProgress progress);
+
+  /**
+   * Makes the target's rows under a key equal to the source's. Only one repair of a partition may
+   * run at a time.
+   *
+   * @return false if the rows still differ, so that the repair has to run again later
+   * @throws RuntimeException if a database fails
+   */
+  boolean repair(KeyPrefix key, RangeProgress progress);
+}

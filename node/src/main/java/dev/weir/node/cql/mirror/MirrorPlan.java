@@ -1,0 +1,58 @@
+package dev.weir.node.cql.mirror;
+
+import dev.weir.node.cql.upstream.Database;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Which writes the endpoint repeats, and where.
+ *
+ * @param tables by {@code keyspace.table}, without quotes
+ * @param target empty if no frame can be repeated, so that every write is missed
+ */
+public record MirrorPlan(Map<String, Table> tables, Optional<Target> target, MissedWrites missed) {
+
+  /**
+   * What the endpoint has to know about a table.
+   *
+   * @param key the primary key, in order
+   * @param partitionColumns how many of these make up the partition key
+   * @param unrepeatable the counters and the lists that are not frozen
+   * @param statics the static columns
+   */
+  public record Table(
+      List<KeyColumn> key, int partitionColumns, Set<String> unrepeatable, Set<String> statics) {}
+
+  /**
+   * A column of a primary key.
+   *
+   * @param parser serializes a CQL literal of the column's type; empty if it is none
+   */
+  public record KeyColumn(String name, Function<String, Optional<ByteBuffer>> parser) {}
+
+  /**
+   * The second database.
+   *
+   * @param database lists no nodes until it has been reached
+   * @param saslToken the body of the login; empty if the database asks for none
+   */
+  public record Target(Database database, Optional<ByteBuffer> saslToken) {}
+
+  /** Receives the writes that the target may lack. Event loops call it, so it must not block. */
+  public interface MissedWrites {
+    /**
+     * Reports rows to copy again.
+     *
+     * @param key the partition key and any leading clustering columns, in buffers of their own
+     * @param unsettled whether the first database may still apply the write later
+     */
+    void onKey(String table, List<ByteBuffer> key, boolean unsettled);
+
+    /** Reports a change to unknown rows, which only a comparison can find. */
+    void onUnknownRows(String reason);
+  }
+}
