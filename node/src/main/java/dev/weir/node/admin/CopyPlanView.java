@@ -1,0 +1,25 @@
+package dev.weir.node.admin;
+
+import java.util.List;
+
+/**
+ * The response of {@code /copy/plan}: what a copy would move.
+ *
+ * @param target the target's contact points, or {@code weir}
+ * @param obstacles why the copy cannot start; a plan with obstacles is not saved
+ * @param seconds how long the history would take at the speed of a short read of the source
+ * @param nodes the nodes that would share the work
+ */
+public record CopyPlanView(
+    String target, List<String> obstacles, List<Table> tables, long seconds, int nodes) {
+
+  /**
+   * One table. The sizes are estimates, from the source's statistics and a sample.
+   *
+   * @param name {@code keyspace.table}
+   * @param notKept what the target's rows will lack, or hold differently
+   * @param create the statements that create what the target lacks
+   */
+  public record Table(
+      String name, long rows, long bytes, int ranges, List<String> notKept, List<String> create) {}
+}

@@ -1,0 +1,121 @@
+package dev.weir.node.admin;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The response of {@code /copy}: the region's latest copy, the same on every node.
+ *
+ * @param state {@value #NONE}, {@value #PLANNED}, {@value #RUNNING}, {@value #PAUSED} or {@value
+ *     #STOPPED}
+ * @param target the target's contact points, or {@code weir}
+ * @param problems what keeps the copy from advancing, such as a target that is down
+ * @param history empty until every node mirrors its writes
+ * @param comparison the latest one
+ * @param gap the latest time at which writes may have been missed without a trace
+ * @param unproven why the databases are not known to be equal; empty if they are
+ */
+public record CopyView(
+    String node,
+    String state,
+    List<String> tables,
+    String target,
+    List<String> problems,
+    Optional<Pass> history,
+    Optional<Pass> comparison,
+    Writes writes,
+    Reads reads,
+    Optional<Gap> gap,
+    Optional<String> unproven) {
+
+  public static final String NONE = "none";
+  public static final String PLANNED = "planned";
+  public static final String RUNNING = "running";
+  public static final String PAUSED = "paused";
+  public static final String STOPPED = "stopped";
+
+  /**
+   * One walk over all ranges: the history or a comparison.
+   *
+   * @param began when the pass began; a resumed comparison keeps this time
+   * @param ended whether every range was tried; the history still retries failed ones
+   * @param rangesDone the ranges that were copied, or found equal
+   * @param rangesFailed the ranges with a part that was left out
+   * @param rangesDiffering the other ranges with differing or changing rows
+   * @param estimatedRows extrapolated from the ranges that were tried; 0 before the first
+   * @param differingRows the rows with a lasting difference
+   * @param changingRows the rows that differed, but changed between all looks
+   * @param failures the first 20
+   * @param differences the first 20, by table, key and column, without values
+   */
+  public record Pass(
+      String began,
+      boolean ended,
+      long ranges,
+      long rangesDone,
+      long rangesFailed,
+      long rangesDiffering,
+      long rows,
+      long estimatedRows,
+      long rowsPerSecond,
+      Optional<Long> secondsLeft,
+      long differingRows,
+      long changingRows,
+      List<Failure> failures,
+      List<String> differences) {
+
+    /** Whether every range was copied, or found equal. */
+    public boolean succeeded() {
+      return rangesDone == ranges;
+    }
+  }
+
+  /**
+   * The tokens above {@code after} and up to {@code upTo}, which were left out. They are strings,
+   * because JavaScript would round them.
+   *
+   * @param database {@code source} or {@code target}
+   * @param advice the {@code nodetool compact} line, if the database cannot read the tokens
+   */
+  public record Failure(
+      String table,
+      String after,
+      String upTo,
+      String database,
+      String error,
+      Optional<String> advice) {}
+
+  /**
+   * The application's writes to the copied tables, on all nodes since the copy's start.
+   *
+   * @param mirrored those that the target has acknowledged
+   * @param unrepeatable those that need a repair instead, such as conditional ones
+   * @param dropped those that need a repair because the target failed or the queue was full
+   * @param queued those that are on their way to the target
+   * @param missedKeys the keys that wait for a repair; the count stops at 16,000
+   * @param repaired the repairs that succeeded
+   */
+  public record Writes(
+      long mirrored,
+      long unrepeatable,
+      long dropped,
+      long queued,
+      long missedKeys,
+      long oldestMissedSeconds,
+      long repaired) {}
+
+  /**
+   * The application's reads of the copied tables.
+   *
+   * @param percent the share that the operator has turned to the target
+   * @param effectivePercent the lowest share among the nodes; follows {@code percent} in about 2 s
+   * @param held why the nodes send all reads to the source, although {@code percent} is above 0
+   * @param fromTarget the reads that the target has answered
+   * @param fallbacks the turned reads that the source has answered instead
+   */
+  public record Reads(
+      int percent, int effectivePercent, Optional<String> held, long fromTarget, long fallbacks) {}
+
+  /** Only a comparison that begins after {@code at} can prove the copy. */
+  public record Gap(String at, String reason) {}
+}
