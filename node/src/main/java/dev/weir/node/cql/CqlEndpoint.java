@@ -8,6 +8,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.auth.ServerSecurity;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.discovery.CqlTopology;
+import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabaseConnector;
@@ -95,6 +96,7 @@ public final class CqlEndpoint implements AutoCloseable {
     var limits =
         new DatabaseConnector.Limits(
             config.requestTimeout(), Math.toIntExact(config.bufferBytes()));
+    PreparedStatements prepared = new PreparedStatements();
     this.context =
         new EndpointContext(
             config,
@@ -102,7 +104,8 @@ public final class CqlEndpoint implements AutoCloseable {
             database,
             new DatabaseConnector(database, limits, loops.transport(), ticker, region.self()),
             () -> topology.orElseThrow(),
-            new PreparedStatements(),
+            prepared,
+            new Mirror(prepared, loops.transport(), ticker, region.self()),
             new SharedReads(config.share(), metrics, ticker),
             new HotPartitions(),
             buffers,
@@ -188,6 +191,11 @@ public final class CqlEndpoint implements AutoCloseable {
     }
   }
 
+  /** Returns the part that repeats writes on a second database. Any thread may call. */
+  public Mirror mirror() {
+    return context.mirror();
+  }
+
   /** Returns this node's counts. Any thread may call. */
   public CqlReport report() {
     CqlMetrics metrics = context.metrics();
@@ -242,6 +250,7 @@ public final class CqlEndpoint implements AutoCloseable {
       refreshes.cancel(false);
     }
     forEachConnection(connection -> DriverConnection.abort(connection.channel()));
+    context.mirror().stop();
     handshakes.close();
   }
 

@@ -3,6 +3,7 @@ package dev.weir.node.cql;
 import dev.weir.messages.Ticker;
 import dev.weir.node.auth.ClientAuthenticator;
 import dev.weir.node.cql.discovery.CqlTopology;
+import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.DatabaseConnector;
@@ -16,6 +17,7 @@ record EndpointContext(
     DatabaseConnector connector,
     Supplier<CqlTopology> topology,
     PreparedStatements prepared,
+    Mirror mirror,
     SharedReads sharedReads,
     HotPartitions hotPartitions,
     BufferBudget buffers,

@@ -7,6 +7,7 @@ import com.datastax.oss.protocol.internal.request.Prepare;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
 import dev.weir.node.cql.discovery.SystemTables;
+import dev.weir.node.cql.mirror.ConnectionMirror;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
@@ -26,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,6 +41,7 @@ final class StatementRouter {
   private final Upstream upstream;
   private final EventLoop loop;
   private final SystemTables systemTables;
+  private final ConnectionMirror mirror;
 
   /**
    * The endpoint's own PREPAREs in flight, each completing with whether the statement is unchanged.
@@ -69,6 +72,7 @@ final class StatementRouter {
     this.upstream = upstream;
     this.loop = loop;
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
+    this.mirror = new ConnectionMirror(context.mirror(), loop, session::hasLogin);
   }
 
   /** Inspects a request. Nothing is sent until the route's action runs. */
@@ -82,10 +86,10 @@ final class StatementRouter {
                 .find(StatementFrame.preparedId(frame))
                 .filter(entry -> !entry.alteration().map(told::add).orElse(false))
                 .map(entry -> statement(entry.statement(), Optional.of(entry), frame))
-                .orElseGet(() -> Route.answering(ErrorFrames.unprepared(frame)));
+                .orElseGet(() -> unprepared(frame, StatementFrame.preparedId(frame)));
         case Opcode.QUERY -> statement(classify(frame), Optional.empty(), frame);
         case Opcode.PREPARE -> prepare(classify(frame), frame);
-        case Opcode.BATCH -> passThrough(frame, RequestKind.WRITE);
+        case Opcode.BATCH -> batch(frame);
         case Opcode.OPTIONS ->
             inspecting(
                 frame,
@@ -110,6 +114,22 @@ final class StatementRouter {
 
   private Statement classify(Frame frame) {
     return Statement.of(frame.message().readLongString(), session.scope().keyspace());
+  }
+
+  private static Route unprepared(Frame frame, ByteBuffer id) {
+    return Route.answering(ErrorFrames.unprepared(frame, id));
+  }
+
+  private Route batch(Frame frame) {
+    return mirror
+        .unknownStatement(frame)
+        .map(id -> unprepared(frame, id))
+        .orElseGet(() ->
+            write(frame, (sent, callback) -> upstream.send(sent, RequestKind.WRITE, callback)));
+  }
+
+  private Route write(Frame frame, BiConsumer<Frame, Consumer<Frame>> send) {
+    return new Route(RequestKind.WRITE, mirror.write(frame, session.scope().keyspace(), send));
   }
 
   private Route passThrough(Frame frame, RequestKind kind) {
@@ -185,13 +205,28 @@ final class StatementRouter {
     // Version 4 cannot tell a driver that its stored column definitions are outdated.
     StatementFrame request =
         prepared.isPresent() && prepared.get().alterable() ? parsed.withMetadata() : parsed;
-    Consumer<Consumer<Frame>> query =
+    BiConsumer<Frame, Consumer<Frame>> send =
         prepared.isPresent()
-            ? callback -> execute(request.frame(), prepared.get(), callback)
-            : callback -> upstream.send(frame, statement.kind(), callback);
-    if (statement.kind() != RequestKind.READ || Statement.isSystemTable(statement.table())) {
-      return new Route(statement.kind(), query);
+            ? (sent, callback) -> execute(sent, prepared.get(), callback)
+            : (sent, callback) -> upstream.send(sent, statement.kind(), callback);
+    if (statement.kind() == RequestKind.WRITE) {
+      return write(request.frame(), send);
     }
+    Consumer<Consumer<Frame>> query = callback -> send.accept(request.frame(), callback);
+    String keyspace = session.scope().keyspace();
+    if (statement.kind() == RequestKind.ADMIN) {
+      return new Route(RequestKind.ADMIN, mirror.administer(statement, query));
+    }
+    return Statement.isSystemTable(statement.table())
+        ? new Route(RequestKind.READ, query)
+        : read(statement, prepared, request, mirror.read(statement, request, keyspace, query));
+  }
+
+  private Route read(
+      Statement statement,
+      Optional<PreparedStatements.Entry> prepared,
+      StatementFrame request,
+      Consumer<Consumer<Frame>> query) {
     return new Route(
         RequestKind.READ,
         respond -> {

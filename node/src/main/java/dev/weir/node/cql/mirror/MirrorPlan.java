@@ -2,6 +2,7 @@ package dev.weir.node.cql.mirror;
 
 import dev.weir.node.cql.upstream.Database;
 import java.nio.ByteBuffer;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,8 +14,9 @@ import java.util.function.Function;
  *
  * @param tables by {@code keyspace.table}, without quotes
  * @param target empty if no frame can be repeated, so that every write is missed
+ * @param wall dates the writes that bring no timestamp
  */
-public record MirrorPlan(Map<String, Table> tables, Optional<Target> target, MissedWrites missed) {
+public record MirrorPlan(Map<String, Table> tables, Optional<Target> target, MissedWrites missed, InstantSource wall) {
 
   /**
    * What the endpoint has to know about a table.

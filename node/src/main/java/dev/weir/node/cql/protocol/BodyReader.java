@@ -20,6 +20,13 @@ public final class BodyReader {
     this.body = body;
   }
 
+  /** Copies a view, so that the frame's body need not stay in memory. */
+  public static byte[] bytesOf(ByteBuffer view) {
+    byte[] bytes = new byte[view.remaining()];
+    view.get(view.position(), bytes);
+    return bytes;
+  }
+
   int position() {
     return position;
   }

@@ -52,13 +52,11 @@ public final class ErrorFrames {
   }
 
   /** Makes the driver prepare the statement and execute it again. */
-  public static Frame unprepared(Frame execute) {
-    ByteBuffer view = StatementFrame.preparedId(execute);
-    byte[] id = new byte[view.remaining()];
-    view.get(id);
+  public static Frame unprepared(Frame request, ByteBuffer id) {
     return MessageCodec.encode(
-        execute.version(),
-        new Unprepared(PREFIX + "the statement is not prepared on this node", id));
+        request.version(),
+        new Unprepared(
+            PREFIX + "the statement is not prepared on this node", BodyReader.bytesOf(id)));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.weir.node.cql.protocol;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import java.util.Arrays;
 
 /**
@@ -23,6 +24,7 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
   public static final int CUSTOM_PAYLOAD = 0x04;
   private static final int WARNINGS = 0x08;
   private static final int RESPONSE = 0x80;
+  private static final int HAS_MORE_PAGES = 0x02;
   private static final int TRACING_ID_BYTES = 16;
 
   public int version() {
@@ -31,6 +33,16 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
 
   public int resultKind() {
     return opcode == Opcode.RESULT ? message().readInt() : NONE;
+  }
+
+  /** Whether this is a result with rows, and no further page follows. */
+  public boolean isLastPage() {
+    if (resultKind() != ResultKind.ROWS) {
+      return false;
+    }
+    BodyReader reader = message();
+    reader.readInt();
+    return (reader.readInt() & HAS_MORE_PAGES) == 0;
   }
 
   public int errorCode() {

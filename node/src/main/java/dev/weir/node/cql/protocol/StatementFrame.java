@@ -14,8 +14,8 @@ public final class StatementFrame {
   private static final int SKIP_METADATA = 0x02;
   private static final int PAGE_SIZE = 0x04;
   private static final int PAGING_STATE = 0x08;
-  private static final int SERIAL_CONSISTENCY = 0x10;
-  private static final int TIMESTAMP = 0x20;
+  static final int SERIAL_CONSISTENCY = 0x10;
+  static final int TIMESTAMP = 0x20;
   private static final int NAMED_VALUES = 0x40;
   private static final int UNKNOWN_FLAGS = 0x80;
 
@@ -66,6 +66,19 @@ public final class StatementFrame {
 
   int consistency() {
     return consistency;
+  }
+
+  int flagsAt() {
+    return flagsAt;
+  }
+
+  int timestampAt() {
+    return timestampAt;
+  }
+
+  /** Whether the request continues an earlier one. Only that one's database knows the position. */
+  public boolean hasPagingState() {
+    return has(PAGING_STATE);
   }
 
   public List<Value> values() {

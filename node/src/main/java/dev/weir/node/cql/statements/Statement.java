@@ -77,14 +77,18 @@ public record Statement(
   /** Rules out {@code now()}, {@code uuid()}, {@code current…} and user functions. */
   private static boolean isPure(List<String> tokens) {
     for (int i = 1; i < tokens.size(); i++) {
-      String token = tokens.get(i);
-      boolean called =
-          CqlTokenizer.isName(token) && i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
-      if (token.startsWith("current")
-          || (called && (!PURE.contains(token) || tokens.get(i - 1).equals(".")))) {
+      if (tokens.get(i).startsWith("current") || callsImpure(tokens, i)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Whether the token at {@code i} calls a function that is not known to be pure. */
+  static boolean callsImpure(List<String> tokens, int i) {
+    String token = tokens.get(i);
+    boolean called =
+        CqlTokenizer.isName(token) && i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
+    return called && (!PURE.contains(token) || (i > 0 && tokens.get(i - 1).equals(".")));
   }
 }

@@ -1,0 +1,105 @@
+package dev.weir.node.cql.mirror;
+
+import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.RowAccess;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * What one request writes to the copied tables.
+ *
+ * @param statements those on copied tables
+ * @param understood false if a statement's table is unknown
+ * @param repeatable whether the whole request may run on the target
+ */
+record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean repeatable) {
+
+  /** Returns empty if the request writes to no copied table. */
+  static Optional<CopiedWrite> of(
+      RequestStatements request,
+      MirrorPlan plan,
+      Function<RequestStatements.Part, List<RowAccess>> parser) {
+    List<StatementKeys> copied = new ArrayList<>(1);
+    boolean understood = true;
+    boolean repeatable = true;
+    for (RequestStatements.Part part : request.parts()) {
+      List<RowAccess> accesses = parser.apply(part);
+      understood &= !accesses.isEmpty();
+      for (RowAccess access : accesses) {
+        MirrorPlan.Table table = plan.tables().get(access.table());
+        if (table == null) {
+          repeatable = false;
+        } else {
+          copied.add(new StatementKeys(access, table, part.values()));
+          // A link has one keyspace for the names without one.
+          repeatable &=
+              copied.getLast().isRepeatable()
+                  && keyspaceOf(access).equals(keyspaceOf(copied.getFirst().access()));
+        }
+      }
+    }
+    return understood && copied.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new CopiedWrite(copied, understood, understood && repeatable));
+  }
+
+  static String keyspaceOf(RowAccess access) {
+    return access.table().substring(0, access.table().indexOf('.'));
+  }
+
+  /** The keyspace of a repeatable write. */
+  String keyspace() {
+    return keyspaceOf(statements.getFirst().access());
+  }
+
+  /** Returns the partitions' slots in {@link UnfinishedWrites}. */
+  int[] slots() {
+    IntStream.Builder slots = IntStream.builder();
+    if (!understood) {
+      slots.add(UnfinishedWrites.ANY_PARTITION);
+    }
+    for (StatementKeys statement : statements) {
+      statement
+          .partitions()
+          .ifPresentOrElse(
+              keys ->
+                  keys.forEach(key -> slots.add(UnfinishedWrites.slotOf(StatementKeys.hashOf(key)))),
+              () -> slots.add(UnfinishedWrites.ANY_PARTITION));
+    }
+    return slots.build().toArray();
+  }
+
+  /**
+   * Reports the rows for a repair. A repeatable write reports whole partitions, because a failing
+   * target would otherwise cost the source a record for each write.
+   */
+  void reportTo(MirrorPlan.MissedWrites missed, boolean unsettled) {
+    if (!understood) {
+      missed.onUnknownRows("a write was too long to read, or its text was unknown");
+    }
+    for (StatementKeys statement : statements) {
+      String table = statement.access().table();
+      List<ByteBuffer> clustering = repeatable && !unsettled ? List.of() : statement.clustering();
+      statement
+          .partitions()
+          .ifPresentOrElse(
+              keys -> keys.forEach(key -> missed.onKey(table, copyOf(key, clustering), unsettled)),
+              () ->
+                  missed.onUnknownRows(
+                      "a write to %s did not reach the target, and its partition key is unknown"
+                          .formatted(table)));
+    }
+  }
+
+  private static List<ByteBuffer> copyOf(List<ByteBuffer> partition, List<ByteBuffer> clustering) {
+    return Stream.concat(partition.stream(), clustering.stream())
+        .map(view -> ByteBuffer.wrap(BodyReader.bytesOf(view)))
+        .toList();
+  }
+}

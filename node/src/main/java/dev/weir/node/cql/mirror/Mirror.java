@@ -1,0 +1,137 @@
+package dev.weir.node.cql.mirror;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.upstream.DatabaseConnector;
+import dev.weir.node.eventloops.Transport;
+import dev.weir.topology.NodeId;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Switches the mirroring of a node's writes and the turning of its reads. Thread-safe. */
+public final class Mirror {
+  private static final DatabaseConnector.Limits TARGET_LIMITS =
+      new DatabaseConnector.Limits(Duration.ofSeconds(5), 16 << 20);
+
+  /** The event loops get this long to fail the writes of a closed connection. */
+  private static final Duration CLOSING = Duration.ofSeconds(2);
+
+  private static final int MAX_PARSED = 4_096;
+
+  /** A plan in force. Its links are empty if the plan has no target. */
+  record Active(MirrorPlan plan, Optional<TargetLinks> links) {}
+
+  final PreparedStatements prepared;
+  final Ticker ticker;
+  final UnfinishedWrites unfinished;
+  final LongAdder mirrored = new LongAdder();
+  final LongAdder unrepeatable = new LongAdder();
+  final LongAdder dropped = new LongAdder();
+  final LongAdder targetReads = new LongAdder();
+  final LongAdder fallbackReads = new LongAdder();
+
+  private final Transport transport;
+  private final NodeId self;
+  private final AtomicLong lastMicros = new AtomicLong();
+  private final Cache<PreparedStatements.Entry, List<RowAccess>> parsed =
+      Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
+  private volatile Optional<Active> active = Optional.empty();
+  private volatile int turnedPercent;
+
+  /** Creates a mirror that does nothing until it is started. */
+  public Mirror(PreparedStatements prepared, Transport transport, Ticker ticker, NodeId self) {
+    this.prepared = prepared;
+    this.transport = transport;
+    this.ticker = ticker;
+    this.self = self;
+    this.unfinished = new UnfinishedWrites(ticker);
+  }
+
+  /** Mirrors every write that the source answers from now on. Replaces an earlier plan. */
+  public void start(MirrorPlan plan) {
+    Optional<TargetLinks> links =
+        plan.target()
+            .map(target ->
+                new TargetLinks(
+                    new DatabaseConnector(target.database(), TARGET_LIMITS, transport, ticker, self),
+                    target.saslToken(),
+                    ticker));
+    replace(Optional.of(new Active(plan, links)));
+  }
+
+  /** Ends mirroring, and turns the reads back. Queued writes are reported as missed. */
+  public void stop() {
+    turnedPercent = 0;
+    replace(Optional.empty());
+  }
+
+  private synchronized void replace(Optional<Active> next) {
+    Optional<TargetLinks> before = active.flatMap(Active::links);
+    active = next;
+    before.ifPresent(TargetLinks::close);
+  }
+
+  /** Lets the target answer the reads of this share of the partitions, 0 to 100. */
+  public void turn(int percent) {
+    turnedPercent = percent;
+  }
+
+  /**
+   * Waits for the target's answers. After {@code limit}, gives the target up, so that the queued
+   * writes and all later ones are reported as missed. Blocks.
+   *
+   * @return whether each write so far is mirrored or reported
+   */
+  public boolean awaitIdle(Duration limit) {
+    if (unfinished.awaitEmptyQueue(limit)) {
+      return true;
+    }
+    active.flatMap(Active::links).ifPresent(TargetLinks::close);
+    return unfinished.awaitEmptyQueue(CLOSING);
+  }
+
+  public MirrorCounts counts() {
+    return new MirrorCounts(
+        mirrored.sum(),
+        unrepeatable.sum(),
+        dropped.sum(),
+        unfinished.queued(),
+        targetReads.sum(),
+        fallbackReads.sum());
+  }
+
+  Optional<Active> active() {
+    return active;
+  }
+
+  int turnedPercent() {
+    return turnedPercent;
+  }
+
+  /** Returns a write timestamp above all earlier ones of this node. */
+  long nextMicros(InstantSource wall) {
+    long now = ChronoUnit.MICROS.between(Instant.EPOCH, wall.instant());
+    return lastMicros.updateAndGet(last -> Math.max(last + 1, now));
+  }
+
+  /** Returns what a statement names; an empty list if its text is unknown or not understood. */
+  List<RowAccess> accesses(RequestStatements.Part part, String keyspace) {
+    if (part.id().isEmpty()) {
+      return RowAccess.of(part.text(), keyspace);
+    }
+    return part.id()
+        .flatMap(prepared::find)
+        .map(entry -> parsed.get(entry, _ -> RowAccess.of(entry.statement().text(), entry.keyspace())))
+        .orElse(List.of());
+  }
+}

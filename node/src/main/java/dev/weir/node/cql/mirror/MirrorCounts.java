@@ -1,0 +1,20 @@
+package dev.weir.node.cql.mirror;
+
+/**
+ * What a node has sent to a copy's target since it started.
+ *
+ * @param mirrored the writes that the target acknowledged
+ * @param unrepeatable the writes that were not sent, because a repetition could differ
+ * @param dropped the writes that failed at either database, or met a full queue
+ * @param queued the writes that await the target's answer
+ * @param targetReads the reads that the target answered
+ * @param fallbackReads the turned reads that the source answered, because the target failed or was
+ *     slow
+ */
+public record MirrorCounts(
+    long mirrored,
+    long unrepeatable,
+    long dropped,
+    long queued,
+    long targetReads,
+    long fallbackReads) {}

@@ -1,0 +1,130 @@
+package dev.weir.node.cql.mirror;
+
+import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.statements.Term;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Binds a statement on a copied table to its values, and tells which rows it reaches. */
+record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFrame.Value> values) {
+  /** The most partitions of one statement. Beyond it, they count as unknown. */
+  private static final int MAX_PARTITIONS = 4_096;
+
+  private static final ByteBuffer EMPTY_LIST = ByteBuffer.allocate(Integer.BYTES);
+
+  /** Returns the partition keys, in views of the request; empty if one is unknown. */
+  Optional<List<List<ByteBuffer>>> partitions() {
+    List<List<ByteBuffer>> keys = List.of(List.of());
+    for (MirrorPlan.KeyColumn column : table.key().subList(0, table.partitionColumns())) {
+      Optional<List<ByteBuffer>> choices = valuesOf(column);
+      if (choices.isEmpty() || (long) choices.orElseThrow().size() * keys.size() > MAX_PARTITIONS) {
+        return Optional.empty();
+      }
+      List<List<ByteBuffer>> longer = new ArrayList<>();
+      for (List<ByteBuffer> key : keys) {
+        for (ByteBuffer value : choices.orElseThrow()) {
+          longer.add(Stream.concat(key.stream(), Stream.of(value)).toList());
+        }
+      }
+      keys = longer;
+    }
+    return Optional.of(keys);
+  }
+
+  /** Returns the leading clustering values that all written cells have in common. */
+  List<ByteBuffer> clustering() {
+    List<ByteBuffer> prefix = new ArrayList<>();
+    if (Collections.disjoint(access.assigned().keySet(), table.statics())) {
+      for (MirrorPlan.KeyColumn column :
+          table.key().subList(table.partitionColumns(), table.key().size())) {
+        List<ByteBuffer> choices = valuesOf(column).orElse(List.of());
+        if (choices.size() != 1) {
+          break;
+        }
+        prefix.add(choices.getFirst());
+      }
+    }
+    return prefix;
+  }
+
+  /**
+   * Whether any order and repetition of the write, with one timestamp, ends in the same cells. The
+   * elements of a list get new keys each time, so only its removal can be repeated.
+   */
+  boolean isRepeatable() {
+    if (!access.deterministic() || (access.assignsUnknown() && !table.unrepeatable().isEmpty())) {
+      return false;
+    }
+    return table.unrepeatable().stream()
+        .map(access.assigned()::get)
+        .allMatch(term -> term == null || isNothing(term));
+  }
+
+  private boolean isNothing(Term term) {
+    return switch (term) {
+      case Term.Literal(String text) -> text.equals("null") || text.equals("[]");
+      case Term.Marker marker ->
+          marker
+              .valueIn(values)
+              .filter(bytes -> !bytes.hasRemaining() || bytes.equals(EMPTY_LIST))
+              .isPresent();
+      case Term.AnyOf _, Term.AnyIn _, Term.Computed _ -> false;
+    };
+  }
+
+  private Optional<List<ByteBuffer>> valuesOf(MirrorPlan.KeyColumn column) {
+    return Optional.ofNullable(access.fixed().get(column.name()))
+        .flatMap(term -> evaluate(term, column));
+  }
+
+  private Optional<List<ByteBuffer>> evaluate(Term term, MirrorPlan.KeyColumn column) {
+    return switch (term) {
+      case Term.Literal(String text) -> column.parser().apply(text).map(List::of);
+      case Term.Marker marker -> marker.valueIn(values).map(List::of);
+      case Term.AnyIn(Term.Marker list) -> list.valueIn(values).flatMap(StatementKeys::elements);
+      case Term.AnyOf(List<Term> terms) -> {
+        List<ByteBuffer> all =
+            terms.stream()
+                .flatMap(each -> evaluate(each, column).orElse(List.of()).stream())
+                .toList();
+        yield all.size() == terms.size() ? Optional.of(all) : Optional.empty();
+      }
+      case Term.Computed _ -> Optional.empty();
+    };
+  }
+
+  /** Splits a serialized list; empty if it is damaged. */
+  private static Optional<List<ByteBuffer>> elements(ByteBuffer serialized) {
+    ByteBuffer list = serialized.slice();
+    if (list.remaining() < Integer.BYTES) {
+      return Optional.empty();
+    }
+    List<ByteBuffer> elements = new ArrayList<>();
+    for (int left = list.getInt(); left > 0; left--) {
+      int length = list.remaining() < Integer.BYTES ? -1 : list.getInt();
+      if (length < 0 || length > list.remaining()) {
+        return Optional.empty();
+      }
+      elements.add(list.slice(list.position(), length));
+      list.position(list.position() + length);
+    }
+    return Optional.of(elements);
+  }
+
+  /** Spreads partitions evenly, also those whose keys are small numbers. */
+  static int hashOf(List<ByteBuffer> partition) {
+    long hash = 0;
+    for (ByteBuffer value : partition) {
+      for (int i = value.position(); i < value.limit(); i++) {
+        hash = (hash + value.get(i) + 1) * 0x9E3779B97F4A7C15L;
+        hash ^= hash >>> Integer.SIZE;
+      }
+    }
+    return (int) hash;
+  }
+}

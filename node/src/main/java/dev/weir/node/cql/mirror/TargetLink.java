@@ -1,0 +1,205 @@
+package dev.weir.node.cql.mirror;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.request.Prepare;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.PreparedStatements;
+import dev.weir.node.cql.upstream.DatabaseConnector;
+import dev.weir.node.cql.upstream.Upstream;
+import io.netty.channel.EventLoop;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Runs drivers' frames on the target, under the copy's login. It prepares their statements there,
+ * because the two databases may give them different ids. A failing target is left alone for a
+ * moment. Runs on one event loop.
+ */
+final class TargetLink implements Upstream.Owner {
+  private static final Duration TICK = Duration.ofMillis(500);
+  private static final Duration REST = Duration.ofSeconds(1);
+  private static final int FAILURES_BEFORE_REST = 16;
+  private static final int MAX_IDS = 4_096;
+
+  private final DatabaseConnector connector;
+  private final EventLoop loop;
+  private final List<Upstream.HandshakeStep> handshake;
+  private final Ticker ticker;
+  private final Future<?> timer;
+
+  /** The target's id for each of the source's. */
+  private final Map<ByteBuffer, CompletableFuture<ByteBuffer>> ids = new HashMap<>();
+
+  private Upstream upstream;
+  private int failuresInARow;
+  private long restsUntilNanos;
+  private boolean closed;
+
+  TargetLink(
+      DatabaseConnector connector,
+      EventLoop loop,
+      List<Upstream.HandshakeStep> handshake,
+      Ticker ticker) {
+    this.connector = connector;
+    this.loop = loop;
+    this.handshake = handshake;
+    this.ticker = ticker;
+    restsUntilNanos = ticker.nanos();
+    upstream = new Upstream(connector, loop, this);
+    timer =
+        loop.scheduleWithFixedDelay(
+            () -> upstream.tick(), TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** False while requests should not be sent. */
+  boolean isUsable() {
+    return !closed && ticker.nanos() - restsUntilNanos >= 0;
+  }
+
+  /**
+   * Sends a request. The callback gets exactly one answer, possibly before this method returns.
+   *
+   * @param texts gives the text of each prepared statement
+   */
+  void send(
+      RequestStatements request,
+      RequestKind kind,
+      PreparedStatements texts,
+      Consumer<Frame> callback) {
+    attempt(
+        request,
+        kind,
+        texts,
+        answer -> {
+          if (answer.errorCode() == ErrorCode.UNPREPARED) {
+            forgetIds(request);
+            attempt(request, kind, texts, callback);
+          } else {
+            callback.accept(answer);
+          }
+        });
+  }
+
+  private void attempt(
+      RequestStatements request,
+      RequestKind kind,
+      PreparedStatements texts,
+      Consumer<Frame> callback) {
+    Map<ByteBuffer, CompletableFuture<ByteBuffer>> needed = new HashMap<>();
+    for (RequestStatements.Part part : request.parts()) {
+      part.id().ifPresent(id -> needed.put(id, targetId(id, request.frame().version(), texts)));
+    }
+    var _ =
+        CompletableFuture.allOf(needed.values().toArray(CompletableFuture<?>[]::new))
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                upstream.send(
+                    request.withIds(id -> needed.getOrDefault(id, unknown()).join()), kind, callback);
+              } else {
+                callback.accept(ErrorFrames.notRun(request.frame(), "the target cannot prepare it"));
+              }
+            });
+  }
+
+  private CompletableFuture<ByteBuffer> targetId(
+      ByteBuffer sourceId, int version, PreparedStatements texts) {
+    CompletableFuture<ByteBuffer> id = ids.get(sourceId);
+    if (id == null || id.isCompletedExceptionally()) {
+      id =
+          texts
+              .find(sourceId)
+              .map(entry -> prepare(version, entry.statement().text()))
+              .orElseGet(TargetLink::unknown);
+      if (ids.size() == MAX_IDS) {
+        ids.clear();
+      }
+      ids.put(ByteBuffer.wrap(BodyReader.bytesOf(sourceId)), id);
+    }
+    return id;
+  }
+
+  private CompletableFuture<ByteBuffer> prepare(int version, String text) {
+    return upstream
+        .read(MessageCodec.encode(version, new Prepare(text)))
+        .thenCompose(answer ->
+            answer.resultKind() == ResultKind.PREPARED
+                ? CompletableFuture.completedFuture(
+                    ByteBuffer.wrap(MessageCodec.decode(answer, Prepared.class).preparedQueryId))
+                : unknown());
+  }
+
+  private static CompletableFuture<ByteBuffer> unknown() {
+    return CompletableFuture.failedFuture(new IllegalStateException("not prepared"));
+  }
+
+  /** A PREPARE that is under way stays, so that many refused requests share it. */
+  private void forgetIds(RequestStatements request) {
+    for (RequestStatements.Part part : request.parts()) {
+      part.id().ifPresent(id -> ids.computeIfPresent(id, (_, each) -> each.isDone() ? null : each));
+    }
+  }
+
+  /** Counts a request's outcome, and returns whether it succeeded. */
+  boolean record(Frame answer) {
+    if (answer.opcode() == Opcode.RESULT) {
+      failuresInARow = 0;
+      return true;
+    }
+    recordFailure();
+    return false;
+  }
+
+  void recordFailure() {
+    if (++failuresInARow >= FAILURES_BEFORE_REST) {
+      failuresInARow = 0;
+      restsUntilNanos = ticker.nanos() + REST.toNanos();
+    }
+  }
+
+  void close() {
+    if (!closed) {
+      closed = true;
+      timer.cancel(false);
+      upstream.close("the copy has stopped on this node");
+    }
+  }
+
+  @Override
+  public List<Upstream.HandshakeStep> handshake() {
+    return handshake;
+  }
+
+  @Override
+  public void onDatabaseUnreachable() {
+    restsUntilNanos = ticker.nanos() + REST.toNanos();
+    if (!closed) {
+      upstream = new Upstream(connector, loop, this);
+    }
+  }
+
+  @Override
+  public void onReconnect(int retries) {
+    // The next database node reports the statements that it lacks.
+  }
+
+  @Override
+  public void onDatabaseEvent(Frame event) {
+    // The link registers for no events.
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * The endpoint's part in a table copy: it repeats writes on the target database, and can read from
+ * it. Start at {@link dev.weir.node.cql.mirror.ConnectionMirror}. {@code docs/design/copy.md}
+ * states the rules.
+ *
+ * <p>A request stays on the event loop of its driver connection. Each loop has its own connections
+ * to the target.
+ */
+@NullMarked
+package dev.weir.node.cql.mirror;
+
+import org.jspecify.annotations.NullMarked;

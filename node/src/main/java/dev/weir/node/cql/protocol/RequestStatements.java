@@ -1,0 +1,104 @@
+package dev.weir.node.cql.protocol;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The statements of a QUERY, EXECUTE or BATCH frame, and the edits that another database needs. */
+public final class RequestStatements {
+  /**
+   * One statement.
+   *
+   * @param text empty if it is prepared
+   * @param id a view of the frame's body
+   */
+  public record Part(String text, Optional<ByteBuffer> id, List<StatementFrame.Value> values) {}
+
+  private final Frame frame;
+  private final List<Part> parts = new ArrayList<>(1);
+  private final int flagsAt;
+  private final int timestampAt;
+
+  /**
+   * Parses a frame.
+   *
+   * @throws MalformedFrameException if the body is truncated
+   */
+  public RequestStatements(Frame frame) {
+    this.frame = frame;
+    BodyReader reader = frame.message();
+    if (frame.opcode() == Opcode.BATCH) {
+      reader.readByte();
+      for (int left = reader.readShort(); left > 0; left--) {
+        Part part = readPart(reader, reader.readByte() != 0, new ArrayList<>());
+        for (int values = reader.readShort(); values > 0; values--) {
+          part.values().add(new StatementFrame.Value("", reader.readValue()));
+        }
+      }
+      reader.readShort();
+      flagsAt = reader.position();
+      reader.read((reader.readByte() & StatementFrame.SERIAL_CONSISTENCY) != 0 ? Short.BYTES : 0);
+      timestampAt = reader.position();
+    } else {
+      StatementFrame statement = new StatementFrame(frame);
+      readPart(reader, frame.opcode() == Opcode.EXECUTE, statement.values());
+      flagsAt = statement.flagsAt();
+      timestampAt = statement.timestampAt();
+    }
+  }
+
+  private Part readPart(BodyReader reader, boolean prepared, List<StatementFrame.Value> values) {
+    parts.add(
+        prepared
+            ? new Part("", Optional.of(reader.read(reader.readShort())), values)
+            : new Part(reader.readLongString(), Optional.empty(), values));
+    return parts.getLast();
+  }
+
+  public Frame frame() {
+    return frame;
+  }
+
+  public List<Part> parts() {
+    return parts;
+  }
+
+  /** False if the database would date the writes by its own clock. */
+  public boolean hasTimestamp() {
+    return (frame.body()[flagsAt] & StatementFrame.TIMESTAMP) != 0;
+  }
+
+  /** Returns the same request with a default timestamp, in microseconds. */
+  public RequestStatements withTimestamp(long micros) {
+    byte[] bytes = Arrays.copyOf(frame.body(), timestampAt + Long.BYTES);
+    bytes[flagsAt] = (byte) (bytes[flagsAt] | StatementFrame.TIMESTAMP);
+    ByteBuffer.wrap(bytes).putLong(timestampAt, micros);
+    return new RequestStatements(frame.withBody(bytes));
+  }
+
+  /** Returns the frame without tracing, and with other ids for its prepared statements. */
+  public Frame withIds(UnaryOperator<ByteBuffer> translation) {
+    byte[] body = frame.body();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(body.length);
+    int copied = 0;
+    for (Part part : parts) {
+      if (part.id().isPresent()) {
+        ByteBuffer id = part.id().orElseThrow();
+        byte[] other = BodyReader.bytesOf(translation.apply(id));
+        bytes.write(body, copied, id.position() - Short.BYTES - copied);
+        bytes.write(other.length >>> Byte.SIZE);
+        bytes.write(other.length);
+        bytes.writeBytes(other);
+        copied = id.limit();
+      }
+    }
+    bytes.write(body, copied, body.length - copied);
+    return new Frame(
+        frame.versionByte(), frame.flags() & ~Frame.TRACING, 0, frame.opcode(), bytes.toByteArray());
+  }
+}

@@ -1,0 +1,255 @@
+package dev.weir.node.cql.statements;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Cuts a statement's tokens into clauses. It checks no syntax, because the database does. It relies
+ * on the reserved words, which cannot be unquoted names.
+ */
+final class RowAccessParser {
+  private static final int MAX_TOKENS = 1 << 18;
+  private static final Set<String> OPENING = Set.of("(", "[", "{");
+  private static final Set<String> CLOSING = Set.of(")", "]", "}");
+  private static final Set<String> WRITES = Set.of("insert", "update", "delete");
+  private static final Set<String> AFTER_WHERE = Set.of("if", "order", "limit", "allow", "using");
+
+  /** In braces, a colon starts a marker only after these. Otherwise it follows a key. */
+  private static final Set<String> BEFORE_TERM = Set.of("{", ",", ":", "+", "-", "*", "/", "%");
+
+  private static final Term COMPUTED = new Term.Computed();
+
+  private final String keyspace;
+  private final List<Term.Marker> markers = new ArrayList<>();
+
+  /** A marker is one token here: a question mark and its index. */
+  private final List<String> tokens = new ArrayList<>();
+
+  private final boolean complete;
+
+  RowAccessParser(String text, String keyspace) {
+    this.keyspace = keyspace;
+    List<String> raw = CqlTokenizer.tokens(text, MAX_TOKENS);
+    complete = raw.size() < MAX_TOKENS;
+    Deque<String> brackets = new ArrayDeque<>();
+    for (int i = 0; i < raw.size(); i++) {
+      String token = raw.get(i);
+      boolean followsKey = "{".equals(brackets.peek()) && !BEFORE_TERM.contains(raw.get(i - 1));
+      if (token.equals("?")) {
+        addMarker("");
+      } else if (token.equals(":") && !followsKey && i + 1 < raw.size()) {
+        addMarker(CqlTokenizer.name(raw.get(i + 1)));
+      } else if (!token.equals(";") && !(i > 0 && isMarkerName(raw.get(i - 1)))) {
+        tokens.add(token);
+      }
+      if (OPENING.contains(token)) {
+        brackets.push(token);
+      } else if (CLOSING.contains(token)) {
+        brackets.poll();
+      }
+    }
+  }
+
+  private boolean isMarkerName(String previous) {
+    return previous.equals(":") && !tokens.isEmpty() && isMarker(tokens.getLast());
+  }
+
+  private void addMarker(String name) {
+    tokens.add("?" + markers.size());
+    markers.add(new Term.Marker(markers.size(), name));
+  }
+
+  private static boolean isMarker(String token) {
+    return token.startsWith("?");
+  }
+
+  List<RowAccess> parse() {
+    if (!complete || tokens.isEmpty()) {
+      return List.of();
+    }
+    List<List<String>> statements = new ArrayList<>();
+    if (tokens.getFirst().equals("begin")) {
+      List<String> rest = before(tokens, Set.of("apply"));
+      rest = rest.subList(find(rest, WRITES), rest.size());
+      while (!rest.isEmpty()) {
+        int end = 1 + find(rest.subList(1, rest.size()), WRITES);
+        statements.add(rest.subList(0, end));
+        rest = rest.subList(end, rest.size());
+      }
+    } else {
+      statements.add(tokens);
+    }
+    List<RowAccess> all = statements.stream().map(this::access).flatMap(Optional::stream).toList();
+    return all.size() == statements.size() ? all : List.of();
+  }
+
+  private Optional<RowAccess> access(List<String> statement) {
+    String verb = statement.getFirst();
+    List<String> fromTable =
+        switch (verb) {
+          case "insert" -> after(statement, "into");
+          case "update" -> after(statement, "update");
+          case "delete", "select" -> after(statement, "from");
+          default -> List.of();
+        };
+    String table = Statement.tableOf(fromTable, keyspace);
+    if (table.isEmpty()) {
+      return Optional.empty();
+    }
+    int nameTokens = fromTable.size() > 2 && fromTable.get(1).equals(".") ? 3 : 1;
+    List<String> rest = fromTable.subList(nameTokens, fromTable.size());
+    boolean deterministic =
+        !rest.contains("if")
+            && isPure(rest)
+            && (!verb.equals("delete") || isPure(before(statement, Set.of("from"))));
+    boolean json = verb.equals("insert") && !rest.isEmpty() && rest.getFirst().equals("json");
+    Map<String, Term> assigned =
+        switch (verb) {
+          case "insert" -> json ? Map.of() : inserted(rest);
+          case "update" -> updated(before(after(rest, "set"), Set.of("where")));
+          case "delete" -> deleted(before(after(statement, "delete"), Set.of("from")));
+          default -> Map.of();
+        };
+    Map<String, Term> fixed = verb.equals("insert") ? assigned : restricted(after(rest, "where"));
+    return Optional.of(new RowAccess(table, fixed, assigned, json, deterministic));
+  }
+
+  /** Reads {@code (columns) VALUES (terms)}. */
+  private Map<String, Term> inserted(List<String> rest) {
+    List<List<String>> names = split(enclosed(rest), ",");
+    List<List<String>> terms = split(enclosed(after(rest, "values")), ",");
+    Map<String, Term> columns = new HashMap<>();
+    for (int i = 0; i < Math.min(names.size(), terms.size()); i++) {
+      columns.put(CqlTokenizer.name(names.get(i).getFirst()), term(terms.get(i)));
+    }
+    return columns;
+  }
+
+  private Map<String, Term> updated(List<String> assignments) {
+    Map<String, Term> columns = new HashMap<>();
+    for (List<String> each : split(assignments, ",")) {
+      boolean whole = each.size() > 2 && each.get(1).equals("=");
+      columns.merge(
+          CqlTokenizer.name(each.getFirst()),
+          whole ? term(each.subList(2, each.size())) : COMPUTED,
+          (_, _) -> COMPUTED);
+    }
+    return columns;
+  }
+
+  private static Map<String, Term> deleted(List<String> selectors) {
+    Map<String, Term> columns = new HashMap<>();
+    for (List<String> each : split(selectors, ",")) {
+      columns.merge(
+          CqlTokenizer.name(each.getFirst()),
+          each.size() == 1 ? new Term.Literal("null") : COMPUTED,
+          (_, _) -> COMPUTED);
+    }
+    return columns;
+  }
+
+  private Map<String, Term> restricted(List<String> fromWhere) {
+    Map<String, Term> columns = new HashMap<>();
+    for (List<String> relation : split(withoutGrouping(before(fromWhere, AFTER_WHERE)), "and")) {
+      if (relation.size() < 3) {
+        continue;
+      }
+      String column = CqlTokenizer.name(relation.getFirst());
+      List<String> right = relation.subList(2, relation.size());
+      if (relation.get(1).equals("=")) {
+        columns.put(column, term(right));
+      } else if (relation.get(1).equals("in")) {
+        columns.put(
+            column,
+            term(right) instanceof Term.Marker list
+                ? new Term.AnyIn(list)
+                : new Term.AnyOf(split(enclosed(right), ",").stream().map(this::term).toList()));
+      }
+    }
+    return columns;
+  }
+
+  /** GROUP and PER are not reserved, so only the next word tells a clause from a column. */
+  private static List<String> withoutGrouping(List<String> where) {
+    for (int i = 1; i < where.size(); i++) {
+      if (where.get(i).equals("by")
+          || (where.get(i).equals("partition") && where.get(i - 1).equals("per"))) {
+        return where.subList(0, i - 1);
+      }
+    }
+    return where;
+  }
+
+  private Term term(List<String> term) {
+    if (term.size() == 1 && isMarker(term.getFirst())) {
+      return markers.get(Integer.parseInt(term.getFirst().substring(1)));
+    }
+    if (term.stream().anyMatch(RowAccessParser::isMarker)) {
+      return COMPUTED;
+    }
+    // The column's type decides whether this is a literal.
+    return new Term.Literal(term.stream().map(RowAccessParser::text).collect(Collectors.joining()));
+  }
+
+  private static String text(String token) {
+    String quote = token.substring(0, 1);
+    return quote.equals("'") || quote.equals("\"")
+        ? quote + token.substring(1).replace(quote, quote + quote) + quote
+        : token;
+  }
+
+  private static boolean isPure(List<String> tokens) {
+    for (int i = 0; i + 1 < tokens.size(); i++) {
+      if (!tokens.get(i).equals("values") && Statement.callsImpure(tokens, i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the position of the first of these tokens outside brackets, or the size. */
+  private static int find(List<String> tokens, Set<String> wanted) {
+    int depth = 0;
+    for (int i = 0; i < tokens.size(); i++) {
+      String token = tokens.get(i);
+      if (depth == 0 && wanted.contains(token)) {
+        return i;
+      }
+      depth += OPENING.contains(token) ? 1 : CLOSING.contains(token) ? -1 : 0;
+    }
+    return tokens.size();
+  }
+
+  private static List<String> before(List<String> tokens, Set<String> ends) {
+    return tokens.subList(0, find(tokens, ends));
+  }
+
+  private static List<String> after(List<String> tokens, String word) {
+    return tokens.subList(Math.min(find(tokens, Set.of(word)) + 1, tokens.size()), tokens.size());
+  }
+
+  /** Returns the content of the parentheses that the tokens start with. */
+  private static List<String> enclosed(List<String> tokens) {
+    return before(after(tokens, "("), Set.of(")"));
+  }
+
+  /** Returns the parts between the separators outside brackets. None is empty. */
+  private static List<List<String>> split(List<String> tokens, String separator) {
+    List<List<String>> parts = new ArrayList<>();
+    for (int start = 0; start < tokens.size(); ) {
+      List<String> part = before(tokens.subList(start, tokens.size()), Set.of(separator));
+      if (!part.isEmpty()) {
+        parts.add(part);
+      }
+      start += part.size() + 1;
+    }
+    return parts;
+  }
+}

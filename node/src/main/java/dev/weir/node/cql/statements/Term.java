@@ -1,0 +1,40 @@
+package dev.weir.node.cql.statements;
+
+import dev.weir.node.cql.protocol.StatementFrame;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/** What a statement compares a column with, or assigns to it. */
+public sealed interface Term {
+  /** A constant, as CQL text. */
+  record Literal(String text) implements Term {}
+
+  /**
+   * A bind marker.
+   *
+   * @param index counts all markers of the text, from 0
+   * @param name empty for a question mark
+   */
+  record Marker(int index, String name) implements Term {
+    /** Finds the marker's value, by name if the values have names. */
+    public Optional<ByteBuffer> valueIn(List<StatementFrame.Value> values) {
+      if (!values.isEmpty() && !values.getFirst().name().isEmpty()) {
+        return values.stream()
+            .filter(value -> value.name().equals(name))
+            .findFirst()
+            .map(StatementFrame.Value::bytes);
+      }
+      return index < values.size() ? Optional.of(values.get(index).bytes()) : Optional.empty();
+    }
+  }
+
+  /** The terms of {@code IN (…)}. */
+  record AnyOf(List<Term> terms) implements Term {}
+
+  /** The marker of {@code IN ?}, whose value is a list. */
+  record AnyIn(Marker list) implements Term {}
+
+  /** An expression, or a change of a part of a column. Only the database knows the result. */
+  record Computed() implements Term {}
+}
