@@ -75,6 +75,16 @@ public final class AdminClient implements AutoCloseable {
     return parse(node, path, send(node, "POST", path, timeout), type);
   }
 
+  /** Posts a JSON document, and waits for the longer of {@code atLeast} and the timeout. */
+  public <T> T post(NodeAddress node, String path, byte[] json, Class<T> type, Duration atLeast) {
+    Duration wait = atLeast.compareTo(timeout) > 0 ? atLeast : timeout;
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(uri(node, path))
+            .header("Content-Type", JSON)
+            .POST(BodyPublishers.ofByteArray(json));
+    return parse(node, path, send(node, request, wait), type);
+  }
+
   private URI uri(NodeAddress node, String path) {
     try {
       return URI.create((security.tls().isPresent() ? "https://" : "http://") + node + path);
@@ -109,8 +119,11 @@ public final class AdminClient implements AutoCloseable {
    *     if the thread is interrupted
    */
   public HttpResponse<byte[]> send(NodeAddress node, String method, String path, Duration wait) {
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(uri(node, path)).method(method, BodyPublishers.noBody());
+    return send(
+        node, HttpRequest.newBuilder(uri(node, path)).method(method, BodyPublishers.noBody()), wait);
+  }
+
+  private HttpResponse<byte[]> send(NodeAddress node, HttpRequest.Builder request, Duration wait) {
     Payload token = security.credentials().get();
     if (token.size() > 0) {
       String text = StandardCharsets.ISO_8859_1.decode(token.view()).toString();

@@ -2,6 +2,8 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.admin.CopyPlanView;
+import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CqlView;
 import dev.weir.node.admin.HotChannel;
 import dev.weir.node.admin.MemberView;
@@ -34,8 +36,12 @@ final class RegionAdminClient implements AutoCloseable {
   /** Short, so that one hanging member delays the report little. */
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(2);
 
+  /** A plan connects to both databases and reads a sample, and the first one creates tables. */
+  private static final Duration COPY_TIMEOUT = Duration.ofMinutes(1);
+
   private static final Set<ErrorCode> FINAL_REFUSALS =
       Set.of(
+          ErrorCode.COPY_REFUSED,
           ErrorCode.EVACUATION_REFUSED,
           ErrorCode.FORMAT_CHANGE_STOPPED,
           ErrorCode.INVALID_ARGUMENT);
@@ -104,6 +110,31 @@ final class RegionAdminClient implements AutoCloseable {
   }
 
   private <T> T withStorage(Function<NodeAddress, T> request) {
+    return needingVersion("has only storage format 1", request);
+  }
+
+  /** Returns the region's latest copy, from the first contact that answers. */
+  CopyView copy() {
+    return withCopy(contact -> client.get(contact, "/copy", CopyView.class));
+  }
+
+  /** Sends a copy's description, in JSON, to the first contact that answers. */
+  CopyPlanView planCopy(byte[] spec) {
+    return withCopy(
+        contact -> client.post(contact, "/copy/plan", spec, CopyPlanView.class, COPY_TIMEOUT));
+  }
+
+  /** Posts a change of the copy to the first contact that answers. */
+  CopyView changeCopy(String path) {
+    return withCopy(
+        contact -> client.post(contact, path, new byte[0], CopyView.class, COPY_TIMEOUT));
+  }
+
+  private <T> T withCopy(Function<NodeAddress, T> request) {
+    return needingVersion("cannot copy tables", request);
+  }
+
+  private <T> T needingVersion(String lack, Function<NodeAddress, T> request) {
     return firstThatAnswers(contact -> {
       try {
         return request.apply(contact);
@@ -111,8 +142,7 @@ final class RegionAdminClient implements AutoCloseable {
         throw e.code() == ErrorCode.UNKNOWN_OPERATION
             ? new WeirException(
                 ErrorCode.UNKNOWN_OPERATION,
-                "the node at %s runs an older version, which has only storage format 1"
-                    .formatted(contact),
+                "the node at %s runs an older version, which %s".formatted(contact, lack),
                 e)
             : e;
       }

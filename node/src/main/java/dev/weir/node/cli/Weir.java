@@ -81,6 +81,7 @@ public final class Weir {
                 new DrainCommand(),
                 new RegionCommands(),
                 new StorageCommands(),
+                new CopyCommands(),
                 new ConfigCommand(),
                 new TokenCommand(),
                 new ErrorsCommand(),

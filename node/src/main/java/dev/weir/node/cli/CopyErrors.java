@@ -1,0 +1,90 @@
+package dev.weir.node.cli;
+
+import dev.weir.node.admin.CopyView;
+import dev.weir.node.admin.CopyView.Failure;
+import dev.weir.node.admin.CopyView.Pass;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists what is wrong with a copy, the gravest first. Details are indented below their line. */
+final class CopyErrors {
+
+  private CopyErrors() {}
+
+  /** Returns the errors of a copy that may still be under way. */
+  static List<String> of(CopyView view) {
+    List<String> lines = new ArrayList<>();
+    view.comparison().ifPresent(pass -> addFailures(lines, "comparison", pass));
+    view.history().ifPresent(pass -> addFailures(lines, "history", pass));
+    view.comparison().ifPresent(pass -> addDifferences(lines, pass));
+    lines.addAll(view.problems());
+    view.reads().held().ifPresent(why -> lines.add("the source answers all reads: " + why));
+    return lines;
+  }
+
+  /** Returns why a comparison proves nothing; empty if it proves the databases equal. */
+  static List<String> ofComparison(CopyView view) {
+    if (view.comparison().filter(Pass::succeeded).isPresent() && view.unproven().isEmpty()) {
+      return List.of();
+    }
+    List<String> lines = new ArrayList<>();
+    view.comparison()
+        .filter(pass -> !pass.ended())
+        .ifPresent(pass ->
+            lines.add(
+                "%,d of %,d ranges were not compared, because the copy is %s"
+                    .formatted(pass.ranges() - tried(pass), pass.ranges(), view.state())));
+    lines.addAll(of(view));
+    if (lines.isEmpty()) {
+      lines.add(view.unproven().orElse("the comparison has not found every range equal"));
+    }
+    return lines;
+  }
+
+  static long tried(Pass pass) {
+    return pass.rangesDone() + pass.rangesFailed() + pass.rangesDiffering();
+  }
+
+  private static void addFailures(List<String> lines, String name, Pass pass) {
+    if (pass.rangesFailed() == 0) {
+      return;
+    }
+    lines.add(
+        "the %s left out rows in %,d of %,d ranges"
+            .formatted(name, pass.rangesFailed(), pass.ranges()));
+    String previous = "";
+    for (Failure failure : pass.failures()) {
+      // A database that is down fails every range in the same words.
+      if (failure.advice().isPresent() || !failure.error().equals(previous)) {
+        lines.add(
+            "  %s, tokens (%s, %s], %s: %s"
+                .formatted(
+                    failure.table(),
+                    failure.after(),
+                    failure.upTo(),
+                    failure.database(),
+                    failure.error()));
+        failure.advice().ifPresent(advice -> lines.add("    " + advice));
+      }
+      previous = failure.error();
+    }
+  }
+
+  private static void addDifferences(List<String> lines, Pass pass) {
+    if (pass.differingRows() > 0) {
+      lines.add(
+          pass.differingRows() == 1
+              ? "1 row differs"
+              : "%,d rows differ".formatted(pass.differingRows()));
+      pass.differences().forEach(difference -> lines.add("  " + difference));
+      if (pass.differingRows() > pass.differences().size()) {
+        lines.add("  and %,d more".formatted(pass.differingRows() - pass.differences().size()));
+      }
+    }
+    if (pass.changingRows() > 0) {
+      lines.add(
+          "rows that changed at every look, and so were not compared: %,d"
+              .formatted(pass.changingRows()));
+    }
+  }
+}

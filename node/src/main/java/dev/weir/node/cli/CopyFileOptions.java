@@ -1,0 +1,57 @@
+package dev.weir.node.cli;
+
+import dev.weir.messages.WeirException;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.config.YamlFile;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Mixin that reads the file of {@code weir copy plan}. The node checks its keys. */
+final class CopyFileOptions {
+
+  private static final String INTO = "into";
+
+  /** What a copy can write to besides a second database. */
+  enum Into {
+    WEIR
+  }
+
+  @Option(
+      names = "--into",
+      paramLabel = "weir",
+      description = "Copy into Weir's own message tables, as the file's section 'into' says.")
+  private @Nullable Into into;
+
+  boolean isGiven() {
+    return into != null;
+  }
+
+  /** Returns the body of {@code POST /copy/plan}. */
+  byte[] read(Path file) {
+    Map<String, Object> spec = YamlFile.read(file);
+    if (isGiven() && !spec.containsKey(INTO)) {
+      throw WeirException.invalid(
+          "--into weir needs the section 'into' in %s, which names the columns".formatted(file));
+    }
+    if (!isGiven() && spec.containsKey(INTO)) {
+      throw WeirException.invalid(
+          "%s has the section 'into'; add --into weir to write to Weir's tables".formatted(file));
+    }
+    spec.computeIfPresent("tables", (_, tables) -> asList(tables));
+    if (spec.get("to") instanceof Map<?, ?> section) {
+      Map<Object, Object> to = new LinkedHashMap<>(section);
+      to.computeIfPresent("contact-points", (_, points) -> asList(points));
+      spec.put("to", to);
+    }
+    return AdminJson.write(spec);
+  }
+
+  /** A list may be written with commas alone, as in the node's configuration. */
+  private static Object asList(Object value) {
+    return value instanceof String text ? List.of(text.strip().split("\\s*,\\s*", -1)) : value;
+  }
+}
