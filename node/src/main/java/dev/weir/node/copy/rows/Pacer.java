@@ -1,0 +1,112 @@
+package dev.weir.node.copy.rows;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+
+/**
+ * Makes a copy yield to the application. The workers of a node share one. Thread-safe.
+ *
+ * <p>The pacer compares the time that recent answers took with the best time of the same kind of
+ * work. Beyond twice the best, workers rest between pages, in proportion to the delay.
+ */
+public final class Pacer {
+  /** Answers may take this many times the best before workers rest. */
+  private static final double TOLERATED_SLOWDOWN = 2;
+
+  /** A worker rests at most this many times as long as it worked, so a copy always advances. */
+  private static final double MAX_REST_PER_WORK = 4;
+
+  private static final Duration MAX_REST = Duration.ofSeconds(2);
+
+  /** The weight of the newest answer in the recent time. */
+  private static final double SMOOTHING = 1 / 16.0;
+
+  /** A request without data costs about as much as this many bytes. */
+  private static final int BYTES_PER_REQUEST = 16 * 1024;
+
+  /** The best time doubles in this period, because tables and databases change. */
+  private static final Duration BEST_DOUBLES = Duration.ofMinutes(1);
+
+  /** A kind of work without answers for this long has no effect on the pace. */
+  private static final Duration STALE = Duration.ofSeconds(10);
+
+  /** The kinds of work, each with a best time of its own. */
+  public enum Work {
+    SOURCE_READ,
+    TARGET_READ,
+    TARGET_WRITE
+  }
+
+  private final CopyClock clock;
+  private final Map<Work, AnswerTimes> times = new EnumMap<>(Work.class);
+
+  public Pacer(CopyClock clock) {
+    this.clock = clock;
+  }
+
+  /** Notes that a request which moved {@code bytes} took {@code nanos}. */
+  public synchronized void onAnswer(Work work, long nanos, long bytes) {
+    double cost = Math.max(1, nanos) / (double) (bytes + BYTES_PER_REQUEST);
+    long now = clock.nanoTime().getAsLong();
+    times.computeIfAbsent(work, _ -> new AnswerTimes(cost, now)).add(cost, now);
+  }
+
+  /** Notes a timeout or an overload. It sets the slowest pace. */
+  public synchronized void onFailure(Work work) {
+    AnswerTimes known = times.get(work);
+    if (known != null) {
+      known.fail(clock.nanoTime().getAsLong());
+    }
+  }
+
+  /** Pauses a worker that has worked for {@code workedNanos} since its last call. */
+  public void rest(long workedNanos) {
+    long nanos = Math.min((long) (workedNanos * restPerWork()), MAX_REST.toNanos());
+    if (nanos > 0) {
+      clock.pause().accept(Duration.ofNanos(nanos));
+    }
+  }
+
+  /** How many times as long as it works a worker rests; 0 at full speed. */
+  public synchronized double restPerWork() {
+    long now = clock.nanoTime().getAsLong();
+    double slowdown = 0;
+    for (AnswerTimes each : times.values()) {
+      if (now - each.updated < STALE.toNanos()) {
+        slowdown = Math.max(slowdown, each.recent / each.best);
+      }
+    }
+    return Math.clamp(slowdown / TOLERATED_SLOWDOWN - 1, 0, MAX_REST_PER_WORK);
+  }
+
+  /** Nanoseconds per byte. */
+  private static final class AnswerTimes {
+    private double recent;
+    private double best;
+    private long updated;
+
+    AnswerTimes(double cost, long now) {
+      recent = cost;
+      best = cost;
+      updated = now;
+    }
+
+    void add(double cost, long now) {
+      // The cap lets the pace recover soon after one very late answer.
+      recent += (Math.min(cost, 2 * slowest()) - recent) * SMOOTHING;
+      double doublings = (now - updated) / (double) BEST_DOUBLES.toNanos();
+      best = Math.min(recent, best * Math.pow(2, doublings));
+      updated = now;
+    }
+
+    void fail(long now) {
+      recent = Math.max(recent, slowest());
+      updated = now;
+    }
+
+    private double slowest() {
+      return best * TOLERATED_SLOWDOWN * (1 + MAX_REST_PER_WORK);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.weir.node.copy.rows.schema;
+
+import static java.util.stream.Collectors.joining;
+
+import com.datastax.oss.driver.api.core.type.DataType;
+import com.datastax.oss.driver.api.core.type.ListType;
+import com.datastax.oss.driver.api.core.type.MapType;
+import com.datastax.oss.driver.api.core.type.SetType;
+import com.datastax.oss.driver.api.core.type.TupleType;
+import com.datastax.oss.driver.api.core.type.UserDefinedType;
+import com.datastax.oss.driver.api.core.type.VectorType;
+import dev.weir.node.copy.rows.schema.Column.Kind;
+import dev.weir.node.copy.rows.schema.Column.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Whether a table can be copied into another. Each entry is a text for the operator, which starts
+ * with the table's name.
+ *
+ * @param obstacles what prevents the copy
+ * @param losses what the copy cannot keep
+ */
+public record SchemaComparison(List<String> obstacles, List<String> losses) {
+
+  public SchemaComparison {
+    obstacles = List.copyOf(obstacles);
+    losses = List.copyOf(losses);
+  }
+
+  public static SchemaComparison of(TableShape source, TableShape target) {
+    return new SchemaComparison(
+        named(source, obstacles(source, target)), named(source, losses(source, target)));
+  }
+
+  private static List<String> named(TableShape table, List<String> texts) {
+    return texts.stream().map(text -> table.keyspace() + "." + table.name() + ": " + text).toList();
+  }
+
+  private static List<String> obstacles(TableShape source, TableShape target) {
+    List<String> found = new ArrayList<>();
+    if (!source.murmur3() || !target.murmur3()) {
+      found.add("both databases must use the Murmur3Partitioner");
+    }
+    if (!key(source).equals(key(target))) {
+      found.add(differs("the primary key", key(source), key(target)));
+    }
+    for (Column column : source.columns()) {
+      Optional<Column> twin = target.column(column.name());
+      if (twin.isEmpty()) {
+        found.add("the target lacks the column %s %s".formatted(column.name(), declared(column)));
+      } else if (!declared(column).equals(declared(twin.get()))) {
+        found.add(differs("the column " + column.name(), declared(column), declared(twin.get())));
+      }
+    }
+    // SELECT * would return other columns once reads are turned.
+    target.columns().stream()
+        .filter(column -> source.column(column.name()).isEmpty())
+        .forEach(column -> found.add("only the target has the column " + column.name()));
+    // Live writes without a TTL get each table's own default.
+    if (source.defaultTtl() != target.defaultTtl()) {
+      found.add(differs("default_time_to_live", source.defaultTtl(), target.defaultTtl()));
+    }
+    return found;
+  }
+
+  private static List<String> losses(TableShape source, TableShape target) {
+    List<String> found = new ArrayList<>();
+    Predicate<Column> timedInTarget = c -> target.column(c.name()).map(Column::timed).orElse(true);
+    names(source, c -> !c.isKey() && c.kind() != Kind.COUNTER && !c.timed())
+        .map(
+            "the source does not tell the write times and TTLs of %s; they get those of the row's oldest cell"
+                ::formatted)
+        .ifPresent(found::add);
+    names(source, c -> c.timed() && !timedInTarget.test(c))
+        .map(
+            "the target does not tell the write times and TTLs of %s; only the values are compared"
+                ::formatted)
+        .ifPresent(found::add);
+    names(source, c -> c.kind() == Kind.LIST && !timedInTarget.test(c))
+        .map("the elements of %s get the time of the copy as their write time"::formatted)
+        .ifPresent(found::add);
+    if (source.has(Kind.COUNTER)) {
+      found.add("counters keep their values, but not their write times");
+    }
+    if (source.columns().stream().noneMatch(column -> column.role() == Role.REGULAR)) {
+      found.add(
+          "rows of key columns alone do not tell their write time and TTL;"
+              + " they get the table's default TTL");
+    }
+    return found;
+  }
+
+  private static Optional<String> names(TableShape table, Predicate<Column> chosen) {
+    String names = table.columns().stream().filter(chosen).map(Column::name).collect(joining(", "));
+    return names.isEmpty() ? Optional.empty() : Optional.of(names);
+  }
+
+  private static String differs(String what, Object inSource, Object inTarget) {
+    return "%s is %s in the source, but %s in the target".formatted(what, inSource, inTarget);
+  }
+
+  private static String key(TableShape table) {
+    return table.partitionKey().stream().map(Column::name).collect(joining(", ", "((", ")"))
+        + table.clustering().stream()
+            .map(c -> ", " + c.name() + (c.role() == Role.DESCENDING ? " DESC" : ""))
+            .collect(joining())
+        + ")";
+  }
+
+  private static String declared(Column column) {
+    String type = structure(column.type());
+    boolean frozen = column.kind() == Kind.SCALAR && Kind.canHaveElements(column.type());
+    return (frozen ? "frozen<" + type + ">" : type)
+        + (column.role() == Role.STATIC ? " static" : "");
+  }
+
+  /** Spells out user-defined types, because their fields decide what the bytes mean. */
+  private static String structure(DataType type) {
+    return switch (type) {
+      case SetType set -> "set<" + structure(set.getElementType()) + ">";
+      case ListType list -> "list<" + structure(list.getElementType()) + ">";
+      case MapType map ->
+          "map<" + structure(map.getKeyType()) + ", " + structure(map.getValueType()) + ">";
+      case VectorType vector ->
+          "vector<" + structure(vector.getElementType()) + ", " + vector.getDimensions() + ">";
+      case TupleType tuple ->
+          tuple.getComponentTypes().stream()
+              .map(SchemaComparison::structure)
+              .collect(joining(", ", "tuple<", ">"));
+      case UserDefinedType fields ->
+          IntStream.range(0, fields.getFieldNames().size())
+              .mapToObj(
+                  i ->
+                      fields.getFieldNames().get(i).asInternal()
+                          + " "
+                          + structure(fields.getFieldTypes().get(i)))
+              .collect(joining(", ", fields.getName().asInternal() + "(", ")"));
+      default -> type.asCql(false, true);
+    };
+  }
+}
