@@ -1,0 +1,40 @@
+package dev.weir.node.copy.state;
+
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
+/** The tables of a region's copy. */
+public record CopyTables(
+    StateKeyspace keyspace,
+    ControlTable control,
+    JobTable jobs,
+    ParticipantTable participants,
+    MissedKeyTable missedKeys) {
+
+  /** Sends no statement. For {@code onChange}, see {@link ControlTable}. */
+  public static CopyTables in(
+      StateKeyspace keyspace,
+      String region,
+      BiConsumer<Optional<CopyRecord>, CopyRecord> onChange) {
+    return new CopyTables(
+        keyspace,
+        new ControlTable(keyspace, region, onChange),
+        new JobTable(keyspace),
+        new ParticipantTable(keyspace),
+        new MissedKeyTable(keyspace));
+  }
+
+  /** Deletes the rows of a copy that another has replaced. */
+  public void delete(CopyRecord old) {
+    jobs.delete(old.id(), old.proof().history());
+    old.proof().comparison().ifPresent(pass -> jobs.delete(old.id(), pass));
+    participants.read(old.id()).forEach(participant -> delete(old.id(), participant));
+  }
+
+  /** Deletes a participant and its log. */
+  public void delete(UUID copy, Participant participant) {
+    missedKeys.delete(participant);
+    participants.delete(copy, participant.incarnation());
+  }
+}

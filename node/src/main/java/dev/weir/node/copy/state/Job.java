@@ -1,0 +1,90 @@
+package dev.weir.node.copy.state;
+
+import dev.weir.node.copy.rows.RangeResult;
+import dev.weir.node.copy.rows.RangeResult.Failure;
+import dev.weir.node.copy.rows.TokenRange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The work on one range in one pass.
+ *
+ * @param version counts the changes of its row; 0 while it has none
+ * @param owner the incarnation that works on it; its heartbeat is the lease
+ */
+public record Job(int number, int version, Optional<UUID> owner, Optional<Outcome> outcome) {
+
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(2);
+  private static final int MAX_DOUBLINGS = 6;
+
+  /** The latest result, from round {@code round}. */
+  public record Outcome(int round, int tries, long atMillis, RangeResult result) {}
+
+  static Job untouched(int number) {
+    return new Job(number, 0, Optional.empty(), Optional.empty());
+  }
+
+  /** Whether the range is copied, or equal. Changing rows are left to the repairs. */
+  public boolean done() {
+    return outcome
+        .map(Outcome::result)
+        .filter(result -> result.failures().isEmpty() && result.differing() == 0)
+        .isPresent();
+  }
+
+  /** Returns the result that counts in the present round of {@code pass}. */
+  public Optional<RangeResult> result(Pass pass) {
+    return outcome.filter(last -> done() || last.round() == pass.round()).map(Outcome::result);
+  }
+
+  /** Whether the range needs work now. The history retries after 2 s, and at most after 128 s. */
+  public boolean isDue(Pass pass, long nowMillis) {
+    if (result(pass).isEmpty()) {
+      return true;
+    }
+    Outcome last = outcome.orElseThrow();
+    long pause = FIRST_RETRY.toMillis() << Math.min(last.tries() - 1, MAX_DOUBLINGS);
+    return pass.copies() && !done() && nowMillis >= last.atMillis() + pause;
+  }
+
+  /** Returns the tokens to work on. The history repeats only what failed. */
+  public List<TokenRange> parts(Pass pass, TokenRange whole) {
+    return outcome
+        .filter(_ -> pass.copies())
+        .map(last -> last.result().failures().stream().map(Failure::range).toList())
+        .orElse(List.of(whole));
+  }
+
+  /** Sums the results of the {@link #parts}. */
+  public Outcome after(Pass pass, List<RangeResult> results, long nowMillis) {
+    long earlier = outcome.filter(_ -> pass.copies()).map(last -> last.result().rows()).orElse(0L);
+    var sum =
+        new RangeResult(
+            earlier + results.stream().mapToLong(RangeResult::rows).sum(),
+            bounded(results.stream().flatMap(result -> result.failures().stream()).toList()),
+            results.stream().mapToLong(RangeResult::differing).sum(),
+            results.stream().flatMap(result -> result.examples().stream()).toList(),
+            results.stream().mapToLong(RangeResult::changing).sum());
+    return new Outcome(pass.round(), outcome.map(Outcome::tries).orElse(0) + 1, nowMillis, sum);
+  }
+
+  /** The last failure grows over those beyond the limit, so that no token is forgotten. */
+  private static List<Failure> bounded(List<Failure> failures) {
+    if (failures.size() <= RangeResult.MAX_LISTED) {
+      return failures;
+    }
+    List<Failure> sorted = new ArrayList<>(failures);
+    sorted.sort(Comparator.comparingLong(failure -> failure.range().after()));
+    List<Failure> rest = sorted.subList(RangeResult.MAX_LISTED - 1, sorted.size());
+    Failure first = rest.getFirst();
+    long upTo = rest.stream().mapToLong(failure -> failure.range().upTo()).max().orElseThrow();
+    rest.clear();
+    var hull = new TokenRange(first.range().after(), upTo);
+    sorted.add(new Failure(hull, first.side(), first.unreadable(), first.error()));
+    return List.copyOf(sorted);
+  }
+}

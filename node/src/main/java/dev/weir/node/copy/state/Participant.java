@@ -1,0 +1,66 @@
+package dev.weir.node.copy.state;
+
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * One incarnation of a node in a copy: from its start, or the copy's, to its end.
+ *
+ * @param closedAt the last heartbeat whose possible losses are recorded as a gap
+ * @param listed the length of its log of missed keys
+ * @param repaired the position up to which the repairer has worked through that log
+ */
+public record Participant(
+    UUID incarnation, Heartbeat heartbeat, long closedAt, long listed, long repaired) {
+
+  /** Above every heartbeat's number, and below every write time of a clock. */
+  static final long ENDED = 1L << 40;
+
+  /**
+   * What a node reports every second.
+   *
+   * @param number counts from 1
+   * @param round the latest round before which the node mirrors, and has recorded its gaps
+   * @param held why the node turns no reads, although the operator asks for it
+   * @param repairedUpToMillis every key missed before this time is repaired; 0 if unknown
+   */
+  public record Heartbeat(
+      String node,
+      long number,
+      int round,
+      int readPercent,
+      Optional<String> held,
+      Optional<String> problem,
+      long repairedUpToMillis,
+      Counts counts) {}
+
+  /** An incarnation's counts since it joined; {@code queued} and the rate are present values. */
+  public record Counts(
+      long mirrored,
+      long unrepeatable,
+      long dropped,
+      long queued,
+      long targetReads,
+      long fallbackReads,
+      long repairs,
+      long rowsPerSecond) {}
+
+  /** Whether it holds its leases. A node that was given up opens again with its next heartbeat. */
+  public boolean open() {
+    return heartbeat.number() > closedAt;
+  }
+
+  /** Whether it can never return. */
+  public boolean ended() {
+    return closedAt == ENDED;
+  }
+
+  /** Returns the number of its missed keys that wait for a repair. */
+  public long backlog() {
+    return Math.max(0, listed - repaired);
+  }
+
+  public String node() {
+    return heartbeat.node();
+  }
+}

@@ -1,0 +1,63 @@
+package dev.weir.node.copy.state;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.ResultSet;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Creates the copy's tables, and runs their statements. The tables are no schema migration, so
+ * older nodes go on starting.
+ */
+public final class StateKeyspace {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration SCHEMA_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The control table comes last, so that it implies the others. */
+  private static final List<String> SCHEMA =
+      List.of(JobTable.SCHEMA, ParticipantTable.SCHEMA, MissedKeyTable.SCHEMA, ControlTable.SCHEMA);
+
+  /** Newer nodes may add fields. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+  private final CqlSession session;
+
+  /** Uses a session that is logged in to Weir's keyspace, and follows its schema. */
+  public StateKeyspace(CqlSession session) {
+    this.session = session;
+  }
+
+  /** Asks the driver's metadata, so it sends no statement. */
+  boolean exists() {
+    return session
+        .getKeyspace()
+        .flatMap(session.getMetadata()::getKeyspace)
+        .flatMap(keyspace -> keyspace.getTable(ControlTable.NAME))
+        .isPresent();
+  }
+
+  /** Creates the tables that are missing. */
+  public void create() {
+    SCHEMA.forEach(cql -> session.execute(SimpleStatement.newInstance(cql).setTimeout(SCHEMA_TIMEOUT)));
+  }
+
+  ResultSet run(String cql, @Nullable Object... values) {
+    return session.execute(SimpleStatement.newInstance(cql, values).setTimeout(TIMEOUT));
+  }
+
+  static String json(Object document) {
+    return JSON.writeValueAsString(document);
+  }
+
+  static <T> Optional<T> document(Row row, String column, Class<T> type) {
+    return Optional.ofNullable(row.getString(column)).map(json -> JSON.readValue(json, type));
+  }
+}
