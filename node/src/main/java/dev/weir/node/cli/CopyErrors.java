@@ -81,10 +81,5 @@ final class CopyErrors {
         lines.add("  and %,d more".formatted(pass.differingRows() - pass.differences().size()));
       }
     }
-    if (pass.changingRows() > 0) {
-      lines.add(
-          "rows that changed at every look, and so were not compared: %,d"
-              .formatted(pass.changingRows()));
-    }
   }
 }

@@ -23,7 +23,7 @@ final class CopyFileOptions {
   @Option(
       names = "--into",
       paramLabel = "weir",
-      description = "Copy into Weir's own message tables, as the file's section 'into' says.")
+      description = "Copy into Weir's own message tables. The file then has no section 'to'.")
   private @Nullable Into into;
 
   boolean isGiven() {
@@ -33,11 +33,9 @@ final class CopyFileOptions {
   /** Returns the body of {@code POST /copy/plan}. */
   byte[] read(Path file) {
     Map<String, Object> spec = YamlFile.read(file);
-    if (isGiven() && !spec.containsKey(INTO)) {
-      throw WeirException.invalid(
-          "--into weir needs the section 'into' in %s, which names the columns".formatted(file));
-    }
-    if (!isGiven() && spec.containsKey(INTO)) {
+    if (isGiven()) {
+      spec.putIfAbsent(INTO, Map.of());
+    } else if (spec.containsKey(INTO)) {
       throw WeirException.invalid(
           "%s has the section 'into'; add --into weir to write to Weir's tables".formatted(file));
     }

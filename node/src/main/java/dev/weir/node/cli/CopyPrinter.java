@@ -99,9 +99,14 @@ final class CopyPrinter {
                     ? "Equal: %,d rows in %,d ranges.".formatted(pass.rows(), pass.ranges())
                     : "Not proven: %,d of %,d ranges are equal; %,d rows were compared."
                         .formatted(pass.rangesDone(), pass.ranges(), pass.rows())));
-    if (view.comparison().filter(pass -> pass.rangesDiffering() > 0).isPresent()) {
+    if (view.comparison().filter(pass -> pass.differingRows() > 0).isPresent()) {
       output.line("The nodes repair the rows that differ.");
     }
+    view.comparison()
+        .map(Pass::changingRows)
+        .filter(rows -> rows > 0)
+        .ifPresent(rows ->
+            output.line("Rows that changed at every look, and are copied again: %,d.".formatted(rows)));
     nextStep(view).ifPresent(this::next);
     return status;
   }

@@ -1,0 +1,95 @@
+package dev.weir.chaos.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CopyView;
+import dev.weir.node.cli.CommandsInProcess;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Runs the commands of {@code weir copy}, and prints them with their output. Methods block. */
+final class Operator {
+
+  /** What a command has printed, and its exit status. */
+  record Result(int status, String out, String err) {
+
+    <T> T json(Class<T> type) {
+      return AdminJson.read(out.lines().toList().getLast().getBytes(StandardCharsets.UTF_8), type);
+    }
+  }
+
+  private final String adminAddresses;
+  private final Duration waitLimit;
+
+  Operator(String adminAddresses, Duration waitLimit) {
+    this.adminAddresses = adminAddresses;
+    this.waitLimit = waitLimit;
+  }
+
+  Result run(String... arguments) {
+    Result result = runSilently(arguments);
+    System.out.printf(
+        "$ weir copy %s (exit code %d)%n%s",
+        String.join(" ", arguments), result.status(), result.out().indent(4));
+    result.err().lines().filter(line -> line.startsWith("weir:")).forEach(System.out::println);
+    return result;
+  }
+
+  /** Runs a command that must succeed. */
+  Result must(String... arguments) {
+    Result result = run(arguments);
+    assertThat(result.status()).as(result::toString).isZero();
+    return result;
+  }
+
+  private Result runSilently(String... arguments) {
+    CommandsInProcess command = new CommandsInProcess(Map.of("WEIR_ADMIN", adminAddresses));
+    int status =
+        command.run(Stream.concat(Stream.of("copy"), Stream.of(arguments)).toArray(String[]::new));
+    return new Result(status, command.out(), command.err());
+  }
+
+  CopyView status() {
+    return awaitStatus("a node answers", _ -> true);
+  }
+
+  /** Returns the first status that meets the condition. */
+  CopyView awaitStatus(String what, Predicate<CopyView> condition) {
+    return awaitStatus(what, condition, Duration.ZERO);
+  }
+
+  private CopyView awaitStatus(String what, Predicate<CopyView> condition, Duration steady) {
+    AtomicReference<Result> last = new AtomicReference<>();
+    try {
+      return await(what)
+          .atMost(waitLimit)
+          .during(steady)
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(waitLimit.toMinutes() > 10 ? 1_000 : 250))
+          .until(
+              () -> view(last.updateAndGet(_ -> runSilently("status", "-o", "json"))),
+              view -> view.filter(condition).isPresent())
+          .orElseThrow();
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("timed out until %s; the last status: %s".formatted(what, last), e);
+    }
+  }
+
+  /** Waits until the condition has held for longer than the nodes need to report a change. */
+  void awaitSteadyStatus(String what, Predicate<CopyView> condition) {
+    awaitStatus(what, condition, Duration.ofSeconds(3));
+  }
+
+  /** Empty if the command has failed. */
+  private static Optional<CopyView> view(Result status) {
+    return status.err().isEmpty() ? Optional.of(status.json(CopyView.class)) : Optional.empty();
+  }
+}
