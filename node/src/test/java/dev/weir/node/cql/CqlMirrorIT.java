@@ -1,0 +1,286 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static dev.weir.node.cql.TestEndpoint.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.BatchType;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.request.AuthResponse;
+import com.datastax.oss.protocol.internal.request.Batch;
+import com.datastax.oss.protocol.internal.request.Execute;
+import com.datastax.oss.protocol.internal.request.Prepare;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.Startup;
+import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import com.datastax.oss.protocol.internal.response.result.Prepared;
+import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.cql.mirror.MirrorPlan;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.upstream.Database;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An endpoint between two databases. The second one asks for a login. */
+@Tag("long")
+class CqlMirrorIT implements MirrorPlan.MissedWrites {
+  private static final InetSocketAddress SECOND = new InetSocketAddress("127.0.32.9", 9042);
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir private static Path directory;
+  private static EmbeddedCassandra database;
+  private static RawDriver second;
+
+  private final List<String> missed = new CopyOnWriteArrayList<>();
+
+  @BeforeAll
+  static void start() throws IOException {
+    DatabaseTuning tuning =
+        DatabaseTuning.DEFAULT
+            .withYaml("authenticator", "PasswordAuthenticator")
+            .withYaml("authorizer", "CassandraAuthorizer");
+    var member = new CassandraMember("db", SECOND.getHostString(), "eu", "r1");
+    database = EmbeddedCassandra.start(new DatabaseSpec("second", List.of(member), directory, tuning));
+    second = new RawDriver(new Socket(SECOND.getAddress(), SECOND.getPort()));
+    second.call(new Startup());
+    // The database creates its superuser in the background.
+    eventually(() -> second.call(new AuthResponse(token("cassandra"))).opcode() == Opcode.AUTH_SUCCESS);
+    for (String statement : TestEndpoint.schema("mirrored")) {
+      second.query(statement);
+      direct(statement);
+    }
+    second.query("CREATE ROLE guest WITH LOGIN = true AND PASSWORD = 'guest'");
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    second.close();
+    database.close();
+  }
+
+  private static ByteBuffer token(String user) {
+    return ByteBuffer.wrap("\0%1$s\0%1$s".formatted(user).getBytes(UTF_8));
+  }
+
+  private static ByteBuffer number(int value) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(0, value);
+  }
+
+  @Override
+  public void onKey(String table, List<ByteBuffer> key, boolean unsettled) {
+    missed.add(key.getFirst().getInt(0) + (unsettled ? " unsettled" : ""));
+  }
+
+  @Override
+  public void onUnknownRows(String reason) {
+    missed.add(reason);
+  }
+
+  private Mirror mirror(TestEndpoint weir, InetSocketAddress target, Optional<ByteBuffer> login) {
+    var key =
+        new MirrorPlan.KeyColumn("k", text -> Optional.of(number(Integer.parseInt(text))));
+    var nodes = List.of(new Database.Node(new UUID(0, 3), target, true, true));
+    Mirror mirror = weir.endpoint.mirror();
+    mirror.start(
+        new MirrorPlan(
+            Map.of("mirrored.t", new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of())),
+            Optional.of(
+                new MirrorPlan.Target(
+                    new Database(() -> nodes, Optional.empty(), false, new RetryBudget(10)), login)),
+            this,
+            InstantSource.system()));
+    return mirror;
+  }
+
+  private Mirror mirror(TestEndpoint weir, InetSocketAddress target) {
+    return mirror(weir, target, Optional.of(token("cassandra")));
+  }
+
+  private static String insert(int key, String value) {
+    return "INSERT INTO mirrored.t (k, v) VALUES (%d, '%s')".formatted(key, value);
+  }
+
+  private static String select(int key) {
+    return "SELECT v FROM mirrored.t WHERE k = " + key;
+  }
+
+  private static Batch batch(byte[] id, int key, String other) {
+    return new Batch(
+        BatchType.LOGGED,
+        List.of(id, other),
+        List.of(List.of(number(key)), List.of()),
+        ConsistencyLevel.ONE,
+        ConsistencyLevel.SERIAL,
+        QueryOptions.NO_DEFAULT_TIMESTAMP,
+        null,
+        QueryOptions.NO_NOW_IN_SECONDS);
+  }
+
+  @Test
+  void writesOfEachKind_reachTheTarget_withTheSourcesTimestamp() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      Mirror mirror = mirror(weir, SECOND);
+      RawDriver driver = weir.connect();
+      driver.query("USE mirrored");
+      driver.query(insert(10, "text"));
+      Execute update = driver.prepare("UPDATE t SET v = 'prepared' WHERE k = ?", number(11));
+      driver.call(update);
+      driver.call(batch(update.queryId, 12, insert(13, "batched")));
+      driver.query("BEGIN BATCH " + insert(14, "gone") + " APPLY BATCH");
+      driver.query("DELETE FROM t WHERE k = 14");
+      assertThat(mirror.awaitIdle(PATIENCE)).isTrue();
+      // The target forgets its prepared statements.
+      second.query("ALTER TABLE mirrored.t ADD extra int");
+      driver.call(batch(update.queryId, 15, insert(16, "again")));
+      assertThat(mirror.awaitIdle(PATIENCE)).isTrue();
+
+      String all = "SELECT k, v, writetime(v) FROM mirrored.t WHERE k IN (10,11,12,13,14,15,16)";
+      assertThat(RawDriver.rows(second.query(all))).hasSize(6).isEqualTo(RawDriver.rows(direct(all)));
+      assertThat(missed).isEmpty();
+      assertThat(mirror.counts().mirrored()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void conditionsAndLostAnswers_areReported_andRefusedWritesAreNot() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      mirror(weir, SECOND);
+      RawDriver driver = weir.connect();
+      driver.query(insert(20, "first") + " IF NOT EXISTS");
+      driver.call(new Query("INSERT INTO mirrored.t (k, none) VALUES (21, 1)"));
+      driver.call(new Query("ALTER TABLE mirrored.t DROP none"));
+      driver.query("ALTER TABLE mirrored.t WITH comment = 'harmless'");
+      driver.query("ALTER TABLE mirrored.t ADD added int");
+      weir.relay.hold();
+      driver.send(1, new Query(insert(22, "lost")));
+      weir.relay.awaitHeldAnswer();
+      weir.relay.cut();
+
+      assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
+      assertThat(missed)
+          .containsExactly("20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");
+      assertThat(RawDriver.rows(second.query(select(20)))).isEmpty();
+    }
+  }
+
+  @Test
+  void writeThatStartedBeforeTheCopy_isReported() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(1, new Query(insert(30, "early")));
+      weir.relay.awaitHeldAnswer();
+      mirror(weir, SECOND);
+      weir.relay.release();
+
+      assertThat(driver.receive().opcode()).isEqualTo(Opcode.RESULT);
+      assertThat(missed).containsExactly("30");
+    }
+  }
+
+  @Test
+  void batchWithAStatementPreparedElsewhere_makesTheDriverPrepareIt() throws IOException {
+    try (var weir = new TestEndpoint(Map.of());
+        var other = new TestEndpoint(Map.of())) {
+      mirror(weir, SECOND);
+      Frame prepared = other.connect().call(new Prepare("DELETE FROM mirrored.t WHERE k = ?"));
+      byte[] id = MessageCodec.decode(prepared, Prepared.class).preparedQueryId;
+
+      assertThat(weir.connect().call(batch(id, 40, insert(41, "x"))).errorCode())
+          .isEqualTo(ErrorCode.UNPREPARED);
+    }
+  }
+
+  @Test
+  void frozenTarget_delaysNoWrite_andEachWriteIsReported() throws IOException {
+    try (var weir = new TestEndpoint(Map.of());
+        var target = new DatabaseRelay(SECOND)) {
+      Mirror mirror = mirror(weir, target.address());
+      RawDriver driver = weir.connect();
+      target.hold();
+      for (int i = 0; i < 40; i++) {
+        driver.query(insert(50, "x".repeat(500_000)));
+      }
+
+      // 33 of these fill the queue.
+      assertThat(mirror.counts().queued()).isEqualTo(33);
+      assertThat(missed).hasSize(7);
+      assertThat(mirror.awaitIdle(Duration.ZERO)).isTrue();
+      assertThat(missed).hasSize(40).containsOnly("50");
+    }
+  }
+
+  @Test
+  void turnedReads_comeFromTheTarget_unlessItLagsOrIsSlow() throws IOException {
+    try (var weir = new TestEndpoint(Map.of());
+        var target = new DatabaseRelay(SECOND)) {
+      direct(insert(60, "source"), insert(61, "source"));
+      second.query(insert(60, "target"));
+      second.query(insert(61, "target"));
+      Mirror mirror = mirror(weir, target.address());
+      RawDriver driver = weir.connect();
+      Execute read = driver.prepare("SELECT v FROM mirrored.t WHERE k = ?", number(60));
+      assertThat(cell(driver.call(read))).isEqualTo("source");
+
+      mirror.turn(100);
+      eventually(() -> cell(driver.call(read)).equals("target"));
+      driver.query("UPDATE mirrored.t SET v = 'own write' WHERE k = 61 IF EXISTS");
+      assertThat(cell(driver.query(select(61)))).isEqualTo("own write");
+
+      target.hold();
+      long before = mirror.counts().fallbackReads();
+      assertThat(cell(driver.call(read))).isEqualTo("source");
+      driver.query(insert(60, "queued"));
+      assertThat(cell(driver.call(read))).isEqualTo("queued");
+      assertThat(mirror.counts().fallbackReads()).isEqualTo(before + 1);
+    }
+  }
+
+  @Test
+  void turnedReads_needTheDriversOwnPermission() throws IOException {
+    try (var weir = new TestEndpoint(SECOND, Map.of())) {
+      direct(insert(70, "target"));
+      second.query(insert(70, "source"));
+      mirror(weir, SharedCassandra.get().contactPoint(), Optional.empty()).turn(100);
+      RawDriver owner = weir.open();
+      RawDriver guest = weir.open();
+      for (RawDriver driver : List.of(owner, guest)) {
+        driver.call(new Startup());
+        driver.call(new AuthResponse(token(driver == owner ? "cassandra" : "guest")));
+      }
+
+      assertThat(cell(owner.query(select(70)))).isEqualTo("source");
+      eventually(() -> cell(owner.query(select(70))).equals("target"));
+      for (int i = 0; i < 2; i++) {
+        assertThat(guest.call(new Query(select(70))).errorCode()).isEqualTo(ErrorCode.UNAUTHORIZED);
+      }
+    }
+  }
+}

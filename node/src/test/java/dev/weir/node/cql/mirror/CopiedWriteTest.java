@@ -1,0 +1,187 @@
+package dev.weir.node.cql.mirror;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.statements.RowAccess;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Table {@code chat.t} has the key {@code ((a, "B"), c, d)}, a list l and a static column s. */
+class CopiedWriteTest implements MirrorPlan.MissedWrites {
+  private static final List<String> VALUES = List.of("p", "q", "r", "s", "t", "u");
+
+  private final List<String> reported = new ArrayList<>();
+  private final MirrorPlan plan =
+      new MirrorPlan(
+          Map.of(
+              "chat.t",
+              new MirrorPlan.Table(
+                  Stream.of("a", "B", "c", "d").map(CopiedWriteTest::column).toList(),
+                  2,
+                  Set.of("l"),
+                  Set.of("s"))),
+          Optional.empty(),
+          this,
+          InstantSource.system());
+
+  private static MirrorPlan.KeyColumn column(String name) {
+    return new MirrorPlan.KeyColumn(
+        name,
+        text -> Optional.of(text).filter(_ -> !text.contains("(")).map(CopiedWriteTest::bytes));
+  }
+
+  private static ByteBuffer bytes(String text) {
+    return ByteBuffer.wrap(text.getBytes(UTF_8));
+  }
+
+  @Override
+  public void onKey(String table, List<ByteBuffer> key, boolean unsettled) {
+    reported.add(key.stream().map(UTF_8::decode).collect(Collectors.joining("/")));
+  }
+
+  @Override
+  public void onUnknownRows(String reason) {
+    reported.add("unknown");
+  }
+
+  private Optional<CopiedWrite> analyse(
+      String text, List<ByteBuffer> positional, Map<String, ByteBuffer> named) {
+    QueryOptions options =
+        new QueryOptions(
+            ConsistencyLevel.ONE,
+            positional,
+            named,
+            false,
+            -1,
+            null,
+            ConsistencyLevel.SERIAL,
+            1,
+            null,
+            QueryOptions.NO_NOW_IN_SECONDS);
+    return CopiedWrite.of(
+        new RequestStatements(MessageCodec.encode(4, new Query(text, options))),
+        plan,
+        part -> RowAccess.of(part.text(), "chat"));
+  }
+
+  private Optional<CopiedWrite> analyse(String text) {
+    return analyse(text, VALUES.stream().map(CopiedWriteTest::bytes).toList(), Map.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          INSERT INTO t (a, "B", c, d, v) VALUES (?, ?, ?, ?, ?)                  | true  | p/q/r/s
+          insert into Chat."t" (v, d, c, "B", a) values ('x,)', ?, -1.5, 'o''k', ?); | true | q/'o''k'/-1.5/p
+          INSERT INTO t (m, a, "B") VALUES ({'k': :x, f: null, :y: 2}, :a, :b)    | true  | r/s
+          INSERT INTO t (a, "B", c, d) VALUES (1, 2, 3, 4) IF NOT EXISTS          | false | 1/2/3/4
+          INSERT INTO t (a, "B", c, d) VALUES (1, 2, now(), 4)                    | false | 1/2
+          INSERT INTO t (a, "B", c, d) VALUES (uuid(), 2, 3, 4)                   | false | unknown
+          INSERT INTO t (a, "B", c, d, v) VALUES (1, 2, 3, 4, 'if now()')         | true  | 1/2/3/4
+          INSERT INTO t (a, "B", c, d, l) VALUES (1, 2, 3, 4, [5])                | false | 1/2/3/4
+          INSERT INTO t (a, "B", c, d, l) VALUES (1, 2, 3, 4, ?)                  | false | 1/2/3/4
+          INSERT INTO t (a, "B", c, d, l) VALUES (1, 2, 3, 4, null)               | true  | 1/2/3/4
+          INSERT INTO t JSON ?                                                    | false | unknown
+          UPDATE t USING TTL ? AND TIMESTAMP :at SET v = ? WHERE "B" = ? AND a = ? | true | t/s
+          UPDATE t SET e = e + {1}, m[?] = 1 WHERE a = ? AND "B" = 2 AND c = 3    | true  | q/2/3
+          UPDATE t SET l = l + [1] WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4    | false | 1/2/3/4
+          UPDATE t SET l += [1] WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4       | false | 1/2/3/4
+          UPDATE t SET l[0] = null WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4    | false | 1/2/3/4
+          UPDATE t SET s = 1, v = 2 WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4   | true  | 1/2
+          UPDATE t SET v = 1 WHERE a = 1 AND "B" = 2 AND c = 3 IF d = 4           | false | 1/2/3
+          UPDATE t SET v = chat.f(1) WHERE a = 1 AND "B" = 2                      | false | 1/2
+          DELETE l FROM t WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4             | true  | 1/2/3/4
+          DELETE l[0] FROM t WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4          | false | 1/2/3/4
+          DELETE m[now()] FROM t WHERE a = 1 AND "B" = 2                          | false | 1/2
+          DELETE FROM t WHERE a IN (1, ?) AND "B" = 2 AND c >= 3                  | true  | 1/2 p/2
+          DELETE FROM t /* where a = 9 */ WHERE a = 1 AND "B" = 2 AND (c, d) = (3, 4) | true | 1/2
+          BEGIN BATCH USING TIMESTAMP ? DELETE FROM t WHERE a = ? AND "B" = 1; \
+            UPDATE t SET v = 1 WHERE a = ? AND "B" = 2 APPLY BATCH;               | true  | q/1 r/2
+          BEGIN BATCH DELETE FROM other WHERE a = ? \
+            DELETE FROM t WHERE a = ? AND "B" = 1 APPLY BATCH                     | false | q/1
+          """)
+  void write_isJudged_andReportsItsRows(String text, boolean repeatable, String keys) {
+    CopiedWrite write = analyse(text).orElseThrow();
+    write.reportTo(this, true);
+
+    assertThat(write.repeatable()).isEqualTo(repeatable);
+    assertThat(String.join(" ", reported)).isEqualTo(keys);
+  }
+
+  @Test
+  void writesToOtherTables_areNoPartOfTheCopy() {
+    assertThat(analyse("DELETE FROM other.t WHERE a = 1")).isEmpty();
+    assertThat(analyse("DELETE FROM \"T\" WHERE a = 1")).isEmpty();
+  }
+
+  @Test
+  void failedRepetition_reportsTheWholePartition() {
+    analyse("DELETE FROM t WHERE a = 1 AND \"B\" = 2 AND c = 3").orElseThrow().reportTo(this, false);
+
+    assertThat(reported).containsExactly("1/2");
+  }
+
+  @Test
+  void namedValues_boundLists_andEmptyLists_areRead() {
+    ByteBuffer list = ByteBuffer.wrap(new byte[] {0, 0, 0, 2, 0, 0, 0, 1, 'x', 0, 0, 0, 1, 'y'});
+    CopiedWrite write =
+        analyse(
+                "UPDATE t SET l = :none WHERE a IN :many AND \"B\" = :One",
+                List.of(),
+                Map.of("one", bytes("1"), "many", list, "none", ByteBuffer.allocate(4)))
+            .orElseThrow();
+    write.reportTo(this, true);
+
+    assertThat(write.repeatable()).isTrue();
+    assertThat(reported).containsExactly("x/1", "y/1");
+  }
+
+  @Test
+  void shuffledStatements_neverThrow_andReportSomething() {
+    List<String> words =
+        Arrays.asList(
+            ("BEGIN BATCH INSERT INTO t ( a , \"B\" , m ) VALUES ( ? , :b , { 1 : :c } ) ; UPDATE chat"
+                    + " . t SET l [ 0 ] = '' WHERE a IN ? AND \"B\" IN ( 1 , 2 ) DELETE l FROM t WHERE"
+                    + " a = 1 group by per partition APPLY BATCH")
+                .split(" ", -1));
+    Random random = new Random(1);
+    int copied = 0;
+    for (int i = 0; i < 10_000; i++) {
+      List<String> changed = new ArrayList<>(words.subList(random.nextInt(3), words.size()));
+      for (int edits = random.nextInt(6); edits >= 0; edits--) {
+        changed.set(random.nextInt(changed.size()), words.get(random.nextInt(words.size())));
+        changed.remove(random.nextInt(changed.size()));
+      }
+      Optional<CopiedWrite> write =
+          analyse(String.join(" ", changed.subList(0, 1 + random.nextInt(changed.size()))));
+      if (write.isPresent()) {
+        reported.clear();
+        write.orElseThrow().reportTo(this, true);
+        assertThat(reported).hasSameSizeAs(write.orElseThrow().slots());
+        copied++;
+      }
+    }
+    assertThat(copied).isGreaterThan(1_000);
+  }
+}
