@@ -266,6 +266,11 @@ public final class CqlStore implements Store, AutoCloseable {
     return formatKeyspace;
   }
 
+  /** Prepares the statements of {@code weir copy --into weir}. Blocks. */
+  public CopiedMessages copiedMessages() {
+    return new CopiedMessages(tables, gate);
+  }
+
   /** Opens the table of region overrides. Blocks. */
   public OverrideStore regionOrders() {
     return new RegionOverrideTable(database, ticker);

@@ -213,6 +213,12 @@ final class FormatMessages {
         .thenCompose(layout -> deleter.bulk(request, layout, call));
   }
 
+  CompletionStage<Bucket> bucketOf(ChannelId channel, MessageId id, Call call) {
+    return layouts
+        .forWrite(format, channel, id.value(), call)
+        .thenApply(layout -> layout.bucketOf(id.value()));
+  }
+
   private static long highest(Stream<MessageId> ids) {
     return ids.mapToLong(MessageId::value).max().orElseThrow();
   }

@@ -243,6 +243,18 @@ final class MessageTable {
         .setLong(4, edit.id().value());
   }
 
+  /** Writes only the body, with a write time that is independent of its edit time. */
+  BoundStatement replace(
+      ChannelId channel,
+      Bucket bucket,
+      MessageId id,
+      Body body,
+      Optional<Long> editedMicros,
+      long atMicros) {
+    UdtValue cell = editedMicros.map(at -> cell(body).setLong(2, at)).orElseGet(() -> cell(body));
+    return of(bucket).update.bind(atMicros, cell, channel.value(), bucket.number(), id.value());
+  }
+
   /** Row tombstones. All ids must belong to the bucket. */
   BoundStatement delete(ChannelId channel, Bucket bucket, List<MessageId> ids, long atMicros) {
     return of(bucket)

@@ -1,0 +1,179 @@
+package dev.weir.node.copy.messages;
+
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
+import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
+import com.datastax.oss.driver.api.core.type.DataType;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import dev.weir.node.copy.messages.MessageMapping.Field;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/** Finds the column for each part of a message, and what keeps a table from being copied. */
+final class MessageColumns {
+
+  private static final List<DataType> NUMBERS_AND_NAMES =
+      List.of(
+          DataTypes.BIGINT,
+          DataTypes.INT,
+          DataTypes.TEXT,
+          DataTypes.ASCII,
+          DataTypes.UUID,
+          DataTypes.TIMEUUID);
+
+  private final TableMetadata table;
+  private final Map<Field, ColumnMetadata> found = new EnumMap<>(Field.class);
+  private final List<String> obstacles = new ArrayList<>();
+
+  MessageColumns(TableMetadata table, MessageMapping mapping) {
+    this.table = table;
+    for (Field field : Field.values()) {
+      mapping.column(field).ifPresent(name -> take(field, name));
+    }
+    for (Field field : Field.values()) {
+      if (mapping.column(field).isEmpty()) {
+        guess(field);
+      }
+    }
+    checkTable();
+    if (mapping.column(Field.AUTHOR).filter(MessageMapping.NONE::equals).isPresent()
+        && mapping.defaultAuthor().isEmpty()) {
+      obstacles.add("into.author is none; set into.without-author to an author's number");
+    }
+  }
+
+  private void take(Field field, String name) {
+    if (name.equals(MessageMapping.NONE) && field != Field.CHANNEL && field != Field.ID) {
+      return;
+    }
+    named(candidates(field), name)
+        .ifPresentOrElse(
+            column -> found.put(field, column),
+            () -> obstacles.add("into.%s cannot be %s; %s".formatted(field.key(), name, need(field))));
+  }
+
+  /** Only keys are guessed without a usual name, because a wrong author or text looks right. */
+  private void guess(Field field) {
+    List<ColumnMetadata> candidates = candidates(field);
+    boolean isOnlyKey =
+        candidates.size() == 1 && (field == Field.ID || table.getPartitionKey().equals(candidates));
+    Optional<ColumnMetadata> column =
+        field.usualNames().stream()
+            .flatMap(name -> named(candidates, name).stream())
+            .findFirst()
+            .or(() -> isOnlyKey ? Optional.of(candidates.getFirst()) : Optional.empty());
+    if (column.isPresent()) {
+      found.put(field, column.get());
+    } else if (field != Field.EDITED) {
+      obstacles.add("into.%s is not set and cannot be guessed; %s".formatted(field.key(), need(field)));
+    }
+  }
+
+  private static Optional<ColumnMetadata> named(List<ColumnMetadata> columns, String name) {
+    return columns.stream()
+        .filter(column -> nameOf(column).equals(name))
+        .findFirst()
+        .or(() -> columns.stream().filter(column -> nameOf(column).equalsIgnoreCase(name)).findFirst());
+  }
+
+  private List<ColumnMetadata> candidates(Field field) {
+    Collection<ColumnMetadata> place =
+        switch (field) {
+          case CHANNEL -> table.getPartitionKey();
+          case ID -> table.getClusteringColumns().keySet();
+          case AUTHOR, TEXT, EDITED -> regular();
+        };
+    return place.stream()
+        .filter(column -> types(field).contains(column.getType()) && !found.containsValue(column))
+        .toList();
+  }
+
+  private static List<DataType> types(Field field) {
+    return switch (field) {
+      case CHANNEL, AUTHOR -> NUMBERS_AND_NAMES;
+      case ID -> List.of(DataTypes.BIGINT);
+      case TEXT -> List.of(DataTypes.TEXT, DataTypes.ASCII);
+      case EDITED -> List.of(DataTypes.TIMESTAMP);
+    };
+  }
+
+  private String need(Field field) {
+    String place =
+        switch (field) {
+          case CHANNEL -> "a column of the partition key";
+          case ID -> "the clustering column";
+          case AUTHOR, TEXT, EDITED -> "none, or a column outside the key";
+        };
+    List<String> types = types(field).stream().map(type -> type.asCql(false, true)).toList();
+    List<String> names = candidates(field).stream().map(MessageColumns::nameOf).toList();
+    return "name %s, of type %s (%s)"
+        .formatted(
+            place,
+            String.join(" or ", types),
+            names.isEmpty() ? "the table has no such column" : "here: " + String.join(", ", names));
+  }
+
+  private void checkTable() {
+    if (table.getClusteringColumns().size() > 1) {
+      obstacles.add("the table has several clustering columns; the id must be the only one");
+    }
+    for (ColumnMetadata column : table.getPartitionKey()) {
+      if (!JsonValues.canParse(column.getType())) {
+        obstacles.add(
+            "the key column %s has the type %s; integers, text, UUIDs, dates and timestamps work"
+                .formatted(nameOf(column), column.getType().asCql(false, true)));
+      }
+    }
+    for (ColumnMetadata column : regular()) {
+      if (column.isStatic()) {
+        obstacles.add("the column %s is static, so it belongs to no message".formatted(nameOf(column)));
+      } else if (column.getType().equals(DataTypes.COUNTER)) {
+        obstacles.add("the column %s is a counter".formatted(nameOf(column)));
+      }
+    }
+    table
+        .getOptions()
+        .forEach((option, value) -> {
+          if (option.asInternal().equals("default_time_to_live") && !value.equals(0)) {
+            obstacles.add(
+                "the table's rows expire after %s s, and Weir's messages never do".formatted(value));
+          }
+        });
+  }
+
+  private List<ColumnMetadata> regular() {
+    return table.getColumns().values().stream()
+        .filter(column -> !table.getPrimaryKey().contains(column))
+        .toList();
+  }
+
+  static String nameOf(ColumnMetadata column) {
+    return column.getName().asInternal();
+  }
+
+  TableMetadata table() {
+    return table;
+  }
+
+  /** The field's column. Channel and id have one unless there are {@link #obstacles}. */
+  Optional<ColumnMetadata> of(Field field) {
+    return Optional.ofNullable(found.get(field));
+  }
+
+  List<String> obstacles() {
+    return List.copyOf(obstacles);
+  }
+
+  /** The columns in the form of the file: {@code channel: channel_id, id: …}. */
+  String describe() {
+    StringJoiner all = new StringJoiner(", ");
+    for (Field field : Field.values()) {
+      all.add(field.key() + ": " + of(field).map(MessageColumns::nameOf).orElse(MessageMapping.NONE));
+    }
+    return all.toString();
+  }
+}
