@@ -1,12 +1,11 @@
 package dev.weir.node.copy.messages;
 
-import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
-import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import dev.weir.node.copy.messages.MessageMapping.Field;
+import dev.weir.node.copy.rows.schema.Column;
+import dev.weir.node.copy.rows.schema.TableShape;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +24,11 @@ final class MessageColumns {
           DataTypes.UUID,
           DataTypes.TIMEUUID);
 
-  private final TableMetadata table;
-  private final Map<Field, ColumnMetadata> found = new EnumMap<>(Field.class);
+  private final TableShape table;
+  private final Map<Field, Column> found = new EnumMap<>(Field.class);
   private final List<String> obstacles = new ArrayList<>();
 
-  MessageColumns(TableMetadata table, MessageMapping mapping) {
+  MessageColumns(TableShape table, MessageMapping mapping) {
     this.table = table;
     for (Field field : Field.values()) {
       mapping.column(field).ifPresent(name -> take(field, name));
@@ -58,10 +57,10 @@ final class MessageColumns {
 
   /** Only keys are guessed without a usual name, because a wrong author or text looks right. */
   private void guess(Field field) {
-    List<ColumnMetadata> candidates = candidates(field);
+    List<Column> candidates = candidates(field);
     boolean isOnlyKey =
-        candidates.size() == 1 && (field == Field.ID || table.getPartitionKey().equals(candidates));
-    Optional<ColumnMetadata> column =
+        candidates.size() == 1 && (field == Field.ID || table.partitionKey().equals(candidates));
+    Optional<Column> column =
         field.usualNames().stream()
             .flatMap(name -> named(candidates, name).stream())
             .findFirst()
@@ -73,22 +72,22 @@ final class MessageColumns {
     }
   }
 
-  private static Optional<ColumnMetadata> named(List<ColumnMetadata> columns, String name) {
+  private static Optional<Column> named(List<Column> columns, String name) {
     return columns.stream()
-        .filter(column -> nameOf(column).equals(name))
+        .filter(column -> column.name().equals(name))
         .findFirst()
-        .or(() -> columns.stream().filter(column -> nameOf(column).equalsIgnoreCase(name)).findFirst());
+        .or(() -> columns.stream().filter(column -> column.name().equalsIgnoreCase(name)).findFirst());
   }
 
-  private List<ColumnMetadata> candidates(Field field) {
-    Collection<ColumnMetadata> place =
+  private List<Column> candidates(Field field) {
+    List<Column> place =
         switch (field) {
-          case CHANNEL -> table.getPartitionKey();
-          case ID -> table.getClusteringColumns().keySet();
+          case CHANNEL -> table.partitionKey();
+          case ID -> table.clustering();
           case AUTHOR, TEXT, EDITED -> regular();
         };
     return place.stream()
-        .filter(column -> types(field).contains(column.getType()) && !found.containsValue(column))
+        .filter(column -> types(field).contains(column.type()) && !found.containsValue(column))
         .toList();
   }
 
@@ -109,7 +108,7 @@ final class MessageColumns {
           case AUTHOR, TEXT, EDITED -> "none, or a column outside the key";
         };
     List<String> types = types(field).stream().map(type -> type.asCql(false, true)).toList();
-    List<String> names = candidates(field).stream().map(MessageColumns::nameOf).toList();
+    List<String> names = candidates(field).stream().map(Column::name).toList();
     return "name %s, of type %s (%s)"
         .formatted(
             place,
@@ -118,61 +117,59 @@ final class MessageColumns {
   }
 
   private void checkTable() {
-    if (table.getClusteringColumns().size() > 1) {
-      obstacles.add("the table has several clustering columns; the id must be the only one");
+    if (table.clustering().size() > 1) {
+      obstacles.add("it has several clustering columns; the id must be the only one");
     }
-    for (ColumnMetadata column : table.getPartitionKey()) {
-      if (!JsonValues.canParse(column.getType())) {
+    for (Column column : table.partitionKey()) {
+      if (!JsonValues.canParse(column.type())) {
         obstacles.add(
             "the key column %s has the type %s; integers, text, UUIDs, dates and timestamps work"
-                .formatted(nameOf(column), column.getType().asCql(false, true)));
+                .formatted(column.name(), column.type().asCql(false, true)));
       }
     }
-    for (ColumnMetadata column : regular()) {
-      if (column.isStatic()) {
-        obstacles.add("the column %s is static, so it belongs to no message".formatted(nameOf(column)));
-      } else if (column.getType().equals(DataTypes.COUNTER)) {
-        obstacles.add("the column %s is a counter".formatted(nameOf(column)));
+    for (Column column : regular()) {
+      if (column.role() == Column.Role.STATIC) {
+        obstacles.add("the column %s is static, so it belongs to no message".formatted(column.name()));
+      } else if (column.type().equals(DataTypes.COUNTER)) {
+        obstacles.add("the column %s is a counter".formatted(column.name()));
       }
     }
-    table
-        .getOptions()
-        .forEach((option, value) -> {
-          if (option.asInternal().equals("default_time_to_live") && !value.equals(0)) {
-            obstacles.add(
-                "the table's rows expire after %s s, and Weir's messages never do".formatted(value));
-          }
-        });
+    if (table.defaultTtl() > 0) {
+      obstacles.add(
+          "its rows expire after %s s, and Weir's messages never do".formatted(table.defaultTtl()));
+    }
+    if (!table.murmur3()) {
+      obstacles.add("the database must use the Murmur3 partitioner");
+    }
   }
 
-  private List<ColumnMetadata> regular() {
-    return table.getColumns().values().stream()
-        .filter(column -> !table.getPrimaryKey().contains(column))
-        .toList();
+  private List<Column> regular() {
+    return table.columns().stream().filter(column -> !column.isKey()).toList();
   }
 
-  static String nameOf(ColumnMetadata column) {
-    return column.getName().asInternal();
-  }
-
-  TableMetadata table() {
+  TableShape table() {
     return table;
   }
 
+  /** Keyspace and name, without quotes. */
+  String tableName() {
+    return table.keyspace() + "." + table.name();
+  }
+
   /** The field's column. Channel and id have one unless there are {@link #obstacles}. */
-  Optional<ColumnMetadata> of(Field field) {
+  Optional<Column> of(Field field) {
     return Optional.ofNullable(found.get(field));
   }
 
   List<String> obstacles() {
-    return List.copyOf(obstacles);
+    return obstacles.stream().map(text -> tableName() + ": " + text).toList();
   }
 
   /** The columns in the form of the file: {@code channel: channel_id, id: …}. */
   String describe() {
     StringJoiner all = new StringJoiner(", ");
     for (Field field : Field.values()) {
-      all.add(field.key() + ": " + of(field).map(MessageColumns::nameOf).orElse(MessageMapping.NONE));
+      all.add(field.key() + ": " + of(field).map(Column::name).orElse(MessageMapping.NONE));
     }
     return all.toString();
   }

@@ -1,0 +1,131 @@
+package dev.weir.node.copy.messages;
+
+import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.copy.rows.DatabaseFailure;
+import dev.weir.node.copy.rows.FailureList;
+import dev.weir.node.copy.rows.KeyPrefix;
+import dev.weir.node.copy.rows.Pacer;
+import dev.weir.node.copy.rows.RangeProgress;
+import dev.weir.node.copy.rows.RangeResult;
+import dev.weir.node.copy.rows.RangeResult.Failure;
+import dev.weir.node.copy.rows.RangeResult.Side;
+import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TokenRange;
+import dev.weir.node.copy.rows.read.RowScan;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Copies, compares and repairs a table whose target is Weir's own messages. */
+final class MessageCopier implements TableCopier {
+
+  static final String DELETED_IN_WEIR =
+      "its message was deleted in Weir, which is final; delete the row or give it another id";
+
+  private final SourceRows source;
+  private final StoredMessages target;
+  private final SuspectFinder finder;
+  private final CopyClock clock;
+
+  MessageCopier(SourceRows source, StoredMessages target, Pacer pacer, CopyClock clock) {
+    this.source = source;
+    this.target = target;
+    this.finder = new SuspectFinder(source, target, pacer, clock);
+    this.clock = clock;
+  }
+
+  @Override
+  public RangeResult copy(TokenRange range, RangeProgress progress) {
+    FailureList failures = new FailureList();
+    RowScan scan = source.scan(range, () -> progress.onRows(0));
+    RowGroups groups = new RowGroups(scan, source);
+    TokenRange rest = range;
+    long rows = 0;
+    try {
+      for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
+        int copied = write(group, failures);
+        rows += copied;
+        // The last partition may go on in the next group.
+        rest = new TokenRange(group.getLast().token() - 1, range.upTo());
+        progress.onRows(copied);
+      }
+    } catch (DatabaseFailure failure) {
+      failures.add(failure.leavingOut(rest, false));
+    }
+    scan.failures().forEach(failures::add);
+    return new RangeResult(rows, failures.toList(), 0, List.of(), 0);
+  }
+
+  /** Returns the number of rows that did not fail. */
+  private int write(List<RowGroups.Row> group, FailureList failures) {
+    List<Wanted.Present> messages = new ArrayList<>();
+    for (RowGroups.Row row : group) {
+      if (row.wanted() instanceof Wanted.Present present) {
+        messages.add(present);
+      }
+    }
+    Set<Wanted> deleted = messages.isEmpty() ? Set.of() : new HashSet<>(target.append(messages));
+    int copied = 0;
+    for (RowGroups.Row row : group) {
+      if (row.wanted() instanceof Wanted.Unfit unfit) {
+        failures.add(leftOut(row, unfit.reason()));
+      } else if (!deleted.isEmpty() && deleted.contains(row.wanted())) {
+        failures.add(leftOut(row, DELETED_IN_WEIR));
+      } else {
+        copied++;
+      }
+    }
+    return copied;
+  }
+
+  private Failure leftOut(RowGroups.Row row, String reason) {
+    return new Failure(
+        new TokenRange(row.token() - 1, row.token()),
+        Side.TARGET,
+        false,
+        source.keys().describe(row.wanted().key()) + ": " + reason);
+  }
+
+  @Override
+  public RangeResult compare(TokenRange range, RangeProgress progress) {
+    FailureList failures = new FailureList();
+    var differences = new Differences(finder, source.keys(), clock, progress);
+    RowScan scan = source.scan(range, () -> progress.onRows(0));
+    RowGroups groups = new RowGroups(scan, source);
+    long rows = 0;
+    try {
+      for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
+        differences.suspect(finder.among(group));
+        rows += group.size();
+        progress.onRows(group.size());
+      }
+      finder.onlyInWeir(range, differences::suspect);
+      differences.judge();
+      scan.failures().forEach(failures::add);
+    } catch (DatabaseFailure failure) {
+      failures.add(failure.leavingOut(range, false));
+    }
+    return differences.result(rows, failures.toList());
+  }
+
+  @Override
+  public boolean repair(KeyPrefix key, RangeProgress progress) {
+    Runnable onRead = () -> progress.onRows(0);
+    var repair = new MessageRepair(source, target, finder, onRead);
+    Optional<RowKey> row = source.keys().of(key);
+    if (row.isPresent()) {
+      repair.repair(List.of(row.get()));
+      return repair.succeeded();
+    }
+    // Deletions come first, because the scan of a partition fails if it has too many tombstones.
+    finder.onlyInWeir(key, repair::repair);
+    RowGroups groups = new RowGroups(source.scan(key, onRead), source);
+    for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
+      repair.repair(finder.among(group));
+      progress.onRows(group.size());
+    }
+    return repair.succeeded();
+  }
+}

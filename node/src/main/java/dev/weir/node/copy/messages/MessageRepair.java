@@ -1,0 +1,102 @@
+package dev.weir.node.copy.messages;
+
+import static java.util.stream.Gatherers.windowFixed;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import dev.weir.messages.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes Weir's messages equal to the rows of one partition. Not thread-safe. */
+final class MessageRepair {
+
+  private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);
+
+  private final SourceRows source;
+  private final StoredMessages target;
+  private final SuspectFinder finder;
+  private final Runnable onRead;
+  private boolean succeeded = true;
+
+  MessageRepair(SourceRows source, StoredMessages target, SuspectFinder finder, Runnable onRead) {
+    this.source = source;
+    this.target = target;
+    this.finder = finder;
+    this.onRead = onRead;
+  }
+
+  /** Whether all keys so far were equal after their repair. */
+  boolean succeeded() {
+    return succeeded;
+  }
+
+  void repair(List<RowKey> keys) {
+    onRead.run();
+    for (List<RowKey> some : keys.stream().gather(windowFixed(SourceRows.MAX_LOOKS)).toList()) {
+      List<Look> extra = new ArrayList<>();
+      for (Look look : finder.look(some, onRead)) {
+        if (look.difference().isEmpty()) {
+          continue;
+        }
+        switch (look.wanted()) {
+          case Wanted.Present row -> write(row, look);
+          case Wanted.Absent _ -> extra.add(look);
+          case Wanted.Unfit row -> refuse(row.key(), row.reason());
+        }
+      }
+      delete(extra);
+    }
+  }
+
+  private void write(Wanted.Present row, Look look) {
+    if (look.stored().isEmpty()) {
+      if (!target.append(List.of(row)).isEmpty()) {
+        refuse(row.key(), MessageCopier.DELETED_IN_WEIR);
+        return;
+      }
+    } else if (look.rival().filter(this::exists).isPresent()) {
+      refuse(row.key(), look.difference().orElseThrow());
+      return;
+    } else {
+      target.replace(row);
+    }
+    // An append loses against a deletion or an edit that a read does not show.
+    succeeded &= finder.stored(row.key()).equals(Optional.of(row.message()));
+    onRead.run();
+  }
+
+  private boolean exists(RowKey key) {
+    return !(source.look(List.of(key), ConsistencyLevel.ALL, onRead).getFirst()
+        instanceof Wanted.Absent);
+  }
+
+  /** A deletion is final, so it waits until no replica of the source has the row. */
+  private void delete(List<Look> extra) {
+    if (extra.isEmpty()) {
+      return;
+    }
+    List<Wanted> confirmed =
+        source.look(extra.stream().map(Look::key).toList(), ConsistencyLevel.ALL, onRead);
+    List<Message> gone = new ArrayList<>();
+    for (int i = 0; i < extra.size(); i++) {
+      if (confirmed.get(i) instanceof Wanted.Absent) {
+        gone.add(extra.get(i).stored().orElseThrow());
+      } else {
+        succeeded = false;
+      }
+    }
+    if (!gone.isEmpty()) {
+      target.delete(extra.getFirst().key().channel(), gone);
+    }
+  }
+
+  private void refuse(RowKey key, String reason) {
+    if (succeeded) {
+      log.warn("the row {} cannot be copied: {}", source.keys().describe(key), reason);
+    }
+    succeeded = false;
+  }
+}

@@ -1,0 +1,110 @@
+package dev.weir.node.copy.messages;
+
+import static java.util.stream.Collectors.joining;
+
+import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.copy.rows.DatabaseFailure;
+import dev.weir.node.copy.rows.KeyPrefix;
+import dev.weir.node.copy.rows.Pacer;
+import dev.weir.node.copy.rows.RangeResult.Side;
+import dev.weir.node.copy.rows.TokenRange;
+import dev.weir.node.copy.rows.read.RowScan;
+import dev.weir.node.copy.rows.read.TableReader;
+import dev.weir.node.copy.rows.read.TableRow;
+import dev.weir.node.copy.rows.schema.CqlTable;
+import dev.weir.node.copy.rows.schema.TableShape;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The source's side of a copy. Calls block, and throw a {@link DatabaseFailure}. */
+final class SourceRows {
+
+  /** The most keys of one {@link #look}. */
+  static final int MAX_LOOKS = 32;
+
+  /** The most keys of one {@link #missing}; ScyllaDB's default limit for {@code IN}. */
+  static final int MAX_IDS = 100;
+
+  private final CqlTable table;
+  private final TableReader reader;
+  private final RowConverter converter;
+  private final String selectIds;
+
+  SourceRows(CqlTable table, RowConverter converter, Pacer pacer, CopyClock clock) {
+    this.table = table;
+    this.converter = converter;
+    this.reader = new TableReader(table, Side.SOURCE, pacer, clock);
+    TableShape shape = table.shape();
+    String id = shape.clustering().getFirst().quoted();
+    String partition =
+        shape.partitionKey().stream().map(key -> key.quoted() + " = ?").collect(joining(" AND "));
+    selectIds = "SELECT %s FROM %s WHERE %s AND %s IN ?".formatted(id, shape.quoted(), partition, id);
+  }
+
+  RowKeys keys() {
+    return converter.keys();
+  }
+
+  RowScan scan(TokenRange range, Runnable onRead) {
+    return reader.scan(range, onRead);
+  }
+
+  RowScan scan(KeyPrefix partition, Runnable onRead) {
+    return reader.scan(partition, onRead);
+  }
+
+  Wanted convert(TableRow row) {
+    return converter.convert(row);
+  }
+
+  /** Reads rows by their keys. The answers are in the same order. */
+  List<Wanted> look(List<RowKey> keys, ConsistencyLevel level, Runnable onRead) {
+    List<Optional<TableRow>> rows =
+        reader.look(keys.stream().map(RowKey::toPrefix).toList(), level, onRead);
+    List<Wanted> wanted = new ArrayList<>();
+    for (int i = 0; i < keys.size(); i++) {
+      wanted.add(rows.get(i).map(this::convert).orElse(new Wanted.Absent(keys.get(i))));
+    }
+    return wanted;
+  }
+
+  /**
+   * Finds the keys without a row. Naming the ids spares the database the tombstones between them.
+   *
+   * @param keys of one partition
+   */
+  List<RowKey> missing(List<RowKey> keys) {
+    PreparedStatement prepared =
+        DatabaseFailure.await(Side.SOURCE, table.session().prepareAsync(selectIds));
+    BoundStatementBuilder select =
+        prepared
+            .boundStatementBuilder()
+            .setConsistencyLevel(ConsistencyLevel.LOCAL_QUORUM)
+            .setPageSize(MAX_IDS + 1);
+    List<ByteBuffer> partition = keys.getFirst().partition();
+    for (int i = 0; i < partition.size(); i++) {
+      select = select.setBytesUnsafe(i, partition.get(i).slice());
+    }
+    List<Long> ids = keys.stream().map(key -> key.id().getLong(key.id().position())).toList();
+    select = select.setList(partition.size(), ids, Long.class);
+
+    Set<ByteBuffer> found = new HashSet<>();
+    AsyncResultSet page =
+        DatabaseFailure.await(Side.SOURCE, table.session().executeAsync(select.build()));
+    while (true) {
+      page.currentPage().forEach(row -> found.add(row.getBytesUnsafe(0)));
+      if (!page.hasMorePages()) {
+        return keys.stream().filter(key -> !found.contains(key.id())).toList();
+      }
+      page = DatabaseFailure.await(Side.SOURCE, page.fetchNextPage());
+    }
+  }
+}
