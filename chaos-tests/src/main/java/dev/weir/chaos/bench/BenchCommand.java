@@ -2,6 +2,7 @@ package dev.weir.chaos.bench;
 
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.report.RunComparison;
+import dev.weir.chaos.bench.rival.DsBulk;
 import dev.weir.messages.WeirException;
 import dev.weir.node.cli.CliCommand;
 import dev.weir.node.cli.CommandContext;
@@ -104,7 +105,7 @@ public final class BenchCommand extends CommandGroup {
   static final class RunCommand implements CliCommand {
 
     /** These leave the measurement as the scenario plans it. */
-    private static final Set<String> NEUTRAL = Set.of("--save", "--output", "--debug");
+    private static final Set<String> NEUTRAL = Set.of("--dsbulk", "--save", "--output", "--debug");
 
     @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -132,7 +133,7 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "N",
         description =
             "The most warm-up rounds per side in storm, watched, fanout, spread, cold, append,"
-                + " edit, poll, scale and cql; in idle, the rounds of 10 s to wait (default: by"
+                + " edit, poll, scale, cql and copy; in idle, the rounds of 10 s to wait (default: by"
                 + " scenario).")
     private @Nullable Integer warmUp;
 
@@ -183,6 +184,12 @@ public final class BenchCommand extends CommandGroup {
     private List<String> nodeJvm = List.of();
 
     @Option(
+        names = "--dsbulk",
+        paramLabel = "JAR",
+        description = "For the copy scenario: the Maven artifact " + DsBulk.ARTIFACT + ".")
+    private @Nullable Path dsBulk;
+
+    @Option(
         names = "--save",
         paramLabel = "DIRECTORY",
         description =
@@ -204,6 +211,7 @@ public final class BenchCommand extends CommandGroup {
               drills,
               cases,
               nodeJvm,
+              Optional.ofNullable(dsBulk),
               Optional.ofNullable(save),
               overrides());
       BenchScenario chosen = BenchScenarios.of(scenario);

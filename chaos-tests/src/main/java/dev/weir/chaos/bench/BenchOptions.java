@@ -14,6 +14,7 @@ import java.util.OptionalInt;
  * @param warmUp maximum warm-up windows per contender; empty for the scenario's default
  * @param perSecond rate of open-loop loads; empty for the scenario's default
  * @param nodeJvm extra JVM flags for the node
+ * @param dsBulk the jar of DataStax Bulk Loader
  * @param save the directory for the reports
  * @param overrides the options, as typed, that change what is measured
  */
@@ -27,6 +28,7 @@ record BenchOptions(
     List<String> drills,
     List<String> cases,
     List<String> nodeJvm,
+    Optional<Path> dsBulk,
     Optional<Path> save,
     List<String> overrides) {
 

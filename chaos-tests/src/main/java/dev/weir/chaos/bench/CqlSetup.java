@@ -1,18 +1,20 @@
 package dev.weir.chaos.bench;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.CpuTime;
 import dev.weir.chaos.bench.load.RequestSender;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.Freeze;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
 import dev.weir.chaos.cluster.RegionPlan;
 import dev.weir.node.embedded.CassandraMember;
-import dev.weir.topology.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -27,7 +29,7 @@ import java.util.function.Consumer;
 final class CqlSetup implements AutoCloseable {
 
   /** A running node, and the application that uses its endpoint. */
-  record Endpoint(NodeId node, String address, ChatApplication application) {}
+  record Endpoint(NodePlan node, String address, ChatApplication application) {}
 
   /**
    * A route to the database.
@@ -92,18 +94,23 @@ final class CqlSetup implements AutoCloseable {
 
   /** Starts a node whose database is at this address, which may be another endpoint's. */
   Endpoint start(String share, String database) {
+    return start(Map.of("cql.share", share, "database.contact-points", database));
+  }
+
+  /** Starts a node with these settings. Blocks until it is ready. */
+  Endpoint start(Map<String, String> more) {
     int index = endpoints.size();
     NodePlan node = NodePlan.local("eu-" + (index + 1), SideBySideSetup.PORT + index);
     String host = node.listen().host();
     int port = FIRST_CQL_PORT + index;
     String address = host + ":" + port;
-    progress.accept("starting %s: cql.share %s, database %s".formatted(node.id(), share, database));
+    progress.accept("starting %s %s".formatted(node.id(), more));
     RegionPlan alone =
         new RegionPlan(region.region(), region.number(), region.databaseAddress(), List.of(node));
-    Map<String, String> settings =
-        Map.of("cql.listen", address, "cql.share", share, "database.contact-points", database);
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("cql.listen", address);
     cluster.start(alone.with(settings), node);
-    endpoints.add(new Endpoint(node.id(), address, connect(host, port)));
+    endpoints.add(new Endpoint(node, address, connect(host, port)));
     return endpoints.getLast();
   }
 
@@ -111,7 +118,7 @@ final class CqlSetup implements AutoCloseable {
   void stop(Endpoint... unused) {
     for (Endpoint endpoint : unused) {
       endpoint.application().close();
-      cluster.stop(endpoint.node());
+      cluster.stop(endpoint.node().id());
     }
   }
 
@@ -128,7 +135,16 @@ final class CqlSetup implements AutoCloseable {
 
   private CpuTime.Meter meter(List<Endpoint> used) {
     return new CpuTime.Meter(
-        used.stream().map(each -> cluster.pid(each.node())).toList(), cluster.databasePid(region));
+        used.stream().map(each -> cluster.pid(each.node().id())).toList(), cluster.databasePid(region));
+  }
+
+  /** Returns the session that goes past Weir. */
+  CqlSession session() {
+    return direct.session();
+  }
+
+  Freeze freeze(long pid) {
+    return cluster.faults().freeze(pid);
   }
 
   long databaseQueries() {

@@ -115,6 +115,11 @@ public final class ChatApplication implements AutoCloseable {
         """);
   }
 
+  /** Returns the session, for other tables. The application closes it. */
+  public CqlSession session() {
+    return session;
+  }
+
   /** Stores the messages that {@link #read} expects in a channel. */
   public CompletionStage<AsyncResultSet> fill(long channel) {
     BatchStatementBuilder batch = BatchStatement.builder(BatchType.UNLOGGED);

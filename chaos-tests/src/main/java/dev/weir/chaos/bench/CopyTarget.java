@@ -1,0 +1,141 @@
+package dev.weir.chaos.bench;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import dev.weir.chaos.bench.load.InvalidMeasurementException;
+import dev.weir.chaos.bench.rival.ChatApplication;
+import dev.weir.chaos.cluster.ClusterTuning;
+import dev.weir.chaos.cluster.Eventually;
+import dev.weir.client.ClientConfig;
+import dev.weir.messages.Ticker;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CopyPlanView;
+import dev.weir.node.admin.CopyView;
+import dev.weir.node.cli.AdminClient;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.topology.NodeAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** A second database, and the copies that one node makes to it. Methods block. */
+final class CopyTarget implements AutoCloseable {
+
+  static final String ADDRESS = "127.0.1.20";
+
+  private static final CassandraMember MEMBER = new CassandraMember("target", ADDRESS, "new", "r1");
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration HISTORY_LIMIT = Duration.ofMinutes(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /** Cassandra's guardrail then finds the disk full, and refuses every write. */
+  private static final DatabaseTuning FULL =
+      DatabaseTuning.DEFAULT
+          .withYaml("data_disk_usage_max_disk_size", "1KiB")
+          .withYaml("data_disk_usage_percentage_fail_threshold", "1");
+
+  private final AdminClient admin = new AdminClient(TIMEOUT, ClientConfig.Security.NONE);
+  private final NodeAddress node;
+  private final DatabaseSpec spec;
+  private final Ticker ticker;
+  private EmbeddedCassandra database;
+  private ChatApplication direct;
+
+  /**
+   * Starts the database, with the table of {@link ChatApplication}.
+   *
+   * @param node the admin address of the node that copies
+   */
+  CopyTarget(NodeAddress node, Path directory, Ticker ticker) {
+    this.node = node;
+    this.ticker = ticker;
+    spec = new DatabaseSpec("target", List.of(MEMBER), directory, ClusterTuning.FAST.database());
+    database = EmbeddedCassandra.start(spec);
+    direct = connect();
+  }
+
+  private ChatApplication connect() {
+    try {
+      return new ChatApplication(MEMBER.contactPoint(), MEMBER.dataCenter());
+    } catch (RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  long pid() {
+    return database.pid(MEMBER.name());
+  }
+
+  CqlSession session() {
+    return direct.session();
+  }
+
+  void plan(String table) {
+    Map<String, Object> to =
+        Map.of(
+            "contact-points",
+            List.of(ADDRESS + ":" + MEMBER.cqlPort()),
+            "local-datacenter",
+            MEMBER.dataCenter());
+    byte[] file = AdminJson.write(Map.of("tables", List.of(table), "to", to));
+    List<String> obstacles =
+        admin.post(node, "/copy/plan", file, CopyPlanView.class, TIMEOUT).obstacles();
+    if (!obstacles.isEmpty()) {
+      throw new InvalidMeasurementException("the copy cannot start: " + obstacles);
+    }
+  }
+
+  /** Starts the planned copy, and waits until every range is copied. */
+  void copyHistory() {
+    admin.post(node, "/copy/start", CopyView.class);
+    boolean isCopied =
+        Eventually.holdsWithin(
+            HISTORY_LIMIT,
+            () -> {
+              Eventually.sleep(POLL_INTERVAL, ticker);
+              return status().history().filter(CopyView.Pass::succeeded).isPresent();
+            },
+            ticker);
+    if (!isCopied) {
+      throw new InvalidMeasurementException("the history has not ended: " + status());
+    }
+  }
+
+  CopyView status() {
+    return admin.get(node, "/copy", CopyView.class);
+  }
+
+  void stopCopy() {
+    admin.post(node, "/copy/stop", CopyView.class);
+  }
+
+  /** Restarts the database with a disk that counts as full. */
+  void fillDisk() {
+    direct.close();
+    database.close();
+    database = EmbeddedCassandra.start(spec.with(FULL));
+    direct = connect();
+    Eventually.await("the target to refuse writes", this::refusesWrites, ticker);
+  }
+
+  private boolean refusesWrites() {
+    try {
+      direct.write(0, 0).toCompletableFuture().join();
+      return false;
+    } catch (CompletionException e) {
+      return String.valueOf(e.getMessage()).contains("disk usage");
+    }
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+    direct.close();
+    database.close();
+  }
+}
