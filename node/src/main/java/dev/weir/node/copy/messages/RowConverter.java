@@ -42,6 +42,7 @@ final class RowConverter {
       JsonFactory.builder()
           .disable(JsonWriteFeature.ESCAPE_FORWARD_SLASHES, JsonWriteFeature.ESCAPE_NON_ASCII)
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+          .enable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
           .build();
 
   private final MessageColumns columns;
