@@ -25,7 +25,13 @@ public final class Pacer {
   /** A request without data costs about as much as this many bytes. */
   private static final int BYTES_PER_REQUEST = 16 * 1024;
 
-  /** The best time doubles in this period, because tables and databases change. */
+  /**
+   * Beyond this slowdown, the best time may stem from other rows or hardware, so it rises. Below
+   * it, the best time stays, or a long copy would get used to the delay that it causes.
+   */
+  private static final double LASTING_SLOWDOWN = 3;
+
+  /** The period in which a rising best time doubles. */
   private static final Duration BEST_DOUBLES = Duration.ofMinutes(1);
 
   /** A kind of work without answers for this long has no effect on the pace. */
@@ -96,7 +102,8 @@ public final class Pacer {
       // The cap lets the pace recover soon after one very late answer.
       recent += (Math.min(cost, 2 * slowest()) - recent) * SMOOTHING;
       double doublings = (now - updated) / (double) BEST_DOUBLES.toNanos();
-      best = Math.min(recent, best * Math.pow(2, doublings));
+      double risen = Math.min(best * Math.pow(2, doublings), recent / LASTING_SLOWDOWN);
+      best = Math.min(recent, Math.max(best, risen));
       updated = now;
     }
 

@@ -1,0 +1,26 @@
+package dev.weir.node.copy.rows.read;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The database, as a scan sees it. */
+interface PageSource {
+
+  /**
+   * Requests up to {@code rows} rows of a slice.
+   *
+   * @param position {@link Page#next} of the previous page
+   */
+  CompletionStage<Page> read(Slice slice, @Nullable ByteBuffer position, int rows);
+
+  /**
+   * An answer.
+   *
+   * @param rows a static row stands here only for a partition without other rows
+   * @param bytes what the rows take on the heap
+   * @param next null on the last page
+   */
+  record Page(List<TableRow> rows, long bytes, @Nullable ByteBuffer next) {}
+}

@@ -1,0 +1,185 @@
+package dev.weir.node.copy.rows.transfer;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+
+import dev.weir.node.copy.rows.read.Cell;
+import dev.weir.node.copy.rows.read.TableRow;
+import dev.weir.node.copy.rows.schema.Column.Kind;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the two rows of a key differ. At least one is present.
+ *
+ * @param mismatches empty if only one side has the row, and it has no cells
+ */
+record RowDifference(
+    @Nullable TableRow source, @Nullable TableRow target, List<Mismatch> mismatches) {
+
+  /** A TTL starts when its write arrives, so the same cell expires later in the target. */
+  static final long EXPIRY_TOLERANCE_SECONDS = 60;
+
+  /** Limits what a comparison remembers of a row. */
+  private static final int MAX_FINGERPRINTS = 16;
+
+  /**
+   * A cell that is missing, extra or different. A list differs as a whole: all the source's
+   * elements are missing, and all the target's are extra.
+   */
+  record Mismatch(@Nullable Cell source, @Nullable Cell target) {
+    Cell either() {
+      return source != null ? source : requireNonNull(target);
+    }
+  }
+
+  /** Where a cell lies in its row. */
+  private record Place(int column, ByteBuffer path) {
+    static Place of(Cell cell) {
+      return new Place(cell.column().index(), cell.path());
+    }
+  }
+
+  /**
+   * Compares values, and write times and expiry where both databases tell them.
+   *
+   * @param graceSeconds a cell that expires within this time may be absent on the other side
+   */
+  static Optional<RowDifference> between(
+      @Nullable TableRow source, @Nullable TableRow target, long graceSeconds) {
+    TableRow either = source != null ? source : target;
+    if (either == null || (source != null && target != null && arePlainlyEqual(source, target))) {
+      return Optional.empty();
+    }
+    List<Cell> inSource = source == null ? List.of() : source.cells();
+    List<Cell> inTarget = target == null ? List.of() : target.cells();
+    long expiring = MICROSECONDS.toSeconds(either.readAt()) + graceSeconds;
+    List<Mismatch> mismatches = new ArrayList<>();
+    compareByPlace(inSource, inTarget, expiring, mismatches);
+    compareLists(inSource, inTarget, expiring, mismatches);
+    boolean isBareKey = (source == null || target == null) && inSource.isEmpty() && inTarget.isEmpty();
+    return isBareKey || !mismatches.isEmpty()
+        ? Optional.of(new RowDifference(source, target, mismatches))
+        : Optional.empty();
+  }
+
+  /** The row that was read first, which is the target's if it has one. */
+  TableRow row() {
+    return target != null ? target : requireNonNull(source);
+  }
+
+  /** Whether mending would leave a tombstone that hides the same data if it is copied later. */
+  boolean deletes() {
+    return source == null
+        || mismatches.stream()
+            .anyMatch(each -> each.source() == null && each.either().column().kind() != Kind.LIST);
+  }
+
+  /**
+   * Returns hashes of the mismatches. A later look has one of them too if that cell still differs
+   * and neither side has changed it.
+   */
+  Set<Integer> fingerprints() {
+    Set<Integer> fingerprints = new HashSet<>();
+    int ofLists = 0;
+    for (Mismatch mismatch : mismatches) {
+      int hash = 31 * hash(mismatch.source()) + Integer.reverse(hash(mismatch.target()));
+      if (mismatch.either().column().kind() == Kind.LIST) {
+        ofLists = 31 * ofLists + hash;
+      } else if (fingerprints.size() < MAX_FINGERPRINTS) {
+        fingerprints.add(hash);
+      }
+    }
+    if (ofLists != 0) {
+      fingerprints.add(ofLists);
+    }
+    return fingerprints.isEmpty() ? Set.of(Boolean.hashCode(source == null)) : fingerprints;
+  }
+
+  private static int hash(@Nullable Cell cell) {
+    return cell == null ? 0 : Objects.hash(Place.of(cell), cell.value(), cell.writeTime());
+  }
+
+  private static boolean arePlainlyEqual(TableRow source, TableRow target) {
+    long apart = MICROSECONDS.toSeconds(Math.abs(source.readAt() - target.readAt()));
+    return apart < EXPIRY_TOLERANCE_SECONDS && source.hasBytesOf(target);
+  }
+
+  private static void compareByPlace(
+      List<Cell> inSource, List<Cell> inTarget, long expiring, List<Mismatch> mismatches) {
+    Map<Place, Cell> unmatched = new LinkedHashMap<>();
+    for (Cell cell : inTarget) {
+      if (cell.column().kind() != Kind.LIST) {
+        unmatched.put(Place.of(cell), cell);
+      }
+    }
+    for (Cell cell : inSource) {
+      if (cell.column().kind() != Kind.LIST) {
+        Cell twin = unmatched.remove(Place.of(cell));
+        if (twin == null ? cell.expiry() > expiring : !areEqual(cell, twin)) {
+          mismatches.add(new Mismatch(cell, twin));
+        }
+      }
+    }
+    for (Cell cell : unmatched.values()) {
+      if (cell.expiry() > expiring) {
+        mismatches.add(new Mismatch(null, cell));
+      }
+    }
+  }
+
+  private static void compareLists(
+      List<Cell> inSource, List<Cell> inTarget, long expiring, List<Mismatch> mismatches) {
+    Map<Integer, List<Cell>> ofSource = lists(inSource);
+    Map<Integer, List<Cell>> ofTarget = lists(inTarget);
+    ofTarget.keySet().forEach(column -> ofSource.putIfAbsent(column, List.of()));
+    ofSource.forEach(
+        (column, wanted) -> {
+          List<Cell> found = ofTarget.getOrDefault(column, List.of());
+          if (!areEqual(wanted, found)
+              && !areEqual(lasting(wanted, expiring), lasting(found, expiring))) {
+            wanted.forEach(cell -> mismatches.add(new Mismatch(cell, null)));
+            found.forEach(cell -> mismatches.add(new Mismatch(null, cell)));
+          }
+        });
+  }
+
+  private static Map<Integer, List<Cell>> lists(List<Cell> cells) {
+    Map<Integer, List<Cell>> lists = new TreeMap<>();
+    for (Cell cell : cells) {
+      if (cell.column().kind() == Kind.LIST) {
+        lists.computeIfAbsent(cell.column().index(), _ -> new ArrayList<>()).add(cell);
+      }
+    }
+    return lists;
+  }
+
+  private static List<Cell> lasting(List<Cell> cells, long expiring) {
+    return cells.stream().filter(cell -> cell.expiry() > expiring).toList();
+  }
+
+  private static boolean areEqual(List<Cell> a, List<Cell> b) {
+    return a.size() == b.size()
+        && IntStream.range(0, a.size()).allMatch(i -> areEqual(a.get(i), b.get(i)));
+  }
+
+  private static boolean areEqual(Cell a, Cell b) {
+    if (!a.value().equals(b.value())) {
+      return false;
+    }
+    return !a.isTimed()
+        || !b.isTimed()
+        || (a.writeTime() == b.writeTime()
+            && Math.abs(a.expiry() - b.expiry()) <= EXPIRY_TOLERANCE_SECONDS);
+  }
+}
