@@ -1,11 +1,10 @@
 package dev.weir.node.copy.state;
 
+import dev.weir.node.copy.rows.FailureList;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.TokenRange;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -62,29 +61,15 @@ public record Job(int number, int version, Optional<UUID> owner, Optional<Outcom
   /** Sums the results of the {@link #parts}. */
   public Outcome after(Pass pass, List<RangeResult> results, long nowMillis) {
     long earlier = outcome.filter(_ -> pass.copies()).map(last -> last.result().rows()).orElse(0L);
+    FailureList failures = new FailureList();
+    results.forEach(result -> result.failures().forEach(failures::add));
     var sum =
         new RangeResult(
             earlier + results.stream().mapToLong(RangeResult::rows).sum(),
-            bounded(results.stream().flatMap(result -> result.failures().stream()).toList()),
+            failures.toList(),
             results.stream().mapToLong(RangeResult::differing).sum(),
             results.stream().flatMap(result -> result.examples().stream()).toList(),
             results.stream().mapToLong(RangeResult::changing).sum());
     return new Outcome(pass.round(), outcome.map(Outcome::tries).orElse(0) + 1, nowMillis, sum);
-  }
-
-  /** The last failure grows over those beyond the limit, so that no token is forgotten. */
-  private static List<Failure> bounded(List<Failure> failures) {
-    if (failures.size() <= RangeResult.MAX_LISTED) {
-      return failures;
-    }
-    List<Failure> sorted = new ArrayList<>(failures);
-    sorted.sort(Comparator.comparingLong(failure -> failure.range().after()));
-    List<Failure> rest = sorted.subList(RangeResult.MAX_LISTED - 1, sorted.size());
-    Failure first = rest.getFirst();
-    long upTo = rest.stream().mapToLong(failure -> failure.range().upTo()).max().orElseThrow();
-    rest.clear();
-    var hull = new TokenRange(first.range().after(), upTo);
-    sorted.add(new Failure(hull, first.side(), first.unreadable(), first.error()));
-    return List.copyOf(sorted);
   }
 }

@@ -1,0 +1,43 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.copy.messages.MessageCopy;
+import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.store.StoreConnection;
+import java.time.Duration;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * What a copy needs from its node.
+ *
+ * @param members names the region's nodes that serve CQL drivers; does not block
+ * @param writeTimeout how long the source may take to apply a write of unknown outcome
+ * @param random thread-safe
+ */
+public record CopyHost(
+    String node,
+    String region,
+    CopyConfig config,
+    StoreConnection source,
+    Mirror mirror,
+    MessageCopy messages,
+    Supplier<Set<String>> members,
+    Duration writeTimeout,
+    CopyClock clock,
+    RandomGenerator random) {
+
+  long millis() {
+    return clock.wall().millis();
+  }
+
+  long nanos() {
+    return clock.nanoTime().getAsLong();
+  }
+
+  UUID newId() {
+    return new UUID(random.nextLong(), random.nextLong());
+  }
+}

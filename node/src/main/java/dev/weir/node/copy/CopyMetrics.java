@@ -1,0 +1,66 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.cql.mirror.Mirror;
+import dev.weir.node.metrics.Metric;
+import dev.weir.node.metrics.MetricGroup;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The metrics of a node's part in a copy. */
+public final class CopyMetrics {
+
+  public static final MetricGroup METRICS = new MetricGroup("Copy");
+  private static final Metric ROWS =
+      METRICS
+          .counter("weir.copy.rows")
+          .label("pass", "history", "comparison")
+          .help("Rows that the node has copied or compared.");
+  private static final Metric WRITES =
+      METRICS
+          .counter("weir.copy.writes")
+          .label("outcome", "mirrored", "unrepeatable", "dropped")
+          .help("Writes to the copied tables. Those that were not mirrored need a repair.");
+  private static final Metric QUEUED =
+      METRICS.gauge("weir.copy.writes.queued").help("Writes that await the target's answer.");
+  private static final Metric REPAIRS =
+      METRICS.counter("weir.copy.repairs").help("Missed keys that the node has copied again.");
+  private static final Metric MISSED =
+      METRICS
+          .gauge("weir.copy.missed.keys")
+          .help("Keys of the whole region that wait for a repair.");
+  private static final Metric READS =
+      METRICS
+          .counter("weir.copy.reads")
+          .label("outcome", "target", "fallback")
+          .help("Turned reads that the target answered, or the source in its place.");
+  private static final Metric TURNED =
+      METRICS
+          .gauge("weir.copy.reads.turned.ratio")
+          .help("The share of the partitions that the node reads from the target, 0 to 1.");
+  private static final Metric PROVEN =
+      METRICS
+          .gauge("weir.copy.proven")
+          .help("1 if a comparison has found the databases equal since the last gap.");
+
+  final LongAdder copied = new LongAdder();
+  final LongAdder compared = new LongAdder();
+  final LongAdder repaired = new LongAdder();
+  volatile long missedKeys;
+  volatile int turnedPercent;
+  volatile boolean proven;
+
+  CopyMetrics(MeterRegistry registry, Mirror mirror) {
+    ROWS.observe(registry, copied::sum, "history");
+    ROWS.observe(registry, compared::sum, "comparison");
+    WRITES.observe(registry, () -> mirror.counts().mirrored(), "mirrored");
+    WRITES.observe(registry, () -> mirror.counts().unrepeatable(), "unrepeatable");
+    WRITES.observe(registry, () -> mirror.counts().dropped(), "dropped");
+    QUEUED.observe(registry, () -> mirror.counts().queued());
+    REPAIRS.observe(registry, repaired::sum);
+    MISSED.observe(registry, () -> missedKeys);
+    READS.observe(registry, () -> mirror.counts().targetReads(), "target");
+    READS.observe(registry, () -> mirror.counts().fallbackReads(), "fallback");
+    TURNED.observe(registry, () -> turnedPercent / 100.0);
+    PROVEN.observe(registry, () -> proven ? 1 : 0);
+  }
+}

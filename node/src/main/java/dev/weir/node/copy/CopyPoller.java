@@ -1,0 +1,99 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.CopyTables;
+import dev.weir.node.copy.state.StateKeyspace;
+import dev.weir.node.store.CqlStore;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a node join and leave the region's copy. Before the first plan it sends no statement, and
+ * without an active copy one a second. Thread-safe.
+ */
+public final class CopyPoller implements AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(CopyPoller.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final int MAX_EVENTS = 100;
+
+  private final CopyHost host;
+  private final CopyTables tables;
+  private final CopyMetrics metrics;
+  private final BlockingQueue<CopyEvent> events = new ArrayBlockingQueue<>(MAX_EVENTS);
+  private Optional<Loop> loop = Optional.empty();
+  private Optional<CopyRun> run = Optional.empty();
+  private boolean closed;
+
+  /** Sends no statement until {@link #start}. */
+  public CopyPoller(CopyHost host, CqlStore store, MeterRegistry registry) {
+    this.host = host;
+    this.tables = CopyTables.in(new StateKeyspace(store.session()), host.region(), this::announce);
+    this.metrics = new CopyMetrics(registry, host.mirror());
+  }
+
+  private void announce(Optional<CopyRecord> before, CopyRecord after) {
+    for (CopyEvent event : CopyEvent.between(before, after)) {
+      log.info("{}{}", event.text(), event.detail().isEmpty() ? "" : ": " + event.detail());
+      var _ = events.offer(event);
+    }
+  }
+
+  /** Joins an active copy, and starts to poll. Call it before the endpoint listens. Blocks. */
+  public synchronized void start() {
+    try {
+      poll(false);
+    } catch (RuntimeException e) {
+      // The application's writes matter more. Joining later records a gap.
+      log.warn("cannot join a copy yet: {}", Problems.describe(e));
+    }
+    loop = Optional.of(Loop.every(INTERVAL, "poll", host.clock(), () -> poll(true)));
+  }
+
+  private synchronized void poll(boolean serving) {
+    if (closed) {
+      return;
+    }
+    if (run.isEmpty()) {
+      run =
+          tables
+              .control()
+              .read()
+              .filter(CopyRecord::active)
+              .map(record -> new CopyRun(record, host, tables, metrics));
+    }
+    if (run.isPresent() && !run.orElseThrow().poll(serving)) {
+      run.orElseThrow().abandon();
+      run = Optional.empty();
+    }
+  }
+
+  /** Adds the routes under {@code /copy}. */
+  public void serve(AdminServer admin) {
+    new CopyOperations(host, tables).serve(admin);
+  }
+
+  /** Returns the steps that this node has recorded since the last call. Does not block. */
+  public List<CopyEvent> takeEvents() {
+    List<CopyEvent> taken = new ArrayList<>();
+    events.drainTo(taken);
+    return taken;
+  }
+
+  /** Leaves the copy. Call it after the endpoint has drained. Blocks. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    loop.ifPresent(Loop::stop);
+    run.ifPresent(CopyRun::leave);
+    run = Optional.empty();
+  }
+}

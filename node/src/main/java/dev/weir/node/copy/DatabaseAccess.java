@@ -1,0 +1,98 @@
+package dev.weir.node.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.DatabaseTls;
+import dev.weir.node.store.NeverRetry;
+import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.StoreConnection.Login;
+import dev.weir.node.store.netty.ContactPointResolver;
+import dev.weir.topology.NodeAddress;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** How to reach one database of a copy. */
+record DatabaseAccess(
+    List<NodeAddress> contactPoints,
+    String datacenter,
+    Optional<Login> login,
+    Optional<DatabaseTls> tls) {
+
+  /** Above the database's own timeout for ranges, so that its error tells what failed. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration HEARTBEAT = Duration.ofSeconds(2);
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(2);
+  private static final Duration DEBOUNCE = Duration.ofMillis(100);
+  private static final int REQUESTS_PER_CONNECTION = 8_192;
+
+  static DatabaseAccess of(StoreConnection source) {
+    return new DatabaseAccess(
+        source.contactPoints(), source.localDatacenter(), source.login(), source.tls());
+  }
+
+  /**
+   * Opens a session that follows the schema of these keyspaces. It has threads of its own, so a
+   * copy's pages never delay the application's requests. Blocks.
+   */
+  CqlSession open(List<String> keyspaces, int threads) {
+    Set<InetSocketAddress> addresses =
+        new ContactPointResolver(contactPoints, InetAddress::getAllByName).find();
+    // Without an address, the driver would connect to a default one.
+    if (addresses.isEmpty()) {
+      throw new WeirException(ErrorCode.DATABASE_UNREACHABLE, "cannot resolve " + contactPoints);
+    }
+    CqlSessionBuilder builder =
+        CqlSession.builder()
+            .addContactPoints(addresses)
+            .withLocalDatacenter(datacenter)
+            .withConfigLoader(configuration(keyspaces, threads));
+    login.ifPresent(user -> builder.withAuthCredentials(user.username(), user.password()));
+    tls.ifPresent(some -> builder.withSslEngineFactory(some.engines()));
+    return builder.build();
+  }
+
+  /** Returns the login in the form of SASL PLAIN. */
+  Optional<ByteBuffer> saslToken() {
+    return login.map(user -> UTF_8.encode("\0" + user.username() + "\0" + user.password()));
+  }
+
+  private static DriverConfigLoader configuration(List<String> keyspaces, int threads) {
+    return DriverConfigLoader.programmaticBuilder()
+        .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, REQUEST_TIMEOUT)
+        .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
+        .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
+        .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, NeverRetry.class)
+        .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT)
+        .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
+        .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, MAX_RECONNECT_DELAY)
+        .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, START_TIMEOUT)
+        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, START_TIMEOUT)
+        .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, START_TIMEOUT)
+        .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, DEBOUNCE)
+        .withStringList(DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, keyspaces)
+        .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, REQUESTS_PER_CONNECTION)
+        .withInt(DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC, 0)
+        .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
+        .withBoolean(DefaultDriverOption.PREPARED_CACHE_WEAK_VALUES, false)
+        .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
+        .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
+        .withInt(DefaultDriverOption.NETTY_IO_SIZE, threads)
+        .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+        .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+        .build();
+  }
+}

@@ -1,0 +1,209 @@
+package dev.weir.node.copy;
+
+import com.datastax.oss.driver.api.core.DriverException;
+import dev.weir.node.copy.rows.KeyPrefix;
+import dev.weir.node.copy.rows.RangeProgress;
+import dev.weir.node.copy.rows.RangeResult;
+import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.Job;
+import dev.weir.node.copy.state.JobTable;
+import dev.weir.node.copy.state.Pass;
+import dev.weir.node.copy.state.Plan;
+import dev.weir.node.copy.state.Totals;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Takes ranges, and copies or compares them. All of a node's workers call {@link #step}. */
+final class RangeWork {
+
+  private static final Duration IDLE = Duration.ofMillis(500);
+
+  /** Keeps a failing database from failing every range within seconds. */
+  private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
+
+  private static final Duration BETWEEN_RELEASES = Duration.ofSeconds(1);
+
+  private record Task(Pass pass, Job job) {
+    Slot slot() {
+      return new Slot(pass.number(), job.number());
+    }
+  }
+
+  private record Slot(int pass, int job) {}
+
+  private final RunParts run;
+  private final JobTable jobs;
+  private final Set<Slot> working = ConcurrentHashMap.newKeySet();
+
+  /** The free jobs of the block that was read last. */
+  private final List<Task> candidates = new ArrayList<>();
+
+  private long nextSurveyNanos;
+
+  RangeWork(RunParts run) {
+    this.run = run;
+    this.jobs = run.tables().jobs();
+    this.nextSurveyNanos = run.host().nanos();
+  }
+
+  /** Works on one range, and returns the pause before the next. */
+  Duration step() {
+    if (!run.lease().isYoungerThan(Lease.TERM) || run.copiers().problem().isPresent()) {
+      return IDLE;
+    }
+    return take().map(this::finish).orElse(IDLE);
+  }
+
+  private static List<Pass> passes(CopyRecord record) {
+    return Stream.concat(Stream.of(record.proof().history()), record.proof().comparison().stream())
+        .filter(pass -> pass.hasWork() && record.state() == CopyRecord.State.RUNNING)
+        .toList();
+  }
+
+  private static boolean wants(CopyRecord record, Pass pass) {
+    return passes(record).stream().anyMatch(current -> current.round() == pass.round());
+  }
+
+  private synchronized Optional<Task> take() {
+    while (true) {
+      CopyRecord record = run.lease().record();
+      candidates.removeIf(task -> !wants(record, task.pass()));
+      if (candidates.isEmpty() && run.host().nanos() - nextSurveyNanos >= 0) {
+        survey(record);
+      }
+      if (candidates.isEmpty()) {
+        return Optional.empty();
+      }
+      Task free = candidates.removeLast();
+      Optional<Task> taken =
+          jobs.take(run.copy(), free.pass(), free.job(), run.incarnation())
+              .map(job -> new Task(free.pass(), job));
+      if (taken.isPresent()) {
+        working.add(free.slot());
+        return taken;
+      }
+      // Other nodes have been at this block since it was read.
+      candidates.clear();
+    }
+  }
+
+  /** Finds candidates, and ends each pass whose ranges were all tried. */
+  private void survey(CopyRecord record) {
+    for (Pass pass : passes(record)) {
+      JobTable.Survey survey = jobs.survey(record, pass, block -> free(pass, block));
+      if (!survey.wanted().isEmpty()) {
+        survey.wanted().forEach(job -> candidates.add(new Task(pass, job)));
+        // In a random order, nodes rarely compete for a range.
+        Collections.shuffle(candidates, run.host().random());
+        return;
+      }
+      endIfTried(pass, survey.totals(), record.plan().ranges());
+    }
+    nextSurveyNanos = run.host().nanos() + IDLE.toNanos();
+  }
+
+  private List<Job> free(Pass pass, List<Job> block) {
+    long now = run.host().millis();
+    List<Job> due = block.stream().filter(job -> job.isDue(pass, now)).toList();
+    if (due.stream().allMatch(job -> job.owner().isEmpty())) {
+      return due;
+    }
+    // Read after the block, so that it knows every owner.
+    Roster roster = run.roster();
+    return due.stream().filter(job -> !isHeld(new Task(pass, job), roster)).toList();
+  }
+
+  /** A job can name this node without a worker, if taking or releasing it has timed out. */
+  private boolean isHeld(Task task, Roster roster) {
+    return working.contains(task.slot())
+        || task.job()
+            .owner()
+            .filter(owner -> !owner.equals(run.incarnation()) && roster.holdsLeases(owner))
+            .isPresent();
+  }
+
+  private void endIfTried(Pass pass, Totals totals, int ranges) {
+    boolean succeeded = totals.rangesDone() == ranges;
+    if (totals.rangesTried() == ranges && (succeeded || !pass.ended())) {
+      long now = run.host().millis();
+      run.tables()
+          .control()
+          .update(run.copy(), record -> record.withProof(proof -> proof.ended(pass, succeeded, now)));
+    }
+  }
+
+  private Duration finish(Task task) {
+    Runnable guard = run.lease().guard(record -> wants(record, task.pass()));
+    try {
+      Job.Outcome outcome = workOrRelease(task, guard);
+      record(task, outcome, guard);
+      return outcome.result().failures().stream().allMatch(RangeResult.Failure::unreadable)
+          ? Duration.ZERO
+          : AFTER_FAILURE;
+    } finally {
+      working.remove(task.slot());
+    }
+  }
+
+  private Job.Outcome workOrRelease(Task task, Runnable guard) {
+    try {
+      return work(task, guard);
+    } catch (RuntimeException e) {
+      jobs.release(run.copy(), task.pass(), task.job(), task.job().outcome());
+      throw e;
+    }
+  }
+
+  private Job.Outcome work(Task task, Runnable guard) {
+    Pass pass = task.pass();
+    Plan.Range range = run.lease().record().plan().range(task.job().number());
+    TableCopier copier = run.copiers().of(range.table()).rows();
+    RangeProgress progress = progress(pass, range.table(), guard);
+    List<RangeResult> results =
+        task.job().parts(pass, range.tokens()).stream()
+            .map(part -> pass.copies() ? copier.copy(part, progress) : copier.compare(part, progress))
+            .toList();
+    // A stopping node closes its sessions. That is no failure of the range.
+    guard.run();
+    if (!pass.copies()) {
+      // A range with changing rows counts as equal only because their keys are listed.
+      run.missed().flush();
+    }
+    return task.job().after(pass, results, run.host().millis());
+  }
+
+  private RangeProgress progress(Pass pass, String table, Runnable guard) {
+    return new RangeProgress() {
+      @Override
+      public void onRows(int rows) {
+        (pass.copies() ? run.metrics().copied : run.metrics().compared).add(rows);
+        guard.run();
+      }
+
+      @Override
+      public void onRepairNeeded(KeyPrefix key) {
+        run.missed().addFound(table, key.values());
+      }
+    };
+  }
+
+  /** Keeps trying, because the alternative is to do the whole range again. */
+  private void record(Task task, Job.Outcome outcome, Runnable guard) {
+    while (true) {
+      try {
+        jobs.release(run.copy(), task.pass(), task.job(), Optional.of(outcome));
+        return;
+      } catch (DriverException _) {
+        guard.run();
+        run.host().clock().pause().accept(BETWEEN_RELEASES);
+      }
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.Participant;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** The participants of a copy at one moment, and what follows from them. */
+record Roster(List<Participant> all) {
+
+  /** The target answers no reads while a missed write is older than this. */
+  static final Duration MAX_REPAIR_LAG = Duration.ofSeconds(10);
+
+  List<Participant> open() {
+    return all.stream().filter(Participant::open).toList();
+  }
+
+  /** Whether an incarnation still holds the ranges, or the repairs, that it has taken. */
+  boolean holdsLeases(UUID incarnation) {
+    return all.stream().anyMatch(each -> each.open() && each.incarnation().equals(incarnation));
+  }
+
+  /** Returns the members that serve drivers without mirroring, such as older versions. */
+  List<String> outsiders(Set<String> members) {
+    List<String> inside = open().stream().map(Participant::node).toList();
+    return members.stream().filter(name -> !inside.contains(name)).sorted().toList();
+  }
+
+  /**
+   * Returns the nodes that keep a round from beginning. A dead node is among them until its gap is
+   * recorded, so a comparison never begins just before a gap that is already there.
+   */
+  List<String> awaitedFor(int round, Set<String> members) {
+    Stream<String> behind =
+        open().stream().filter(each -> each.heartbeat().round() < round).map(Participant::node);
+    return Stream.concat(behind, outsiders(members).stream()).distinct().sorted().toList();
+  }
+
+  /** Every key missed before this time is repaired; 0 if no node knows such a time. */
+  long repairedUpToMillis() {
+    return all.stream().mapToLong(each -> each.heartbeat().repairedUpToMillis()).max().orElse(0);
+  }
+
+  /** Says why no node may turn reads now. */
+  Optional<String> whyReadsStay(CopyRecord record, long nowMillis) {
+    boolean lags = nowMillis - repairedUpToMillis() > MAX_REPAIR_LAG.toMillis();
+    return record
+        .proof()
+        .doubt()
+        .or(() ->
+            Optional.of("the repairs are over %d s behind".formatted(MAX_REPAIR_LAG.toSeconds()))
+                .filter(_ -> lags));
+  }
+
+  /** Returns the open nodes' share of turned reads that is farthest from {@code wanted}. */
+  int effectivePercent(int wanted) {
+    return open().stream()
+        .map(each -> each.heartbeat().readPercent())
+        .reduce((a, b) -> Math.abs(a - wanted) >= Math.abs(b - wanted) ? a : b)
+        .orElse(0);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.weir.node.copy;
+
+import dev.weir.client.tls.Tls;
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import dev.weir.node.store.DatabaseTls;
+import dev.weir.node.store.StoreConnection.Login;
+import dev.weir.topology.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The key {@code to} of the operator's file. Its files are plain names in {@code copy.secrets}, so
+ * the admin API cannot make a node read or send any other file.
+ */
+record TargetSpec(
+    List<NodeAddress> contactPoints,
+    String datacenter,
+    Optional<User> user,
+    Optional<TlsFiles> tls) {
+
+  private static final Function<String, String> FILE =
+      SpecFields.matching("\\w[\\w.-]{0,127}", "the name of a file in copy.secrets");
+
+  record User(String name, String passwordFile) {}
+
+  record TlsFiles(
+      String authorities,
+      Optional<String> certificate,
+      Optional<String> key,
+      boolean verifiesHosts) {}
+
+  static TargetSpec parse(SpecFields to) {
+    to.allowing("contact-points", "local-datacenter", "username", "password-file", "tls");
+    requireBoth(to, "username", "password-file");
+    return new TargetSpec(
+        to.list("contact-points", NodeAddress::parse),
+        to.required("local-datacenter", SpecFields.matching("[\\w.-]{1,64}", "a data centre")),
+        to.optional("username", SpecFields.matching("\\P{Cntrl}{1,256}", "a user's name"))
+            .map(name -> new User(name, to.required("password-file", FILE))),
+        to.section("tls").map(TargetSpec::parseTls));
+  }
+
+  private static TlsFiles parseTls(SpecFields tls) {
+    tls.allowing("authorities", "certificate", "key", "verify-hosts");
+    requireBoth(tls, "certificate", "key");
+    return new TlsFiles(
+        tls.required("authorities", FILE),
+        tls.optional("certificate", FILE),
+        tls.optional("key", FILE),
+        tls.optional("verify-hosts", SpecFields.matching("true|false", "true or false"))
+            .map(Boolean::parseBoolean)
+            .orElse(true));
+  }
+
+  private static void requireBoth(SpecFields fields, String one, String other) {
+    if (fields.object().has(one) != fields.object().has(other)) {
+      throw fields.wrong(one, "set both %s and %s, or neither".formatted(one, other));
+    }
+  }
+
+  String addresses() {
+    return contactPoints.stream().map(NodeAddress::toString).collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Reads the files. Blocks.
+   *
+   * @throws WeirException if a file is unusable
+   */
+  DatabaseAccess load(Optional<Path> secrets) {
+    return new DatabaseAccess(
+        contactPoints,
+        datacenter,
+        user.map(login -> new Login(login.name(), firstLine(in(secrets, login.passwordFile())))),
+        tls.map(files -> load(files, secrets)));
+  }
+
+  private static DatabaseTls load(TlsFiles files, Optional<Path> secrets) {
+    Tls trusting = Tls.trusting(in(secrets, files.authorities()));
+    Tls tls =
+        files
+            .certificate()
+            .map(name ->
+                trusting.withCertificate(in(secrets, name), in(secrets, files.key().orElseThrow())))
+            .orElse(trusting);
+    tls.refresh();
+    return new DatabaseTls(tls, files.verifiesHosts());
+  }
+
+  private static Path in(Optional<Path> secrets, String name) {
+    return secrets
+        .map(directory -> directory.resolve(name))
+        .orElseThrow(() ->
+            new WeirException(
+                ErrorCode.CONFIG_INVALID,
+                "set copy.secrets on every node, to the directory that holds " + name));
+  }
+
+  private static String firstLine(Path file) {
+    try {
+      return Files.readAllLines(file).getFirst();
+    } catch (IOException | NoSuchElementException e) {
+      throw new WeirException(
+          ErrorCode.FILE_UNREADABLE, "cannot read a password from the first line of " + file, e);
+    }
+  }
+}

@@ -1,0 +1,16 @@
+/**
+ * Moves live tables to a second database, and proves the result. {@code docs/design/copy.md} states
+ * the rules.
+ *
+ * <pre>
+ *   operator ─► CopyOperations ─► CopyRecord ◄─ CopyPoller ─► CopyRun ─┬─► Mirror ─► MissedKeys
+ *               CopyPlanner       in the source    every node          ├─► RangeWork
+ *               CopyStatus                                             └─► Repairs
+ * </pre>
+ *
+ * <p>All work blocks, on threads of its own. Event loops call only {@code MissedKeys}.
+ */
+@NullMarked
+package dev.weir.node.copy;
+
+import org.jspecify.annotations.NullMarked;
