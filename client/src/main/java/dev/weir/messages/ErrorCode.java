@@ -180,7 +180,12 @@ public enum ErrorCode {
       508,
       false,
       "A change of the storage format was refused, or stopped before its end.",
-      "The nodes keep serving. Remove the cause and repeat the command.");
+      "The nodes keep serving. Remove the cause and repeat the command."),
+  COPY_REFUSED(
+      509,
+      false,
+      "The copy's state does not allow the command.",
+      "Nothing was changed. weir copy status shows the state.");
 
   private final int number;
   private final boolean retryable;

@@ -51,7 +51,8 @@ class ErrorCodeTest {
             "505 SCHEMA_TOO_NEW",
             "506 CLUSTER_UNREACHABLE retryable",
             "507 FILE_FORMAT_UNKNOWN",
-            "508 FORMAT_CHANGE_STOPPED");
+            "508 FORMAT_CHANGE_STOPPED",
+            "509 COPY_REFUSED");
   }
 
   @ParameterizedTest

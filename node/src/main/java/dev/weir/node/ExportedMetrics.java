@@ -5,6 +5,7 @@ import dev.weir.node.admission.AdmissionMetrics;
 import dev.weir.node.auth.TlsMetrics;
 import dev.weir.node.bridge.BridgeMetrics;
 import dev.weir.node.coalesce.FlightMetrics;
+import dev.weir.node.copy.CopyMetrics;
 import dev.weir.node.cql.CqlMetrics;
 import dev.weir.node.failover.FailoverMetrics;
 import dev.weir.node.ids.FreeWorkerNumbers;
@@ -45,6 +46,7 @@ final class ExportedMetrics {
           ServerMetrics.METRICS,
           FlightMetrics.METRICS,
           CqlMetrics.METRICS,
+          CopyMetrics.METRICS,
           RoutingMetrics.METRICS,
           HotChannelMetrics.METRICS,
           FailoverMetrics.METRICS,

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,8 +47,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   start:  admin port ─► embedded database, if any ─► event loops ─► store ─► join region
- *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► CQL endpoint ─► announce
- *   stop:   announce restart ─► move CQL drivers ─► refuse new requests ─► finish requests
+ *           ─► core ─► worker lease ─► server ─► bridge ─► warm-up ─► copy ─► CQL ─► announce
+ *   stop:   announce restart ─► move CQL drivers ─► copy ─► refuse and finish requests
  *           ─► worker lease ─► leave region ─► store ─► event loops ─► database ─► admin port
  * </pre>
  *
@@ -160,10 +161,11 @@ public final class Node implements AutoCloseable {
         CqlEndpointFactory.create(config, core, store, loops, registry, ground.ticker());
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
-    cql.ifPresent(endpoint -> startCql(endpoint, core));
+    NodeCopy copy = new NodeCopy(config, core, store, cql, registry, ground);
+    cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
+    copy.serve(admin);
     NodeAdvice advice = closeOnStop(new NodeAdvice(config, core, store, cql, ground));
-    var parts =
-        new NodeTelemetry.Parts(store, checks, cql, diagnostics.slow()::recent, advice::findings);
+    var parts = new NodeTelemetry.Parts(store, checks, cql, diagnostics, advice, copy);
     var links = new Telemetry.Links(platform.map().peerChannel(), bridge);
     NodeTelemetry telemetry = closeOnStop(new NodeTelemetry(config, core, parts, links, ground));
     serving = Optional.of(new Serving(core, server, telemetry));
@@ -210,8 +212,11 @@ public final class Node implements AutoCloseable {
         ground.wall());
   }
 
-  private void startCql(CqlEndpoint endpoint, NodeCore core) {
-    NodeAddress advertised = closeOnStop(endpoint).start();
+  private void startCql(CqlEndpoint endpoint, NodeCopy copy, NodeCore core) {
+    closeOnStop(endpoint);
+    // The copy sees every write: it starts before the first, and stops after the last.
+    closeOnStop(copy).start();
+    NodeAddress advertised = endpoint.start();
     closeOnStop(() -> endpoint.drain(config.drainTimeout()));
     core.membership().setCqlAddress(advertised);
     cqlAddress = Optional.of(advertised);
@@ -253,42 +258,33 @@ public final class Node implements AutoCloseable {
 
   /** Waits for the first worker lease, at most {@code database.wait}. */
   private void awaitLease(NodeCore core) {
-    try {
-      var lease =
-          core.leased()
-              .toCompletableFuture()
-              .get(config.databaseWait().toNanos(), TimeUnit.NANOSECONDS);
-      log.info("generating message ids with {}", lease);
-    } catch (TimeoutException | ExecutionException e) {
-      log.warn("no worker number yet: this node cannot generate message ids for clients", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    var leased = core.leased().thenAccept(it -> log.info("generating message ids with {}", it));
+    failure(leased, config.databaseWait())
+        .ifPresent(e ->
+            log.warn("no worker number yet: this node cannot generate message ids for clients", e));
   }
 
   /** Best effort: the worker number is free anyway when its lease expires. */
   private static void endLease(NodeCore core) {
-    try {
-      core.endLease()
-          .toCompletableFuture()
-          .get(LEASE_RETURN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException | ExecutionException e) {
-      log.info("cannot release the node's worker number", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    failure(core.endLease(), LEASE_RETURN_TIMEOUT)
+        .ifPresent(e -> log.info("cannot release the node's worker number", e));
   }
 
   private static void announceRestart(NodeCore core) {
+    failure(core.restart(), RESTART_ANNOUNCE_TIMEOUT)
+        .ifPresent(e -> log.warn("the region may not know that this node is about to restart", e));
+  }
+
+  /** Waits for a step, and returns its error or timeout. */
+  private static Optional<Exception> failure(CompletionStage<?> step, Duration limit) {
     try {
-      core.restart()
-          .toCompletableFuture()
-          .get(RESTART_ANNOUNCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      step.toCompletableFuture().get(limit.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      log.warn("the region may not know that this node is about to restart", e);
+      return Optional.of(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    return Optional.empty();
   }
 
   /** Starts the bridge, if one is configured. */

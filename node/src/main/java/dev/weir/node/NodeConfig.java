@@ -12,6 +12,7 @@ import dev.weir.node.config.ConfigKey;
 import dev.weir.node.config.ConfigSection;
 import dev.weir.node.config.Settings;
 import dev.weir.node.console.Banner;
+import dev.weir.node.copy.CopyConfig;
 import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.failover.FailoverSettings;
 import dev.weir.node.failover.RemoteRegionConfig;
@@ -52,6 +53,7 @@ public record NodeConfig(
     NodeAddress adminListen,
     Banner banner,
     Optional<CqlConfig> cql,
+    CopyConfig copy,
     AdmissionLimits limits,
     StoreSettings store,
     ClusterConfig cluster,
@@ -117,6 +119,7 @@ public record NodeConfig(
           ServerConfig.KEYS,
           AdmissionLimits.KEYS,
           CqlConfig.KEYS,
+          CopyConfig.KEYS,
           Banner.KEYS,
           LogSetup.KEYS,
           SlowRequests.KEYS,
@@ -164,6 +167,7 @@ public record NodeConfig(
             settings.get(ADMIN_LISTEN),
             Banner.read(settings),
             CqlConfig.read(settings),
+            CopyConfig.read(settings),
             AdmissionLimits.read(settings),
             store,
             cluster,

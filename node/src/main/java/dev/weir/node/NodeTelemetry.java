@@ -6,6 +6,7 @@ import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.NodeLoad;
 import dev.weir.node.bridge.RequestRateMeter;
 import dev.weir.node.cluster.PeerChannel;
+import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.failover.FailoverStatus;
@@ -39,8 +40,9 @@ final class NodeTelemetry implements AutoCloseable {
       CqlStore store,
       Supplier<List<ReadinessCheck>> checks,
       Optional<CqlEndpoint> cql,
-      Supplier<List<SlowRequest>> slow,
-      Supplier<List<Advice>> findings) {}
+      RequestDiagnostics diagnostics,
+      NodeAdvice advice,
+      NodeCopy copy) {}
 
   private final Telemetry telemetry;
   private final Optional<PeerChannel> peers;
@@ -164,12 +166,17 @@ final class NodeTelemetry implements AutoCloseable {
 
     @Override
     public List<SlowRequest> slow() {
-      return parts.slow().get();
+      return parts.diagnostics().slow().recent();
     }
 
     @Override
     public List<Advice> findings() {
-      return parts.findings().get();
+      return parts.advice().findings();
+    }
+
+    @Override
+    public List<CopyEvent> takeCopyEvents() {
+      return parts.copy().takeEvents();
     }
   }
 }

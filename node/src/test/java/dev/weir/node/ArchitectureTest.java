@@ -62,7 +62,8 @@ class ArchitectureTest {
   @CsvSource({
     "io.netty..,"
         + " 'dev.weir.node.eventloops,dev.weir.node.server,dev.weir.node.store.netty,dev.weir.node.admin.http,dev.weir.node.cql'",
-    "com.datastax.oss.driver.., 'dev.weir.node.store,dev.weir.node.cql.protocol'",
+    "com.datastax.oss.driver..,"
+        + " 'dev.weir.node.store,dev.weir.node.cql.protocol,dev.weir.node.copy'",
     "com.netflix.concurrency.., dev.weir.node.admission",
     "io.smallrye.., dev.weir.node.config",
     "ch.qos.logback.., dev.weir.node.logging",
@@ -104,6 +105,7 @@ class ArchitectureTest {
     "overrides",
     "cluster",
     "store",
+    "copy.rows",
     "embedded",
     "admin",
     "importer",

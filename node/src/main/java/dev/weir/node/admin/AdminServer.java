@@ -50,14 +50,15 @@ public final class AdminServer implements AutoCloseable {
   private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final String PATHS =
       "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
-          + " /cql, /regions, /advice, /storage,"
+          + " /cql, /regions, /advice, /storage, /copy,"
           + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade,"
+          + " /copy/plan|start|pause|stop|compare|turn,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
 
   private final PrometheusMeterRegistry registry;
   private final HttpListener http;
   private final Map<String, AdminRoute> routes = new ConcurrentHashMap<>();
-  private final Map<String, Function<Optional<String>, ?>> changes = new ConcurrentHashMap<>();
+  private final Map<String, Function<HttpCall, ?>> changes = new ConcurrentHashMap<>();
   private final Map<String, HttpAnswer> files = new ConcurrentHashMap<>();
 
   /** The current start-up step. */
@@ -115,7 +116,12 @@ public final class AdminServer implements AutoCloseable {
    * @param change takes the query string, and returns a JSON document
    */
   public void addChange(String path, Function<Optional<String>, ?> change) {
-    changes.put(path, change);
+    changes.put(path, call -> change.apply(Optional.ofNullable(call.uri().getQuery())));
+  }
+
+  /** Like {@link #addChange}, for a change that takes the request's body. */
+  public void addUpload(String path, Function<String, ?> change) {
+    changes.put(path, call -> change.apply(call.body()));
   }
 
   /** Adds a file that needs no credentials, so it must say nothing about the deployment. */
@@ -160,7 +166,8 @@ public final class AdminServer implements AutoCloseable {
         String code = AdminJson.read(answer.body(), ErrorView.class).code();
         boolean refused =
             code.equals(ErrorCode.EVACUATION_REFUSED.name())
-                || code.equals(ErrorCode.FORMAT_CHANGE_STOPPED.name());
+                || code.equals(ErrorCode.FORMAT_CHANGE_STOPPED.name())
+                || code.equals(ErrorCode.COPY_REFUSED.name());
         yield (refused ? "not done, " : "outcome unknown, ") + code;
       }
       default -> "not done, status " + answer.status();
@@ -208,11 +215,9 @@ public final class AdminServer implements AutoCloseable {
     if (!path.equals("/livez") && !path.equals("/readyz")) {
       open.gate().authorize(call, method.equals("POST"));
     }
-    Function<Optional<String>, ?> change = changes.get(path);
+    Function<HttpCall, ?> change = changes.get(path);
     if (change != null) {
-      return isFromWebPage(call)
-          ? notFromWebPages()
-          : json(change.apply(Optional.ofNullable(call.uri().getQuery())));
+      return isFromWebPage(call) ? notFromWebPages() : json(change.apply(call));
     }
     return switch (path) {
       case "/livez" -> alive(call);

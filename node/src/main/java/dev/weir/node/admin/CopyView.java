@@ -41,10 +41,10 @@ public record CopyView(
    * @param ended whether every range was tried; the history still retries failed ones
    * @param rangesDone the ranges that were copied, or found equal
    * @param rangesFailed the ranges with a part that was left out
-   * @param rangesDiffering the other ranges with differing or changing rows
+   * @param rangesDiffering the other ranges with differing rows
    * @param estimatedRows extrapolated from the ranges that were tried; 0 before the first
    * @param differingRows the rows with a lasting difference
-   * @param changingRows the rows that differed, but changed between all looks
+   * @param changingRows the rows that differed, but changed between all looks; they are repaired
    * @param failures the first 20
    * @param differences the first 20, by table, key and column, without values
    */
@@ -92,7 +92,7 @@ public record CopyView(
    * @param unrepeatable those that need a repair instead, such as conditional ones
    * @param dropped those that need a repair because the target failed or the queue was full
    * @param queued those that are on their way to the target
-   * @param missedKeys the keys that wait for a repair; the count stops at 16,000
+   * @param missedKeys the keys that wait for a repair; a key may count more than once
    * @param repaired the repairs that succeeded
    */
   public record Writes(
@@ -108,7 +108,7 @@ public record CopyView(
    * The application's reads of the copied tables.
    *
    * @param percent the share that the operator has turned to the target
-   * @param effectivePercent the lowest share among the nodes; follows {@code percent} in about 2 s
+   * @param effectivePercent the nodes' share that is farthest from {@code percent}
    * @param held why the nodes send all reads to the source, although {@code percent} is above 0
    * @param fromTarget the reads that the target has answered
    * @param fallbacks the turned reads that the source has answered instead

@@ -2,6 +2,7 @@ package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
+import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.api.core.type.ListType;
 import com.datastax.oss.driver.api.core.type.MapType;
@@ -90,6 +91,12 @@ final class CopyPlanner {
         statements(name, shape, target.get()).filter(printed::add).forEach(create::add);
       }
     }
+    if (hasMasks(shape)) {
+      notKept.add(
+          name
+              + ": has masked columns; database.username needs UNMASK, and turned reads show the"
+              + " values to every user");
+    }
     if (spansDatacenters(name)) {
       notKept.add(
           "%s: only the endpoints of region %s mirror writes".formatted(name, host.region()));
@@ -101,6 +108,18 @@ final class CopyPlanner {
     readSeconds += size.readSeconds();
     int ranges = size.ranges(spec.rangeBytes(), spec.tables().size());
     return new CopyPlanView.Table(name, size.rows(), size.bytes(), ranges, notKept, create);
+  }
+
+  private boolean hasMasks(TableShape shape) {
+    String cql =
+        "SELECT column_name FROM system_schema.column_masks"
+            + " WHERE keyspace_name = ? AND table_name = ? LIMIT 1";
+    try {
+      return sessions.source().execute(cql, shape.keyspace(), shape.name()).one() != null;
+    } catch (QueryValidationException _) {
+      // Only Cassandra 5 has masks.
+      return false;
+    }
   }
 
   private boolean spansDatacenters(String table) {

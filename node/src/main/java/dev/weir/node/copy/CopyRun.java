@@ -230,6 +230,7 @@ final class CopyRun {
   void abandon() {
     stopWork();
     host.mirror().stop();
+    sessions.close();
   }
 
   /**
@@ -249,6 +250,8 @@ final class CopyRun {
       tables.participants().end(run.copy(), run.incarnation());
     } catch (RuntimeException e) {
       log.warn("cannot leave the copy cleanly; it needs a new comparison: {}", Problems.describe(e));
+    } finally {
+      sessions.close();
     }
   }
 
@@ -259,7 +262,6 @@ final class CopyRun {
     mirrorPlans.close();
     long deadlineNanos = host.nanos() + THREAD_END.toNanos();
     loops.forEach(loop -> loop.await(Duration.ofNanos(deadlineNanos - host.nanos())));
-    sessions.close();
     run.metrics().proven = false;
     run.metrics().missedKeys = 0;
   }

@@ -12,6 +12,7 @@ import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Plan;
 import dev.weir.node.copy.state.Proof;
 import dev.weir.node.copy.state.Totals;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 
 /** Describes a copy from the shared tables, so every node gives the same answer. Blocks. */
 record CopyStatus(CopyHost host, CopyTables tables) {
+
+  /** Every pass waits for the nodes' heartbeats. Only a longer wait is a problem. */
+  private static final Duration USUAL_WAIT = Duration.ofSeconds(8);
 
   CopyView of(Optional<CopyRecord> record) {
     return record.map(this::of).orElseGet(this::none);
@@ -78,7 +82,8 @@ record CopyStatus(CopyHost host, CopyTables tables) {
     nodesByProblem.forEach((problem, nodes) ->
         problems.add(String.join(", ", nodes.stream().sorted().toList()) + ": " + problem));
     List<String> awaited = roster.awaitedFor(latest.round(), host.members().get());
-    if (latest.stage() == Pass.Stage.WAITING && !awaited.isEmpty()) {
+    boolean late = host.millis() - latest.beganMillis() > USUAL_WAIT.toMillis();
+    if (latest.stage() == Pass.Stage.WAITING && late && !awaited.isEmpty()) {
       problems.add(
           "the %s waits until these nodes mirror and report: %s"
               .formatted(latest.copies() ? "history" : "comparison", String.join(", ", awaited)));

@@ -29,6 +29,9 @@ final class MirrorPlans {
   /** A date without a zone means one time to the driver, and another to the database. */
   private static final String TIMESTAMP = "-?\\d+|'.*\\d:\\d\\d[:.\\d]* ?(Z|[+-]\\d\\d:?\\d\\d)'";
 
+  /** The driver would take a concatenation for one string. */
+  private static final String TEXT = "'(?:[^']++|'')*+'";
+
   private record Basis(Map<String, TableMetadata> tables, Optional<DatabaseAccess> target) {}
 
   private final CopySpec spec;
@@ -120,7 +123,9 @@ final class MirrorPlans {
 
   /** Returns a CQL literal's bytes; empty for any other term. */
   static Optional<ByteBuffer> serialize(DataType type, String literal) {
-    if (type.equals(DataTypes.TIMESTAMP) && !literal.matches(TIMESTAMP)) {
+    boolean isText = type.equals(DataTypes.TEXT) || type.equals(DataTypes.ASCII);
+    if ((isText && !literal.matches(TEXT))
+        || (type.equals(DataTypes.TIMESTAMP) && !literal.matches(TIMESTAMP))) {
       return Optional.empty();
     }
     try {

@@ -1,6 +1,7 @@
 package dev.weir.node.store;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
@@ -322,6 +323,10 @@ final class CqlExecutor implements AutoCloseable {
   }
 
   /** The driver's current view of the schema and the cluster. */
+  CqlSession session() {
+    return sessions.first();
+  }
+
   Metadata metadata() {
     return sessions.first().getMetadata();
   }

@@ -315,6 +315,11 @@ public final class CqlStore implements Store, AutoCloseable {
     return database.connectedNodes();
   }
 
+  /** Returns a session in Weir's keyspace, for tables that the store does not own. */
+  public CqlSession session() {
+    return database.session();
+  }
+
   /** Lists the database's nodes in all data centres. Does not block. */
   public List<DatabaseNode> nodes() {
     return database.metadata().getNodes().entrySet().stream()

@@ -67,7 +67,7 @@ public record DatabaseTls(Tls tls, boolean verifiesHosts) {
   }
 
   /** Creates the engine of each new connection from the most recently loaded files. */
-  SslEngineFactory engines() {
+  public SslEngineFactory engines() {
     return new SslEngineFactory() {
       @Override
       public SSLEngine newSslEngine(EndPoint database) {

@@ -52,6 +52,8 @@ final class EventDetector {
     checkOwnership(node.ownership());
     checkOverrides(node.overrides(), previousMillis);
     remotes.forEach(this::checkLink);
+    // Older nodes drop a message with an unknown kind, so a copy has none of its own.
+    node.takeCopyEvents().forEach(event -> add(Kind.DATABASE, event.text(), event.detail()));
     List<TimelineEvent> events = List.copyOf(found);
     found.clear();
     return events;

@@ -2,6 +2,7 @@ package dev.weir.node.telemetry;
 
 import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.NodeLoad;
+import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.failover.FailoverStatus;
 import dev.weir.node.overrides.OverrideSet;
@@ -45,4 +46,7 @@ public interface LocalNode {
   List<SlowRequest> slow();
 
   List<Advice> findings();
+
+  /** Returns the steps of a copy that this node has recorded since the last call. */
+  List<CopyEvent> takeCopyEvents();
 }

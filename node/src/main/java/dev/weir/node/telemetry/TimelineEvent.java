@@ -15,7 +15,7 @@ public record TimelineEvent(
   public enum Kind {
     /** A circuit breaker opened, began its return or closed. */
     BREAKER,
-    /** A region's database became unusable or usable. */
+    /** A region's database became unusable or usable, or its copy took a step. */
     DATABASE,
     /** Ranges moved. */
     OWNERSHIP,

@@ -2,6 +2,7 @@ package dev.weir.node.telemetry;
 
 import dev.weir.node.advice.Advice;
 import dev.weir.node.bridge.NodeLoad;
+import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.cql.CqlTraffic;
 import dev.weir.node.failover.BreakerState;
 import dev.weir.node.failover.BreakerTransition;
@@ -137,5 +138,10 @@ final class FakeLocalNode implements LocalNode {
   @Override
   public List<Advice> findings() {
     return findings;
+  }
+
+  @Override
+  public List<CopyEvent> takeCopyEvents() {
+    return List.of();
   }
 }

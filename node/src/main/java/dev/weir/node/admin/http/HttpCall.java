@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * An HTTP request. Its body is discarded.
+ * An HTTP request.
  *
  * @param headers case-insensitive; the first value of a repeated header
  * @param caller the client's address, without reverse lookup
@@ -19,7 +19,8 @@ public record HttpCall(
     URI uri,
     Map<String, String> headers,
     InetSocketAddress caller,
-    Optional<X509Certificate> certificate) {
+    Optional<X509Certificate> certificate,
+    String body) {
 
   static Map<String, String> headers(Iterable<Map.Entry<String, String>> sent) {
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -91,7 +92,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               uri,
               HttpCall.headers(request.headers()),
               (InetSocketAddress) context.channel().remoteAddress(),
-              certificate(context)));
+              certificate(context),
+              request.content().toString(StandardCharsets.UTF_8)));
       answerNext(context);
     } catch (URISyntaxException e) {
       refuse(context);

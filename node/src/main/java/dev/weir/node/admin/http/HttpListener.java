@@ -33,7 +33,7 @@ import java.util.function.Function;
  */
 public final class HttpListener implements AutoCloseable {
 
-  /** Small, because no route reads a body. */
+  /** Small, because the only body is a copy's file. */
   private static final int MAX_BODY_BYTES = 64 << 10;
 
   private final EventLoops loops = EventLoops.start("weir-operators", 1);

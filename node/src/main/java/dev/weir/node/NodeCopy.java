@@ -1,0 +1,78 @@
+package dev.weir.node;
+
+import dev.weir.client.Ground;
+import dev.weir.node.admin.AdminServer;
+import dev.weir.node.copy.CopyEvent;
+import dev.weir.node.copy.CopyHost;
+import dev.weir.node.copy.CopyOperations;
+import dev.weir.node.copy.CopyPoller;
+import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.cql.CqlEndpoint;
+import dev.weir.node.ownership.MemberPhase;
+import dev.weir.node.store.CqlStore;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Connects {@code weir copy} to a running node. Only a node with a CQL endpoint takes part. */
+final class NodeCopy implements AutoCloseable {
+
+  private final String node;
+  private final Optional<CopyPoller> poller;
+
+  NodeCopy(
+      NodeConfig config,
+      NodeCore core,
+      CqlStore store,
+      Optional<CqlEndpoint> cql,
+      MeterRegistry registry,
+      Ground ground) {
+    this.node = config.identity().node().name();
+    this.poller =
+        cql.map(endpoint ->
+            new CopyPoller(host(config, core, store, endpoint, ground), store, registry));
+  }
+
+  private static CopyHost host(
+      NodeConfig config, NodeCore core, CqlStore store, CqlEndpoint endpoint, Ground ground) {
+    return new CopyHost(
+        config.identity().node().name(),
+        config.identity().region().name(),
+        config.copy(),
+        config.store().connection(),
+        endpoint.mirror(),
+        NodeMessageCopy.create(config, core, store, ground),
+        () -> servingDrivers(core),
+        config.cql().orElseThrow().requestTimeout(),
+        CopyClock.sleeping(ground.wall(), ground.ticker()::nanos),
+        ground.random());
+  }
+
+  private static Set<String> servingDrivers(NodeCore core) {
+    return core.membership().status().members().stream()
+        .filter(each -> each.cql().isPresent() && each.present())
+        .filter(each -> each.phase() == MemberPhase.SERVING)
+        .map(each -> each.member().node().name())
+        .collect(Collectors.toSet());
+  }
+
+  /** Joins an active copy. Call it before the endpoint listens. Blocks. */
+  void start() {
+    poller.ifPresent(CopyPoller::start);
+  }
+
+  void serve(AdminServer admin) {
+    poller.ifPresentOrElse(some -> some.serve(admin), () -> CopyOperations.refuse(admin, node));
+  }
+
+  List<CopyEvent> takeEvents() {
+    return poller.map(CopyPoller::takeEvents).orElse(List.of());
+  }
+
+  @Override
+  public void close() {
+    poller.ifPresent(CopyPoller::close);
+  }
+}
