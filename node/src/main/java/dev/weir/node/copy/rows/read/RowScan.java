@@ -106,9 +106,16 @@ public final class RowScan {
     if (page.next() == null) {
       plan.onEnd();
     } else if (!wantsOneRow || ready.isEmpty()) {
+      rest();
+      requested = pages.read(slice, page.next(), pageRows);
+    }
+  }
+
+  /** A scan of the target runs beside one of the source, which rests for both. */
+  private void rest() {
+    if (side == Side.SOURCE) {
       pacer.rest(clock.nanoTime().getAsLong() - workingSince);
       workingSince = clock.nanoTime().getAsLong();
-      requested = pages.read(slice, page.next(), pageRows);
     }
   }
 

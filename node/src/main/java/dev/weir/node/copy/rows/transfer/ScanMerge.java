@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs the rows of two scans in bounded memory, without knowing how keys sort.
+ * Pairs the rows of two scans in bounded memory, without knowing how clustering keys sort.
  *
  * <p>Both scans have the same order. So once a key has come from both, no earlier row can find a
  * partner. Until then a row waits. If too many wait, the oldest is reported as single, although its
@@ -27,6 +27,7 @@ final class ScanMerge {
   private final Input target;
   private final Pairs pairs;
   private final long maxWaitingBytes;
+  private long waitingToken;
 
   ScanMerge(
       Supplier<@Nullable TableRow> source,
@@ -67,6 +68,10 @@ final class ScanMerge {
   }
 
   private void match(TableRow row, Input own, Input other) {
+    if (row.token() != waitingToken) {
+      releaseAll();
+      waitingToken = row.token();
+    }
     KeyPrefix key = row.key();
     TableRow partner = other.waiting.get(key);
     if (partner == null) {
