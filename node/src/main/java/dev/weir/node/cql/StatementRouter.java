@@ -7,7 +7,8 @@ import com.datastax.oss.protocol.internal.request.Prepare;
 import com.datastax.oss.protocol.internal.response.result.ColumnSpec;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
 import dev.weir.node.cql.discovery.SystemTables;
-import dev.weir.node.cql.mirror.ConnectionMirror;
+import dev.weir.node.cql.mirror.MirroredWrites;
+import dev.weir.node.cql.mirror.TurnedReads;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
@@ -41,7 +42,8 @@ final class StatementRouter {
   private final Upstream upstream;
   private final EventLoop loop;
   private final SystemTables systemTables;
-  private final ConnectionMirror mirror;
+  private final MirroredWrites mirror;
+  private final TurnedReads turnedReads;
 
   /**
    * The endpoint's own PREPAREs in flight, each completing with whether the statement is unchanged.
@@ -72,7 +74,8 @@ final class StatementRouter {
     this.upstream = upstream;
     this.loop = loop;
     this.systemTables = new SystemTables(context.topology(), context.database(), upstream, loop);
-    this.mirror = new ConnectionMirror(context.mirror(), loop, session::hasLogin);
+    this.mirror = new MirroredWrites(context.mirror(), loop);
+    this.turnedReads = new TurnedReads(context.mirror(), loop, session::hasLogin);
   }
 
   /** Inspects a request. Nothing is sent until the route's action runs. */
@@ -219,7 +222,7 @@ final class StatementRouter {
     }
     return Statement.isSystemTable(statement.table())
         ? new Route(RequestKind.READ, query)
-        : read(statement, prepared, request, mirror.read(statement, request, keyspace, query));
+        : read(statement, prepared, request, turnedReads.read(statement, request, keyspace, query));
   }
 
   private Route read(

@@ -155,11 +155,11 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       driver.call(batch(update.queryId, 12, insert(13, "batched")));
       driver.query("BEGIN BATCH " + insert(14, "gone") + " APPLY BATCH");
       driver.query("DELETE FROM t WHERE k = 14");
-      assertThat(mirror.awaitIdle(PATIENCE)).isTrue();
+      eventually(() -> mirror.awaitIdle(PATIENCE));
       // The target forgets its prepared statements.
       second.query("ALTER TABLE mirrored.t ADD extra int");
       driver.call(batch(update.queryId, 15, insert(16, "again")));
-      assertThat(mirror.awaitIdle(PATIENCE)).isTrue();
+      eventually(() -> mirror.awaitIdle(PATIENCE));
 
       String all = "SELECT k, v, writetime(v) FROM mirrored.t WHERE k IN (10,11,12,13,14,15,16)";
       assertThat(RawDriver.rows(second.query(all))).hasSize(6).isEqualTo(RawDriver.rows(direct(all)));
@@ -197,7 +197,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       weir.relay.hold();
       driver.send(1, new Query(insert(30, "early")));
       weir.relay.awaitHeldAnswer();
-      mirror(weir, SECOND);
+      assertThat(mirror(weir, SECOND).awaitIdle(Duration.ZERO)).isFalse();
       weir.relay.release();
 
       assertThat(driver.receive().opcode()).isEqualTo(Opcode.RESULT);
@@ -232,7 +232,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       // 33 of these fill the queue.
       assertThat(mirror.counts().queued()).isEqualTo(33);
       assertThat(missed).hasSize(7);
-      assertThat(mirror.awaitIdle(Duration.ZERO)).isTrue();
+      eventually(() -> mirror.awaitIdle(Duration.ZERO));
       assertThat(missed).hasSize(40).containsOnly("50");
     }
   }

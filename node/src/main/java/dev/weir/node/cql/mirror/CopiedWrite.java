@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * What one request writes to the copied tables.
@@ -24,14 +23,14 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
   static Optional<CopiedWrite> of(
       RequestStatements request,
       MirrorPlan plan,
-      Function<RequestStatements.Part, List<RowAccess>> parser) {
+      Function<RequestStatements.Part, Optional<List<RowAccess>>> parser) {
     List<StatementKeys> copied = new ArrayList<>(1);
     boolean understood = true;
-    boolean repeatable = true;
+    boolean repeatable = plan.target().isPresent();
     for (RequestStatements.Part part : request.parts()) {
-      List<RowAccess> accesses = parser.apply(part);
-      understood &= !accesses.isEmpty();
-      for (RowAccess access : accesses) {
+      Optional<List<RowAccess>> accesses = parser.apply(part);
+      understood &= accesses.isPresent();
+      for (RowAccess access : accesses.orElse(List.of())) {
         MirrorPlan.Table table = plan.tables().get(access.table());
         if (table == null) {
           repeatable = false;
@@ -75,30 +74,36 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
     return slots.build().toArray();
   }
 
-  /**
-   * Reports the rows for a repair. A repeatable write reports whole partitions, because a failing
-   * target would otherwise cost the source a record for each write.
-   */
+  /** Reports the rows for a repair. */
   void reportTo(MirrorPlan.MissedWrites missed, boolean unsettled) {
     if (!understood) {
       missed.onUnknownRows("a write was too long to read, or its text was unknown");
     }
     for (StatementKeys statement : statements) {
-      String table = statement.access().table();
-      List<ByteBuffer> clustering = repeatable && !unsettled ? List.of() : statement.clustering();
-      statement
-          .partitions()
-          .ifPresentOrElse(
-              keys -> keys.forEach(key -> missed.onKey(table, copyOf(key, clustering), unsettled)),
-              () ->
-                  missed.onUnknownRows(
-                      "a write to %s did not reach the target, and its partition key is unknown"
-                          .formatted(table)));
+      if (!report(statement, missed, unsettled)) {
+        missed.onUnknownRows(
+            "a write to %s did not reach the target, and its partition key is unknown"
+                .formatted(statement.access().table()));
+      }
     }
   }
 
-  private static List<ByteBuffer> copyOf(List<ByteBuffer> partition, List<ByteBuffer> clustering) {
-    return Stream.concat(partition.stream(), clustering.stream())
+  /** Reports the rows of a write that the target has, as far as their keys are known. */
+  void reportKnownRowsTo(MirrorPlan.MissedWrites missed) {
+    statements.forEach(statement -> report(statement, missed, false));
+  }
+
+  private static boolean report(
+      StatementKeys statement, MirrorPlan.MissedWrites missed, boolean unsettled) {
+    Optional<List<List<ByteBuffer>>> keys = statement.rows();
+    for (List<ByteBuffer> key : keys.orElse(List.of())) {
+      missed.onKey(statement.access().table(), copyOf(key), unsettled);
+    }
+    return keys.isPresent();
+  }
+
+  private static List<ByteBuffer> copyOf(List<ByteBuffer> key) {
+    return key.stream()
         .map(view -> ByteBuffer.wrap(BodyReader.bytesOf(view)))
         .toList();
   }

@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -40,10 +41,13 @@ public final class Mirror {
   final LongAdder targetReads = new LongAdder();
   final LongAdder fallbackReads = new LongAdder();
 
+  /** The writes, to any table, that await the source's answer. */
+  final AtomicInteger atSource = new AtomicInteger();
+
   private final Transport transport;
   private final NodeId self;
   private final AtomicLong lastMicros = new AtomicLong();
-  private final Cache<PreparedStatements.Entry, List<RowAccess>> parsed =
+  private final Cache<PreparedStatements.Entry, Optional<List<RowAccess>>> parsed =
       Caffeine.newBuilder().executor(Runnable::run).weakKeys().maximumSize(MAX_PARSED).build();
   private volatile Optional<Active> active = Optional.empty();
   private volatile int turnedPercent;
@@ -90,14 +94,16 @@ public final class Mirror {
    * Waits for the target's answers. After {@code limit}, gives the target up, so that the queued
    * writes and all later ones are reported as missed. Blocks.
    *
-   * @return whether each write so far is mirrored or reported
+   * @return whether each write so far is mirrored or reported; false if one awaits the source
    */
   public boolean awaitIdle(Duration limit) {
+    // Read first: a write leaves the source only after it is queued or reported.
+    boolean answered = atSource.get() == 0;
     if (unfinished.awaitEmptyQueue(limit)) {
-      return true;
+      return answered;
     }
     active.flatMap(Active::links).ifPresent(TargetLinks::close);
-    return unfinished.awaitEmptyQueue(CLOSING);
+    return unfinished.awaitEmptyQueue(CLOSING) && answered;
   }
 
   public MirrorCounts counts() {
@@ -124,14 +130,13 @@ public final class Mirror {
     return lastMicros.updateAndGet(last -> Math.max(last + 1, now));
   }
 
-  /** Returns what a statement names; an empty list if its text is unknown or not understood. */
-  List<RowAccess> accesses(RequestStatements.Part part, String keyspace) {
+  /** Returns what a statement names; empty if its text is unknown or not understood. */
+  Optional<List<RowAccess>> accesses(RequestStatements.Part part, String keyspace) {
     if (part.id().isEmpty()) {
       return RowAccess.of(part.text(), keyspace);
     }
     return part.id()
         .flatMap(prepared::find)
-        .map(entry -> parsed.get(entry, _ -> RowAccess.of(entry.statement().text(), entry.keyspace())))
-        .orElse(List.of());
+        .flatMap(entry -> parsed.get(entry, _ -> RowAccess.of(entry.statement().text(), entry.keyspace())));
   }
 }

@@ -12,18 +12,28 @@ import java.util.stream.Stream;
 
 /** Binds a statement on a copied table to its values, and tells which rows it reaches. */
 record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFrame.Value> values) {
-  /** The most partitions of one statement. Beyond it, they count as unknown. */
-  private static final int MAX_PARTITIONS = 4_096;
+  /** The most keys of one statement. Beyond it, the keys stay shorter. */
+  private static final int MAX_KEYS = 4_096;
 
   private static final ByteBuffer EMPTY_LIST = ByteBuffer.allocate(Integer.BYTES);
 
   /** Returns the partition keys, in views of the request; empty if one is unknown. */
   Optional<List<List<ByteBuffer>>> partitions() {
+    return keys(table.partitionColumns());
+  }
+
+  /** Like {@link #partitions}, with the leading clustering values that the statement names. */
+  Optional<List<List<ByteBuffer>>> rows() {
+    boolean writesStatics = !Collections.disjoint(access.assigned().keySet(), table.statics());
+    return writesStatics ? partitions() : keys(table.key().size());
+  }
+
+  private Optional<List<List<ByteBuffer>>> keys(int maxColumns) {
     List<List<ByteBuffer>> keys = List.of(List.of());
-    for (MirrorPlan.KeyColumn column : table.key().subList(0, table.partitionColumns())) {
-      Optional<List<ByteBuffer>> choices = valuesOf(column);
-      if (choices.isEmpty() || (long) choices.orElseThrow().size() * keys.size() > MAX_PARTITIONS) {
-        return Optional.empty();
+    for (int column = 0; column < maxColumns; column++) {
+      Optional<List<ByteBuffer>> choices = valuesOf(table.key().get(column));
+      if (choices.isEmpty() || (long) choices.orElseThrow().size() * keys.size() > MAX_KEYS) {
+        return column < table.partitionColumns() ? Optional.empty() : Optional.of(keys);
       }
       List<List<ByteBuffer>> longer = new ArrayList<>();
       for (List<ByteBuffer> key : keys) {
@@ -34,22 +44,6 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
       keys = longer;
     }
     return Optional.of(keys);
-  }
-
-  /** Returns the leading clustering values that all written cells have in common. */
-  List<ByteBuffer> clustering() {
-    List<ByteBuffer> prefix = new ArrayList<>();
-    if (Collections.disjoint(access.assigned().keySet(), table.statics())) {
-      for (MirrorPlan.KeyColumn column :
-          table.key().subList(table.partitionColumns(), table.key().size())) {
-        List<ByteBuffer> choices = valuesOf(column).orElse(List.of());
-        if (choices.size() != 1) {
-          break;
-        }
-        prefix.add(choices.getFirst());
-      }
-    }
-    return prefix;
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.weir.node.cql.mirror;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
-import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import com.datastax.oss.protocol.internal.request.Prepare;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
@@ -155,14 +154,8 @@ final class TargetLink implements Upstream.Owner {
     }
   }
 
-  /** Counts a request's outcome, and returns whether it succeeded. */
-  boolean record(Frame answer) {
-    if (answer.opcode() == Opcode.RESULT) {
-      failuresInARow = 0;
-      return true;
-    }
-    recordFailure();
-    return false;
+  void recordSuccess() {
+    failuresInARow = 0;
   }
 
   void recordFailure() {

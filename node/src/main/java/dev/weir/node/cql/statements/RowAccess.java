@@ -2,6 +2,7 @@ package dev.weir.node.cql.statements;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The rows and columns that one SELECT, INSERT, UPDATE or DELETE names.
@@ -23,9 +24,9 @@ public record RowAccess(
    * Reads a statement, or each statement of a textual batch.
    *
    * @param keyspace the connection's keyspace; may be empty
-   * @return an empty list if the text is not understood
+   * @return empty if the text is not understood
    */
-  public static List<RowAccess> of(String text, String keyspace) {
+  public static Optional<List<RowAccess>> of(String text, String keyspace) {
     return new RowAccessParser(text, keyspace).parse();
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,9 @@ final class RowAccessParser {
   /** A marker is one token here: a question mark and its index. */
   private final List<String> tokens = new ArrayList<>();
 
+  private final Set<String> markerNames = new HashSet<>();
   private final boolean complete;
+  private boolean repeatsName;
 
   RowAccessParser(String text, String keyspace) {
     this.keyspace = keyspace;
@@ -63,16 +66,17 @@ final class RowAccessParser {
 
   private void addMarker(String name) {
     tokens.add("?" + markers.size());
-    markers.add(new Term.Marker(markers.size(), name));
+    repeatsName |= !name.isEmpty() && !markerNames.add(name);
+    markers.add(new Term.Marker(markers.size(), name, repeatsName));
   }
 
   private static boolean isMarker(String token) {
     return token.startsWith("?");
   }
 
-  List<RowAccess> parse() {
+  Optional<List<RowAccess>> parse() {
     if (!complete || tokens.isEmpty()) {
-      return List.of();
+      return Optional.empty();
     }
     List<List<String>> statements = new ArrayList<>();
     if (tokens.getFirst().equals("begin")) {
@@ -87,7 +91,7 @@ final class RowAccessParser {
       statements.add(tokens);
     }
     List<RowAccess> all = statements.stream().map(this::access).flatMap(Optional::stream).toList();
-    return all.size() == statements.size() ? all : List.of();
+    return all.size() == statements.size() ? Optional.of(all) : Optional.empty();
   }
 
   private Optional<RowAccess> access(List<String> statement) {

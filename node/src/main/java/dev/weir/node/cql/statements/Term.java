@@ -15,8 +15,10 @@ public sealed interface Term {
    *
    * @param index counts all markers of the text, from 0
    * @param name empty for a question mark
+   * @param ambiguous whether an earlier name of the text repeats. ScyllaDB may bind such markers to
+   *     one value, which shifts the later positions.
    */
-  record Marker(int index, String name) implements Term {
+  record Marker(int index, String name, boolean ambiguous) implements Term {
     /** Finds the marker's value, by name if the values have names. */
     public Optional<ByteBuffer> valueIn(List<StatementFrame.Value> values) {
       if (!values.isEmpty() && !values.getFirst().name().isEmpty()) {
@@ -25,7 +27,7 @@ public sealed interface Term {
             .findFirst()
             .map(StatementFrame.Value::bytes);
       }
-      return index < values.size() ? Optional.of(values.get(index).bytes()) : Optional.empty();
+      return index < values.size() && !ambiguous ? Optional.of(values.get(index).bytes()) : Optional.empty();
     }
   }
 

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
+import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.upstream.Database;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -38,7 +40,8 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                   2,
                   Set.of("l"),
                   Set.of("s"))),
-          Optional.empty(),
+          Optional.of(
+ new MirrorPlan.Target(new Database(List::of, Optional.empty(), false, new RetryBudget(0)), Optional.empty())),
           this,
           InstantSource.system());
 
@@ -114,6 +117,8 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
           DELETE l FROM t WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4             | true  | 1/2/3/4
           DELETE l[0] FROM t WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4          | false | 1/2/3/4
           DELETE m[now()] FROM t WHERE a = 1 AND "B" = 2                          | false | 1/2
+          DELETE FROM t WHERE a = 1 AND "B" = 2 AND c IN (3, 4)                   | true  | 1/2/3 1/2/4
+          UPDATE t SET v = :x, w = :x WHERE a = :a AND "B" = 2                    | true  | unknown
           DELETE FROM t WHERE a IN (1, ?) AND "B" = 2 AND c >= 3                  | true  | 1/2 p/2
           DELETE FROM t /* where a = 9 */ WHERE a = 1 AND "B" = 2 AND (c, d) = (3, 4) | true | 1/2
           BEGIN BATCH USING TIMESTAMP ? DELETE FROM t WHERE a = ? AND "B" = 1; \
@@ -132,14 +137,8 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   @Test
   void writesToOtherTables_areNoPartOfTheCopy() {
     assertThat(analyse("DELETE FROM other.t WHERE a = 1")).isEmpty();
+    assertThat(analyse("BEGIN BATCH APPLY BATCH")).isEmpty();
     assertThat(analyse("DELETE FROM \"T\" WHERE a = 1")).isEmpty();
-  }
-
-  @Test
-  void failedRepetition_reportsTheWholePartition() {
-    analyse("DELETE FROM t WHERE a = 1 AND \"B\" = 2 AND c = 3").orElseThrow().reportTo(this, false);
-
-    assertThat(reported).containsExactly("1/2");
   }
 
   @Test
@@ -158,7 +157,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   }
 
   @Test
-  void shuffledStatements_neverThrow_andReportSomething() {
+  void damagedStatements_neverThrow_andUnknownRowsHoldBackAllReads() {
     List<String> words =
         Arrays.asList(
             ("BEGIN BATCH INSERT INTO t ( a , \"B\" , m ) VALUES ( ? , :b , { 1 : :c } ) ; UPDATE chat"
@@ -178,7 +177,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
       if (write.isPresent()) {
         reported.clear();
         write.orElseThrow().reportTo(this, true);
-        assertThat(reported).hasSameSizeAs(write.orElseThrow().slots());
+        assertThat(reported.contains("unknown")).isEqualTo(Arrays.stream(write.orElseThrow().slots()).anyMatch(slot -> slot == UnfinishedWrites.ANY_PARTITION));
         copied++;
       }
     }

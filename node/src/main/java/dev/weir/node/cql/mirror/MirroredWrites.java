@@ -6,38 +6,32 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MalformedFrameException;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
-import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.statements.CqlTokenizer;
-import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.statements.Statement;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Applies a copy to the requests of one driver connection. Each write that may have changed a
+ * Repeats the writes of one driver connection on a copy's target. Each write that may have changed a
  * copied table is acknowledged by the target, or reported as missed. The driver never waits for the
  * target's answer to a write, and never gets one of its errors.
  *
  * <p>The methods return actions, which pass exactly one answer to their argument. Without a copy,
  * they only run the request on the source. Runs on the connection's event loop.
  */
-public final class ConnectionMirror {
-  /** After this time, the source answers a turned read. */
-  private static final Duration READ_PATIENCE = Duration.ofMillis(250);
-
-  /** The target sees only the copy's login, so the source confirms a driver's right this often. */
-  private static final Duration PERMISSION_TIME = Duration.ofSeconds(10);
+public final class MirroredWrites {
+  /**
+   * A write that reaches the target this late may have been overtaken by the repair of a later
+   * deletion, which found nothing to delete.
+   */
+  private static final Duration LATE = Duration.ofMillis(200);
 
   /** These errors come before a write has reached any replica. */
   private static final Set<Integer> WITHOUT_EFFECT =
@@ -49,22 +43,15 @@ public final class ConnectionMirror {
           ErrorCode.PROTOCOL_ERROR,
           ErrorCode.IS_BOOTSTRAPPING);
 
-  private static final int PERCENT = 100;
-
   /** Enough for the name of a table in ALTER, DROP or TRUNCATE, and the word after it. */
   private static final int LEADING_TOKENS = 8;
 
   private final Mirror mirror;
   private final EventLoop loop;
-  private final BooleanSupplier hasLogin;
 
-  /** When the source last let this connection read each copied table. */
-  private final Map<String, Long> permittedAtNanos = new HashMap<>();
-
-  public ConnectionMirror(Mirror mirror, EventLoop loop, BooleanSupplier hasLogin) {
+  public MirroredWrites(Mirror mirror, EventLoop loop) {
     this.mirror = mirror;
     this.loop = loop;
-    this.hasLogin = hasLogin;
   }
 
   /** During a copy, returns the id of a batch's statement whose text this node has yet to learn. */
@@ -89,7 +76,7 @@ public final class ConnectionMirror {
     Optional<Mirror.Active> active = mirror.active();
     if (active.isEmpty()) {
       return respond ->
-          source.accept(frame, answer -> afterUnplanned(frame, keyspace, answer, respond));
+          runCounted(source, frame, answer -> afterUnplanned(frame, keyspace, answer, respond));
     }
     MirrorPlan plan = active.orElseThrow().plan();
     RequestStatements request = new RequestStatements(frame);
@@ -99,7 +86,8 @@ public final class ConnectionMirror {
             ? request.withTimestamp(mirror.nextMicros(plan.wall()))
             : request;
     return respond ->
-        source.accept(
+        runCounted(
+            source,
             dated.frame(),
             answer -> {
               if (mirror.active().orElse(null) != active.orElseThrow()) {
@@ -110,6 +98,17 @@ public final class ConnectionMirror {
                 repeat(active.orElseThrow(), write.orElseThrow(), dated, answer, respond);
               }
             });
+  }
+
+  private void runCounted(
+      BiConsumer<Frame, Consumer<Frame>> source, Frame frame, Consumer<Frame> callback) {
+    mirror.atSource.incrementAndGet();
+    source.accept(
+        frame,
+        answer -> {
+          callback.accept(answer);
+          mirror.atSource.decrementAndGet();
+        });
   }
 
   private Optional<CopiedWrite> analyse(
@@ -153,14 +152,20 @@ public final class ConnectionMirror {
     }
     respond.accept(answer);
     TargetLink target = link.orElseThrow();
+    long sentNanos = mirror.ticker.nanos();
     target.send(
         request,
         RequestKind.WRITE,
         mirror.prepared,
         repeated -> {
-          if (target.record(repeated)) {
+          if (repeated.opcode() == Opcode.RESULT) {
+            target.recordSuccess();
             mirror.mirrored.increment();
+            if (mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
+              write.reportKnownRowsTo(active.plan().missed());
+            }
           } else {
+            target.recordFailure();
             miss(active.plan(), write, answer);
           }
           mirror.unfinished.dequeue(slots, bytes);
@@ -195,7 +200,7 @@ public final class ConnectionMirror {
             .toList();
     if (words.isEmpty()
         || !Set.of("truncate", "alter", "drop").contains(words.getFirst())
-        || words.contains("with")) {
+        || (words.contains("with") && !changesDefaultTtl(statement))) {
       return;
     }
     boolean wholeKeyspace = words.contains("keyspace") || words.contains("schema");
@@ -209,95 +214,7 @@ public final class ConnectionMirror {
     }
   }
 
-  /** Returns the action for a read. It chooses the database when it runs. */
-  public Consumer<Consumer<Frame>> read(
-      Statement statement,
-      StatementFrame request,
-      String keyspace,
-      Consumer<Consumer<Frame>> source) {
-    if (mirror.turnedPercent() == 0
-        || !statement.shareable()
-        || !request.allowsSharing()
-        || request.hasPagingState()) {
-      return source;
-    }
-    return respond -> {
-      RequestStatements read = new RequestStatements(request.frame());
-      Optional<TargetLink> link = mirror.active().flatMap(active -> linkFor(active, read, keyspace));
-      if (link.isEmpty()) {
-        source.accept(respond);
-      } else if (!isPermitted(statement.table())) {
-        source.accept(answer -> {
-          if (answer.opcode() == Opcode.RESULT) {
-            permittedAtNanos.put(statement.table(), mirror.ticker.nanos());
-          }
-          respond.accept(answer);
-        });
-      } else {
-        readTarget(link.orElseThrow(), read, () -> source.accept(respond), respond);
-      }
-    };
-  }
-
-  /** Returns a link if the read names one partition, which is turned and has no write under way. */
-  private Optional<TargetLink> linkFor(
-      Mirror.Active active, RequestStatements read, String keyspace) {
-    RequestStatements.Part part = read.parts().getFirst();
-    for (RowAccess access : mirror.accesses(part, keyspace)) {
-      return Optional.ofNullable(active.plan().tables().get(access.table()))
-          .flatMap(table -> new StatementKeys(access, table, part.values()).partitions())
-          .filter(keys -> keys.size() == 1)
-          .map(keys -> StatementKeys.hashOf(keys.getFirst()))
-          .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.turnedPercent())
-          .filter(hash -> !mirror.unfinished.holdsBack(UnfinishedWrites.slotOf(hash)))
-          .flatMap(_ -> active.links())
-          .map(links -> links.get(loop, read.frame().version(), CopiedWrite.keyspaceOf(access)));
-    }
-    return Optional.empty();
-  }
-
-  private boolean isPermitted(String table) {
-    Long at = permittedAtNanos.get(table);
-    return !hasLogin.getAsBoolean()
-        || (at != null && mirror.ticker.nanos() - at < PERMISSION_TIME.toNanos());
-  }
-
-  private void readTarget(
-      TargetLink link, RequestStatements read, Runnable fromSource, Consumer<Frame> respond) {
-    Runnable fallBack =
-        () -> {
-          mirror.fallbackReads.increment();
-          fromSource.run();
-        };
-    if (!link.isUsable()) {
-      fallBack.run();
-      return;
-    }
-    Future<?> patience =
-        loop.schedule(
-            () -> {
-              link.recordFailure();
-              fallBack.run();
-            },
-            READ_PATIENCE.toNanos(),
-            TimeUnit.NANOSECONDS);
-    link.send(
-        read,
-        RequestKind.READ,
-        mirror.prepared,
-        answer -> {
-          if (!patience.cancel(false)) {
-            return;
-          }
-          if (!link.record(answer)) {
-            fallBack.run();
-          } else if (answer.isLastPage()) {
-            mirror.targetReads.increment();
-            respond.accept(answer);
-          } else {
-            // The source could not continue at the target's paging state.
-            fromSource.run();
-          }
-        });
+  private static boolean changesDefaultTtl(Statement statement) {
+    return statement.text().toLowerCase(Locale.ROOT).contains("default_time_to_live");
   }
 }

@@ -1,0 +1,149 @@
+package dev.weir.node.cql.mirror;
+
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.protocol.StatementFrame;
+import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.statements.Statement;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Lets a copy's target answer the reads of one driver connection. The source answers in every case
+ * of doubt, so the driver never gets an error of the target. Runs on the connection's event loop.
+ */
+public final class TurnedReads {
+  /** After this time, the source answers a turned read. */
+  private static final Duration PATIENCE = Duration.ofMillis(250);
+
+  /** The target sees only the copy's login, so the source confirms a driver's right this often. */
+  private static final Duration PERMISSION_TIME = Duration.ofSeconds(10);
+
+  private static final int PERCENT = 100;
+
+  private final Mirror mirror;
+  private final EventLoop loop;
+  private final BooleanSupplier hasLogin;
+
+  /** When the source last let this connection read each copied table. */
+  private final Map<String, Long> permittedAtNanos = new HashMap<>();
+
+  public TurnedReads(Mirror mirror, EventLoop loop, BooleanSupplier hasLogin) {
+    this.mirror = mirror;
+    this.loop = loop;
+    this.hasLogin = hasLogin;
+  }
+
+  /**
+   * Returns an action that passes exactly one answer to its argument. It chooses the database when
+   * it runs, so a shared query sees the writes before each of its reads.
+   *
+   * @param source runs the read on the source
+   */
+  public Consumer<Consumer<Frame>> read(
+      Statement statement,
+      StatementFrame request,
+      String keyspace,
+      Consumer<Consumer<Frame>> source) {
+    if (mirror.turnedPercent() == 0
+        || !statement.shareable()
+        || !request.allowsSharing()
+        || request.hasPagingState()) {
+      return source;
+    }
+    return respond -> {
+      RequestStatements read = new RequestStatements(request.frame());
+      Optional<TargetLink> link =
+          mirror
+              .accesses(read.parts().getFirst(), keyspace)
+              .map(List::getFirst)
+              .flatMap(access -> mirror.active().flatMap(active -> linkFor(active, access, read)));
+      if (link.isEmpty()) {
+        source.accept(respond);
+      } else if (isPermitted(statement.table())) {
+        readTarget(link.orElseThrow(), read, source, respond);
+      } else {
+        source.accept(
+            onResult(
+                () -> permittedAtNanos.put(statement.table(), mirror.ticker.nanos()), respond));
+      }
+    };
+  }
+
+  /** Returns a link if the read names one partition, which is turned and has no write under way. */
+  private Optional<TargetLink> linkFor(
+      Mirror.Active active, RowAccess access, RequestStatements read) {
+    return Optional.ofNullable(active.plan().tables().get(access.table()))
+        .flatMap(table ->
+            new StatementKeys(access, table, read.parts().getFirst().values()).partitions())
+        .filter(keys -> keys.size() == 1)
+        .map(keys -> StatementKeys.hashOf(keys.getFirst()))
+        .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.turnedPercent())
+        .filter(hash -> !mirror.unfinished.holdsBack(UnfinishedWrites.slotOf(hash)))
+        .flatMap(_ -> active.links())
+        .map(links -> links.get(loop, read.frame().version(), CopiedWrite.keyspaceOf(access)));
+  }
+
+  private boolean isPermitted(String table) {
+    Long at = permittedAtNanos.get(table);
+    return !hasLogin.getAsBoolean()
+        || (at != null && mirror.ticker.nanos() - at < PERMISSION_TIME.toNanos());
+  }
+
+  private void readTarget(
+      TargetLink link,
+      RequestStatements read,
+      Consumer<Consumer<Frame>> source,
+      Consumer<Frame> respond) {
+    if (!link.isUsable()) {
+      source.accept(onResult(mirror.fallbackReads::increment, respond));
+      return;
+    }
+    // A read that fails on both databases says nothing about the target.
+    Runnable blameTarget =
+        () -> {
+          link.recordFailure();
+          mirror.fallbackReads.increment();
+        };
+    Runnable fallBack = () -> source.accept(onResult(blameTarget, respond));
+    Future<?> patience = loop.schedule(fallBack, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    link.send(
+        read,
+        RequestKind.READ,
+        mirror.prepared,
+        answer -> {
+          if (!patience.cancel(false)) {
+            return;
+          }
+          if (answer.isLastPage()) {
+            link.recordSuccess();
+            mirror.targetReads.increment();
+            respond.accept(answer);
+          } else if (answer.opcode() == Opcode.RESULT) {
+            // The source could not continue at the target's paging state.
+            source.accept(respond);
+          } else {
+            fallBack.run();
+          }
+        });
+  }
+
+  private static Consumer<Frame> onResult(Runnable action, Consumer<Frame> respond) {
+    return answer -> {
+      if (answer.opcode() == Opcode.RESULT) {
+        action.run();
+      }
+      respond.accept(answer);
+    };
+  }
+}
