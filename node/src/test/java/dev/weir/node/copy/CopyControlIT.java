@@ -1,0 +1,294 @@
+package dev.weir.node.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.cql.Row;
+import dev.weir.node.Node;
+import dev.weir.node.NodeConfig;
+import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CopyPlanView;
+import dev.weir.node.admin.CopyView;
+import dev.weir.node.admin.ErrorView;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.telemetry.TimelineEvent;
+import dev.weir.topology.NodeAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One copy from its plan to its stop, through the admin API, between two real databases. */
+@Tag("long")
+class CopyControlIT {
+
+  private static final int ROWS = 200;
+  private static final String TABLE = "copy_control_app.notes";
+
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private CqlSession source;
+  private CqlSession target;
+  private CqlSession application;
+  private Node node;
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable part : opened) {
+      part.close();
+    }
+    http.close();
+  }
+
+  @Test
+  void copy_fromPlanToStop(@TempDir Path directory) {
+    var second = CompletableFuture.supplyAsync(() -> startTarget(directory));
+    source = connect(SharedCassandra.get().contactPoint());
+    fillSource();
+    node = startNode("a");
+    NodeAddress endpoint = node.cqlAddress().orElseThrow();
+    application = connect(new InetSocketAddress(endpoint.host(), endpoint.port()));
+    EmbeddedCassandra database = second.join();
+    opened.addLast(() -> {
+      database.kill("target");
+      database.close();
+    });
+    target = connect(database.contactPoints().getFirst());
+
+    plan_printsWhatTheTargetLacks(database.contactPoints().getFirst());
+    history_waitsWhilePaused_andRepairsFollowIt();
+    comparison_findsADifference_andResumes();
+    turnedReads_surviveACleanRestart_butNoGap();
+    stop_endsTheMirror();
+  }
+
+  private void plan_printsWhatTheTargetLacks(InetSocketAddress address) {
+    assertThat(status().state()).isEqualTo(CopyView.NONE);
+    assertThat(plan(SharedCassandra.get().contactPoint(), "eu").obstacles())
+        .singleElement()
+        .asString()
+        .contains("the source itself");
+    assertThat(plan(address, "us").obstacles()).singleElement().asString().contains("has [eu]");
+
+    CopyPlanView lacking = plan(address, "eu");
+    assertThat(lacking.obstacles()).containsExactly("the target has no table " + TABLE);
+    assertThat(refusal("/copy/start")).contains("no copy is planned");
+    lacking.tables().getFirst().create().forEach(target::execute);
+
+    CopyPlanView ready = plan(address, "eu");
+    assertThat(ready.obstacles()).isEmpty();
+    assertThat(ready.tables().getFirst().rows()).isEqualTo(ROWS);
+  }
+
+  private void history_waitsWhilePaused_andRepairsFollowIt() {
+    post("/copy/start");
+    post("/copy/pause");
+    awaitStatus(view -> view.history().isPresent() && view.problems().isEmpty());
+    application.execute("UPDATE " + TABLE + " SET text = 'plain' WHERE id = 1");
+    application.execute("DELETE FROM " + TABLE + " WHERE id = 2 IF EXISTS");
+    CopyView paused = awaitStatus(view -> view.writes().missedKeys() > 0 && view.writes().mirrored() == 1);
+    assertThat(paused.history().orElseThrow().rangesDone()).isZero();
+    assertThat(rows(target)).hasSize(1);
+
+    post("/copy/start");
+    CopyView copied = awaitStatus(view -> view.history().orElseThrow().ended());
+    assertThat(copied.history().orElseThrow().rows()).isEqualTo(ROWS - 1);
+    application.execute("DELETE FROM " + TABLE + " WHERE id = 3 IF EXISTS");
+    await().untilAsserted(() -> assertThat(rows(target)).isEqualTo(rows(source)));
+    awaitStatus(view -> view.writes().missedKeys() == 0);
+  }
+
+  private void comparison_findsADifference_andResumes() {
+    source.execute("UPDATE " + TABLE + " SET text = 'past the endpoint' WHERE id = 4");
+    CopyView.Pass failed = compare().comparison().orElseThrow();
+    assertThat(failed.differingRows()).isEqualTo(1);
+    assertThat(failed.rangesDone()).isEqualTo(failed.ranges() - 1);
+    assertThat(refusal("/copy/turn?reads=1")).contains("not proven");
+
+    CopyView proven = compare();
+    assertThat(proven.unproven()).isEmpty();
+    assertThat(proven.comparison().orElseThrow().began()).isEqualTo(failed.began());
+  }
+
+  private void turnedReads_surviveACleanRestart_butNoGap() {
+    target.execute("UPDATE " + TABLE + " SET text = 'target' WHERE id = 5");
+    post("/copy/turn?reads=100");
+    await().until(() -> textOf(5).equals("target"));
+
+    startNode("b").close();
+    assertThat(openRows()).isEqualTo(1);
+    assertThat(status().gap()).isEmpty();
+
+    // Without its last cell, the row of b is that of a killed node.
+    for (Row row : source.execute("SELECT copy, incarnation FROM copy_control_it.copy_nodes")) {
+      source.execute(
+          "DELETE closed_at FROM copy_control_it.copy_nodes USING TIMESTAMP %d WHERE copy = %s AND incarnation = %s"
+              .formatted(1L << 40, row.getUuid(0), row.getUuid(1)));
+    }
+    startNode("b");
+    CopyView held = awaitStatus(view -> view.reads().effectivePercent() == 0);
+    assertThat(held.reads().held().orElseThrow()).contains("b ended without a clean stop");
+    assertThat(textOf(5)).isEqualTo("note 5");
+  }
+
+  private void stop_endsTheMirror() {
+    assertThat(post("/copy/stop").reads().percent()).isZero();
+    await()
+        .until(() -> {
+          String text = "after " + System.nanoTime();
+          application.execute("UPDATE " + TABLE + " SET text = ? WHERE id = 6", text);
+          return !rows(target).toString().contains(text) && noCopyThreadRuns();
+        });
+    assertThat(refusal("/copy/compare")).contains("no copy is running");
+    await()
+        .untilAsserted(() ->
+            assertThat(node.snapshot().timeline())
+                .map(TimelineEvent::text)
+                .contains("the copy started", "the copy's comparison succeeded", "the copy stopped"));
+  }
+
+  private static boolean noCopyThreadRuns() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .noneMatch(thread -> thread.getName().startsWith("weir-copy-worker"));
+  }
+
+  private long openRows() {
+    return source.execute("SELECT closed_at FROM copy_control_it.copy_nodes").all().stream()
+        .filter(row -> row.isNull(0))
+        .count();
+  }
+
+  private void fillSource() {
+    source.execute(
+        "CREATE KEYSPACE copy_control_app"
+            + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
+    source.execute("CREATE TYPE copy_control_app.spot (x int, y int)");
+    source.execute(
+        "CREATE TABLE " + TABLE + " (id int PRIMARY KEY, text text, spots set<frozen<spot>>)");
+    for (int id = 0; id < ROWS; id++) {
+      source.execute("INSERT INTO " + TABLE + " (id, text) VALUES (?, ?)", id, "note " + id);
+    }
+  }
+
+  private static List<String> rows(CqlSession database) {
+    return database.execute("SELECT JSON id, text, writetime(text) FROM " + TABLE).all().stream()
+        .map(row -> String.valueOf(row.getString(0)))
+        .toList();
+  }
+
+  private String textOf(int id) {
+    String cql = "SELECT text FROM " + TABLE + " WHERE id = " + id;
+    return String.valueOf(application.execute(cql).all().getFirst().getString(0));
+  }
+
+  private static EmbeddedCassandra startTarget(Path directory) {
+    Random random = new Random();
+    String host = "127.%d.%d.1".formatted(random.nextInt(2, 255), random.nextInt(256));
+    var member = new CassandraMember("target", host, "eu", "r1");
+    return EmbeddedCassandra.start(new DatabaseSpec("target", List.of(member), directory));
+  }
+
+  private Node startNode(String id) {
+    SharedCassandra database = SharedCassandra.get();
+    Map<String, String> flags =
+        Map.of(
+            "id", id,
+            "listen", "127.0.0.1:0",
+            "admin.listen", "127.0.0.1:0",
+            "cql.listen", "127.0.0.1:0",
+            "warm-up", "0s",
+            "drain.timeout", "0s",
+            "database.contact-points", database.host() + ":" + database.port(),
+            "database.keyspace", "copy_control_it",
+            "database.create-replication", database.dataCenter() + "=1");
+    Node started = Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
+    opened.addFirst(started);
+    return started;
+  }
+
+  private CqlSession connect(InetSocketAddress address) {
+    DriverConfigLoader config =
+        DriverConfigLoader.programmaticBuilder()
+            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
+            .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, Duration.ofMinutes(1))
+            .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+            .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+            .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
+            .build();
+    CqlSession session =
+        CqlSession.builder()
+            .addContactPoint(address)
+            .withLocalDatacenter("eu")
+            .withConfigLoader(config)
+            .build();
+    opened.addFirst(session);
+    return session;
+  }
+
+  private CopyPlanView plan(InetSocketAddress to, String datacenter) {
+    String file =
+        """
+        {"tables": ["%s"], "to": {"contact-points": ["%s:%d"], "local-datacenter": "%s"}}
+        """
+            .formatted(TABLE, to.getHostString(), to.getPort(), datacenter);
+    return call("POST", "/copy/plan", file, 200, CopyPlanView.class);
+  }
+
+  private CopyView compare() {
+    post("/copy/compare");
+    return awaitStatus(view -> view.comparison().orElseThrow().ended());
+  }
+
+  private CopyView awaitStatus(Predicate<CopyView> wanted) {
+    return await().until(this::status, wanted);
+  }
+
+  private CopyView status() {
+    return call("GET", "/copy", "", 200, CopyView.class);
+  }
+
+  private CopyView post(String path) {
+    return call("POST", path, "", 200, CopyView.class);
+  }
+
+  private String refusal(String path) {
+    ErrorView error = call("POST", path, "", 409, ErrorView.class);
+    assertThat(error.code()).isEqualTo("COPY_REFUSED");
+    return error.message();
+  }
+
+  private <T> T call(String method, String path, String body, int status, Class<T> type) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + node.adminAddress() + path))
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build();
+    HttpResponse<byte[]> response =
+        http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
+    assertThat(response.statusCode())
+        .as(new String(response.body(), UTF_8))
+        .isEqualTo(status);
+    return AdminJson.read(response.body(), type);
+  }
+}

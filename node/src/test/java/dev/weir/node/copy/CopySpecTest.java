@@ -1,0 +1,80 @@
+package dev.weir.node.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.weir.messages.ErrorCode;
+import dev.weir.messages.WeirException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CopySpecTest {
+
+  private static CopySpec parse(String json) {
+    return CopySpec.parse(
+        json.replace("TABLES", "'tables': ['chat.messages']")
+            .replace("ADDRESS", "'contact-points': ['127.0.0.1:9042'], 'local-datacenter': 'dc1'")
+            .replace('\'', '"'));
+  }
+
+  @Test
+  void file_survivesBeingStored() {
+    CopySpec spec = parse("{TABLES, 'to': {ADDRESS}, 'range-size': '16KB'}");
+    assertThat(spec.rangeBytes()).isEqualTo(16_384);
+    assertThat(spec.target()).isEqualTo("127.0.0.1:9042");
+    assertThat(CopySpec.parse(spec.json())).isEqualTo(spec);
+  }
+
+  @Test
+  void intoWithoutKeys_isACopyIntoWeir() {
+    assertThat(parse("{TABLES, 'into': null}").target()).isEqualTo("weir");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "\"\" | needs the keys",
+        "{ | not JSON",
+        "{TABLES} | to: give either",
+        "{TABLES, 'to': {ADDRESS}, 'into': {}} | to: give either",
+        "{'tables': [], 'into': {}} | tables: give a list",
+        "{'tables': ['messages'], 'into': {}} | tables: 'messages' is not KEYSPACE.TABLE",
+        "{'tables': ['a.b', 'a.c'], 'into': {}} | into takes one table",
+        "{TABLES, 'to': 'there'} | to: give keys",
+        "{TABLES, 'to': {'contact-points': ['a:1']}} | to.local-datacenter: missing",
+        "{TABLES, 'to': {ADDRESS, 'tsl': {}}} | to.tsl: unknown key",
+        "{TABLES, 'to': {ADDRESS, 'tls': {}}} | to.tls.authorities: missing",
+        "{TABLES, 'to': {ADDRESS, 'username': 'u'}} | to.username: set both",
+        "{TABLES, 'to': {ADDRESS, 'username': 'u', 'password-file': '../x'}} | to.password-file",
+        "{TABLES, 'to': {ADDRESS, 'tls': {'authorities': '/ca.pem'}}} | to.tls.authorities",
+        "{TABLES, 'to': {ADDRESS}, 'range-size': 0} | range-size: '0' is not a size"
+      })
+  void mistake_namesItsKey(String json, String message) {
+    assertThatThrownBy(() -> parse(json))
+        .isInstanceOfSatisfying(
+            WeirException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void password_comesFromTheSecretsDirectory(@TempDir Path secrets) throws IOException {
+    TargetSpec to =
+        parse("{TABLES, 'to': {ADDRESS, 'username': 'u', 'password-file': 'pw'}}").to().orElseThrow();
+    assertThatThrownBy(() -> to.load(Optional.empty())).hasMessageContaining("set copy.secrets");
+    assertThatThrownBy(() -> to.load(Optional.of(secrets))).hasMessageContaining("cannot read");
+
+    Files.writeString(secrets.resolve("pw"), "sesame\n");
+    DatabaseAccess access = to.load(Optional.of(secrets));
+    assertThat(access.saslToken()).contains(StandardCharsets.UTF_8.encode("\0u\0sesame"));
+    assertThat(access.toString()).doesNotContain("sesame");
+  }
+}

@@ -1,0 +1,91 @@
+package dev.weir.node.copy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import dev.weir.node.copy.RepairRound.Repair;
+import dev.weir.node.copy.state.MissedKey;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A missed key's way from the statement to its repair. */
+class MissedKeysTest {
+
+  private static final long NOW = 1_000;
+
+  private static List<ByteBuffer> key(String path) {
+    return Stream.of(path.split("/")).map(UTF_8::encode).toList();
+  }
+
+  private static MissedKey missed(String path, long since) {
+    return MissedKey.of("k.t", key(path), since);
+  }
+
+  private static RepairRound round(MissedKey... keys) {
+    return new RepairRound(List.of(keys), _ -> 1, NOW);
+  }
+
+  @Test
+  void literal_givesAKeyOnlyIfItsBytesAreCertain() {
+    assertThat(MirrorPlans.serialize(DataTypes.TEXT, "'it''s'")).contains(UTF_8.encode("it's"));
+    assertThat(MirrorPlans.serialize(DataTypes.TEXT, "'a'+'b'")).isEmpty();
+    assertThat(MirrorPlans.serialize(DataTypes.INT, "null")).isEmpty();
+    assertThat(MirrorPlans.serialize(DataTypes.TIMEUUID, "now()")).isEmpty();
+    assertThat(MirrorPlans.serialize(DataTypes.TIMESTAMP, "'2024-01-02'")).isEmpty();
+    assertThat(MirrorPlans.serialize(DataTypes.TIMESTAMP, "'1970-01-01 01:00:01+0100'"))
+        .isEqualTo(MirrorPlans.serialize(DataTypes.BIGINT, "1000"));
+  }
+
+  @Test
+  void fullBuffer_refusesOnlyNewKeys() {
+    MissedKeyBuffer buffer = new MissedKeyBuffer(1);
+    assertThat(buffer.add("k.t", key("a"), true)).isTrue();
+    assertThat(buffer.add("k.t", key("a"), false)).isTrue();
+    assertThat(buffer.add("k.t", key("b"), false)).isFalse();
+
+    assertThat(buffer.drain(NOW, Duration.ofSeconds(10)))
+        .containsExactly(missed("a", NOW), missed("a", NOW + 10_000));
+    assertThat(buffer.add("k.t", key("b"), false)).isTrue();
+  }
+
+  @Test
+  void repairsOfOnePartition_runInOneList_andAWholePartitionCoversItsRows() {
+    RepairRound round =
+        round(missed("a/1", 1), missed("b/1", 2), missed("a/2", 3), missed("b", 4), missed("a/1", 5));
+    assertThat(round.due())
+        .map(repairs -> repairs.stream().map(repair -> repair.rows().values()).toList())
+        .containsExactly(List.of(key("a/1"), key("a/2")), List.of(key("b")));
+    assertThat(round.left()).containsExactly(missed("a/1", 1), missed("a/2", 3), missed("b", 2));
+  }
+
+  @Test
+  void unsettledKey_outlastsARepairThatComesTooEarly() {
+    RepairRound round = round(missed("a", NOW), missed("a", NOW + 1));
+    round.succeeded(round.due().getFirst().getFirst());
+    assertThat(round.left()).containsExactly(missed("a", NOW + 1));
+  }
+
+  @Test
+  void failedKey_keepsItsAge_waits_andGoesLast() {
+    RepairRound round = round(missed("a", 1), missed("a", 9), missed("b", 2));
+    round.failed(round.due().getFirst().getFirst(), NOW);
+    List<MissedKey> left = round.left();
+    assertThat(left).containsExactly(missed("b", 2), new MissedKey("k.t", key("a"), 1, NOW + 500, 1));
+
+    RepairRound next = round(left.getLast());
+    assertThat(next.due()).isEmpty();
+    assertThat(next.left()).containsExactly(left.getLast());
+  }
+
+  @Test
+  void hotKey_isNotBehind() {
+    RepairRound round = round(missed("a", 1), missed("a", 9));
+    Repair repair = round.due().getFirst().getFirst();
+    round.stillDiffers(repair, NOW);
+    assertThat(round.left()).map(MissedKey::sinceMillis).containsExactly(9L);
+  }
+}
