@@ -164,7 +164,7 @@ class CopyControlIT {
     assertThat(refusal("/copy/compare")).contains("no copy is running");
     await()
         .untilAsserted(() ->
-            assertThat(node.snapshot().timeline())
+            assertThat(node.snapshot().events())
                 .map(TimelineEvent::text)
                 .contains("the copy started", "the copy's comparison succeeded", "the copy stopped"));
   }
