@@ -39,11 +39,7 @@ final class CopyPrinter {
     if (!plan.tables().isEmpty()) {
       sizes.print(output);
     }
-    List<String> notKept =
-        plan.tables().stream()
-            .flatMap(table -> table.notKept().stream().map(loss -> table.name() + ": " + loss))
-            .toList();
-    section("Not kept:", notKept);
+    section("Note:", plan.tables().stream().flatMap(table -> table.notKept().stream()).toList());
     List<String> create =
         plan.tables().stream().flatMap(table -> table.create().stream()).distinct().toList();
     section("Create in the target:", create.stream().flatMap(String::lines).toList());
