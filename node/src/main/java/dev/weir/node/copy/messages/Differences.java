@@ -5,6 +5,7 @@ import static java.util.stream.Gatherers.windowFixed;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
+import dev.weir.node.copy.rows.read.TableReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ final class Differences {
       if (round > 1) {
         clock.pause().accept(BETWEEN_LOOKS);
       }
-      for (List<RowKey> some : suspects.stream().gather(windowFixed(SourceRows.MAX_LOOKS)).toList()) {
+      for (List<RowKey> some : suspects.stream().gather(windowFixed(TableReader.MAX_LOOKS)).toList()) {
         List<Look> looks = finder.look(some, () -> progress.onRows(0));
         for (int i = 0; i < some.size(); i++) {
           RowKey key = some.get(i);

@@ -4,6 +4,7 @@ import static java.util.stream.Gatherers.windowFixed;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import dev.weir.messages.Message;
+import dev.weir.node.copy.rows.read.TableReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class MessageRepair {
 
   void repair(List<RowKey> keys) {
     onRead.run();
-    for (List<RowKey> some : keys.stream().gather(windowFixed(SourceRows.MAX_LOOKS)).toList()) {
+    for (List<RowKey> some : keys.stream().gather(windowFixed(TableReader.MAX_LOOKS)).toList()) {
       List<Look> extra = new ArrayList<>();
       for (Look look : finder.look(some, onRead)) {
         if (look.difference().isEmpty()) {

@@ -27,9 +27,6 @@ import java.util.Set;
 /** The source's side of a copy. Calls block, and throw a {@link DatabaseFailure}. */
 final class SourceRows {
 
-  /** The most keys of one {@link #look}. */
-  static final int MAX_LOOKS = 32;
-
   /** The most keys of one {@link #missing}; ScyllaDB's default limit for {@code IN}. */
   static final int MAX_IDS = 100;
 

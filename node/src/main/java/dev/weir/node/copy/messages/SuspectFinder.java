@@ -15,6 +15,7 @@ import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.topology.ChannelId;
+import dev.weir.node.copy.rows.read.TableReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class SuspectFinder {
   }
 
   /**
-   * Reads up to {@link SourceRows#MAX_LOOKS} keys, Weir first. A message that Weir has and the
+   * Reads up to {@link TableReader#MAX_LOOKS} keys, Weir first. A message that Weir has and the
    * source then lacks was therefore deleted, not merely written late.
    */
   List<Look> look(List<RowKey> some, Runnable onRead) {
