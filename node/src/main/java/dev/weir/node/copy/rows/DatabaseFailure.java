@@ -1,17 +1,19 @@
 package dev.weir.node.copy.rows;
 
+import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.List;
 import java.util.Objects;
 
 /** One of the two databases failed a request. The cause is the driver's error. */
 public final class DatabaseFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** Failures are stored and shown, and the driver's errors may list every node. */
+  /** Failures are stored and shown, and an error may quote a whole statement. */
   private static final int MAX_MESSAGE_LENGTH = 300;
 
   private final Side side;
@@ -31,7 +33,7 @@ public final class DatabaseFailure extends RuntimeException {
     try {
       return answer.toCompletableFuture().get();
     } catch (ExecutionException e) {
-      throw new DatabaseFailure(side, Objects.requireNonNullElse(e.getCause(), e));
+      throw new DatabaseFailure(side, ofFirstNode(Objects.requireNonNullElse(e.getCause(), e)));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new CancellationException("interrupted");
@@ -45,6 +47,13 @@ public final class DatabaseFailure extends RuntimeException {
   /** Reports that this failure left out a range. */
   public Failure leavingOut(TokenRange range, boolean unreadable) {
     return new Failure(range, side, unreadable, String.valueOf(getMessage()));
+  }
+
+  /** The error of a node says more than the driver's list of the nodes that it tried. */
+  private static Throwable ofFirstNode(Throwable error) {
+    return error instanceof AllNodesFailedException all
+        ? all.getAllErrors().values().stream().flatMap(List::stream).findFirst().orElse(error)
+        : error;
   }
 
   private static String shortened(String message) {

@@ -148,7 +148,12 @@ final class RowWriter {
       send(row, statements.insert(row, inserted, marker.writeTime(), ttl(marker.expiry())));
     }
     updated.sort(OLDEST_FIRST);
-    forEachRun(updated, run -> send(row, update(row, run, run.getFirst().writeTime())));
+    forEachRun(
+        updated,
+        run -> {
+          Cell first = run.getFirst();
+          send(row, statements.update(row, run, first.writeTime(), ttl(first.expiry())));
+        });
   }
 
   /**
@@ -164,18 +169,18 @@ final class RowWriter {
       old.stream()
           .max(comparingLong(Cell::writeTime))
           .ifPresent(newest -> writes.add(statements.remove(row, old, newest.writeTime())));
-      forEachRun(elements, run -> writes.add(update(row, run, run.getFirst().writeTime())));
+      forEachRun(elements, run -> writes.add(append(row, run, run.getFirst().writeTime())));
     } else {
       // ScyllaDB orders elements by their write times, so each run needs a new and later one.
       long cleared = shortlyBefore(row);
       writes.add(statements.deleteColumn(row, list, cleared));
-      forEachRun(elements, run -> writes.add(update(row, run, cleared + writes.size())));
+      forEachRun(elements, run -> writes.add(append(row, run, cleared + writes.size())));
     }
     batches.add(row.token(), writes, false);
   }
 
-  private Write update(TableRow row, List<Cell> run, long writeTime) {
-    return statements.update(row, run, writeTime, ttl(run.getFirst().expiry()));
+  private Write append(TableRow row, List<Cell> run, long writeTime) {
+    return statements.append(row, run, writeTime, ttl(run.getFirst().expiry()));
   }
 
   private void send(TableRow row, Write write) {

@@ -20,7 +20,7 @@ import java.util.List;
 /**
  * The statements that change the target's table. Thread-safe.
  *
- * <p>One INSERT and one UPDATE name all columns, and a write leaves those of other times unset.
+ * <p>One INSERT and one UPDATE name all columns but lists, and a write leaves those of other times unset.
  * Collections only get elements added. Assigning one would delete its older elements, and one of
  * those may be a live write that overtook the copy.
  */
@@ -69,7 +69,7 @@ final class WriteStatements {
   }
 
   /**
-   * Sets scalars and fields, adds elements, and adds to counters.
+   * Sets scalars and fields, and adds to sets, maps and counters.
    *
    * @param cells those of a column follow each other
    */
@@ -86,7 +86,8 @@ final class WriteStatements {
       switch (cell.column().kind()) {
         case SCALAR, COUNTER -> values.set(marker, cell.value(), 1);
         case FIELDS -> values.set(marker + cell.position(), cell.value(), 1);
-        case SET, MAP, LIST -> {
+        case LIST -> throw new IllegalArgumentException(cell.column().name() + " is a list");
+        case SET, MAP -> {
           while (to < cells.size() && cells.get(to).column().index() == cell.column().index()) {
             to++;
           }
@@ -94,6 +95,17 @@ final class WriteStatements {
         }
       }
     }
+    return values.withKeyAtEnd(row);
+  }
+
+  /** Appends to one list. It has its own statement, because Cassandra fails on an unset list. */
+  Write append(TableRow row, List<Cell> elements, long writeTime, int ttl) {
+    var values =
+        new Values(
+            "UPDATE %s USING TIMESTAMP ? AND TTL ? SET %s = %<s + ?%s"
+                .formatted(shape.quoted(), elements.getFirst().column().quoted(), where(key(row))));
+    values.setTimes(0, writeTime, ttl);
+    values.set(2, collection(elements, Kind.LIST), elements.size());
     return values.withKeyAtEnd(row);
   }
 
@@ -158,7 +170,8 @@ final class WriteStatements {
         String name = column.quoted();
         switch (column.kind()) {
           case SCALAR -> assignments.add(name + " = ?");
-          case COUNTER, SET, MAP, LIST -> assignments.add(name + " = " + name + " + ?");
+          case LIST -> {}
+          case COUNTER, SET, MAP -> assignments.add(name + " = " + name + " + ?");
           case FIELDS ->
               column.quotedFields().forEach(field -> assignments.add(name + "." + field + " = ?"));
         }
