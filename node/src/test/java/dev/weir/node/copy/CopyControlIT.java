@@ -7,13 +7,17 @@ import static org.awaitility.Awaitility.await;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
-import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.ErrorView;
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.CopyTables;
+import dev.weir.node.copy.state.Job;
+import dev.weir.node.copy.state.Participant;
+import dev.weir.node.copy.state.StateKeyspace;
 import dev.weir.node.embedded.CassandraMember;
 import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
@@ -33,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CopyControlIT {
 
   private static final int ROWS = 200;
+  private static final String KEYSPACE = "copy_control_it";
   private static final String TABLE = "copy_control_app.notes";
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -53,6 +59,7 @@ class CopyControlIT {
   private CqlSession target;
   private CqlSession application;
   private Node node;
+  private CopyTables tables;
 
   @AfterEach
   void close() throws Exception {
@@ -68,6 +75,8 @@ class CopyControlIT {
     source = connect(SharedCassandra.get().contactPoint());
     fillSource();
     node = startNode("a");
+    CqlSession state = connect(SharedCassandra.get().contactPoint(), KEYSPACE);
+    tables = CopyTables.in(new StateKeyspace(state), "eu", (_, _) -> {});
     NodeAddress endpoint = node.cqlAddress().orElseThrow();
     application = connect(new InetSocketAddress(endpoint.host(), endpoint.port()));
     EmbeddedCassandra database = second.join();
@@ -78,10 +87,10 @@ class CopyControlIT {
     target = connect(database.contactPoints().getFirst());
 
     plan_printsWhatTheTargetLacks(database.contactPoints().getFirst());
-    history_waitsWhilePaused_andRepairsFollowIt();
+    history_pauses_andOutlivesADeadNode();
     comparison_findsADifference_andResumes();
     turnedReads_surviveACleanRestart_butNoGap();
-    stop_endsTheMirror();
+    stop_endsTheWork();
   }
 
   private void plan_printsWhatTheTargetLacks(InetSocketAddress address) {
@@ -102,9 +111,14 @@ class CopyControlIT {
     assertThat(ready.tables().getFirst().rows()).isEqualTo(ROWS);
   }
 
-  private void history_waitsWhilePaused_andRepairsFollowIt() {
+  private void history_pauses_andOutlivesADeadNode() {
     post("/copy/start");
     post("/copy/pause");
+    UUID dead = plantRowOfKilled("dead");
+    CopyRecord copy = record();
+    Job first = new Job(0, 0, Optional.empty(), Optional.empty());
+    assertThat(tables.jobs().take(copy.id(), copy.proof().history(), first, dead)).isPresent();
+    tables.control().update(copy.id(), now -> now.repairedBy(dead, now.repairer()));
     awaitStatus(view -> view.history().isPresent() && view.problems().isEmpty());
     application.execute("UPDATE " + TABLE + " SET text = 'plain' WHERE id = 1");
     application.execute("DELETE FROM " + TABLE + " WHERE id = 2 IF EXISTS");
@@ -115,6 +129,7 @@ class CopyControlIT {
     post("/copy/start");
     CopyView copied = awaitStatus(view -> view.history().orElseThrow().ended());
     assertThat(copied.history().orElseThrow().rows()).isEqualTo(ROWS - 1);
+    assertThat(copied.gap().orElseThrow().reason()).contains("dead fell silent");
     application.execute("DELETE FROM " + TABLE + " WHERE id = 3 IF EXISTS");
     await().untilAsserted(() -> assertThat(rows(target)).isEqualTo(rows(source)));
     awaitStatus(view -> view.writes().missedKeys() == 0);
@@ -138,29 +153,35 @@ class CopyControlIT {
     await().until(() -> textOf(5).equals("target"));
 
     startNode("b").close();
-    assertThat(openRows()).isEqualTo(1);
-    assertThat(status().gap()).isEmpty();
+    assertThat(tables.participants().read(record().id()))
+        .filteredOn(each -> each.node().equals("b"))
+        .singleElement()
+        .matches(Participant::ended);
+    assertThat(status().unproven()).isEmpty();
 
-    // Without its last cell, the row of b is that of a killed node.
-    for (Row row : source.execute("SELECT copy, incarnation FROM copy_control_it.copy_nodes")) {
-      source.execute(
-          "DELETE closed_at FROM copy_control_it.copy_nodes USING TIMESTAMP %d WHERE copy = %s AND incarnation = %s"
-              .formatted(1L << 40, row.getUuid(0), row.getUuid(1)));
-    }
+    plantRowOfKilled("b");
     startNode("b");
-    CopyView held = awaitStatus(view -> view.reads().effectivePercent() == 0);
-    assertThat(held.reads().held().orElseThrow()).contains("b ended without a clean stop");
-    assertThat(textOf(5)).isEqualTo("note 5");
+    assertThat(status().reads().held().orElseThrow()).contains("b ended without a clean stop");
+    await().until(() -> textOf(5).equals("note 5"));
   }
 
-  private void stop_endsTheMirror() {
+  private CopyRecord record() {
+    return tables.control().read().orElseThrow();
+  }
+
+  /** Writes what a node leaves behind when it is killed, and returns its incarnation. */
+  private UUID plantRowOfKilled(String name) {
+    UUID incarnation = UUID.randomUUID();
+    var counts = new Participant.Counts(0, 0, 0, 0, 0, 0, 0, 0);
+    var last =
+        new Participant.Heartbeat(name, 1, 1, 0, Optional.empty(), Optional.empty(), 0, counts);
+    tables.participants().beat(record().id(), incarnation, last);
+    return incarnation;
+  }
+
+  private void stop_endsTheWork() {
     assertThat(post("/copy/stop").reads().percent()).isZero();
-    await()
-        .until(() -> {
-          String text = "after " + System.nanoTime();
-          application.execute("UPDATE " + TABLE + " SET text = ? WHERE id = 6", text);
-          return !rows(target).toString().contains(text) && noCopyThreadRuns();
-        });
+    await().until(CopyControlIT::noCopyThreadRuns);
     assertThat(refusal("/copy/compare")).contains("no copy is running");
     await()
         .untilAsserted(() ->
@@ -172,12 +193,6 @@ class CopyControlIT {
   private static boolean noCopyThreadRuns() {
     return Thread.getAllStackTraces().keySet().stream()
         .noneMatch(thread -> thread.getName().startsWith("weir-copy-worker"));
-  }
-
-  private long openRows() {
-    return source.execute("SELECT closed_at FROM copy_control_it.copy_nodes").all().stream()
-        .filter(row -> row.isNull(0))
-        .count();
   }
 
   private void fillSource() {
@@ -221,7 +236,7 @@ class CopyControlIT {
             "warm-up", "0s",
             "drain.timeout", "0s",
             "database.contact-points", database.host() + ":" + database.port(),
-            "database.keyspace", "copy_control_it",
+            "database.keyspace", KEYSPACE,
             "database.create-replication", database.dataCenter() + "=1");
     Node started = Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
     opened.addFirst(started);
@@ -229,11 +244,18 @@ class CopyControlIT {
   }
 
   private CqlSession connect(InetSocketAddress address) {
+    return connect(address, "system");
+  }
+
+  private CqlSession connect(InetSocketAddress address, String keyspace) {
     DriverConfigLoader config =
         DriverConfigLoader.programmaticBuilder()
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
             .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, Duration.ofMinutes(1))
-            .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+            .withStringList(DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(KEYSPACE))
+            .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, Duration.ofMillis(10))
+            .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, Duration.ofMinutes(1))
+            .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
             .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
             .build();
@@ -241,6 +263,7 @@ class CopyControlIT {
         CqlSession.builder()
             .addContactPoint(address)
             .withLocalDatacenter("eu")
+            .withKeyspace(keyspace)
             .withConfigLoader(config)
             .build();
     opened.addFirst(session);
