@@ -6,8 +6,12 @@ import dev.weir.node.config.Settings;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A node's settings for {@code weir copy}. */
-public record CopyConfig(Optional<Path> secrets, int workers) {
+/**
+ * A node's settings for {@code weir copy}.
+ *
+ * @param directory {@code copy.secrets}
+ */
+public record CopyConfig(Optional<Path> directory, int workers) {
 
   public static final ConfigSection KEYS = new ConfigSection("Copy");
 

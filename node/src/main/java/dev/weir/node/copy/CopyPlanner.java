@@ -1,6 +1,7 @@
 package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.type.DataType;
@@ -86,6 +87,9 @@ final class CopyPlanner {
       SchemaComparison comparison = SchemaComparison.of(shape, other.orElse(shape));
       obstacles.addAll(comparison.obstacles());
       notKept.addAll(comparison.losses());
+      if (other.isPresent() && !isEmpty(target.get(), shape)) {
+        notKept.add(name + ": the target has rows; repairs delete those that the source lacks");
+      }
       if (other.isEmpty()) {
         obstacles.add(Copiers.missing("target", name));
         statements(name, shape, target.get()).filter(printed::add).forEach(create::add);
@@ -108,6 +112,15 @@ final class CopyPlanner {
     readSeconds += size.readSeconds();
     int ranges = size.ranges(spec.rangeBytes(), spec.tables().size());
     return new CopyPlanView.Table(name, size.rows(), size.bytes(), ranges, notKept, create);
+  }
+
+  /** A table that cannot be read may hold rows. */
+  private static boolean isEmpty(CqlSession database, TableShape table) {
+    try {
+      return database.execute("SELECT * FROM " + table.quoted() + " LIMIT 1").one() == null;
+    } catch (DriverException _) {
+      return false;
+    }
   }
 
   private boolean hasMasks(TableShape shape) {

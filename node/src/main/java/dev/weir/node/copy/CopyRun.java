@@ -40,7 +40,7 @@ final class CopyRun {
   private final ReadTurner reads;
   private final Repairs repairs;
   private final RunCounts counts;
-  private final SilenceDetector silence = new SilenceDetector();
+  private final SilenceDetector silence = new SilenceDetector(SilenceDetector.GIVE_UP);
   private final List<Loop> loops = new ArrayList<>();
   private final long mirroringSinceNanos;
 
@@ -91,6 +91,7 @@ final class CopyRun {
     sessions.connectTarget();
     mirrorPlans.refresh();
     run.copiers().refresh();
+    sessions.findMissingTables();
   }
 
   /**
@@ -119,6 +120,13 @@ final class CopyRun {
     // Read before the roster, because a node writes its row before it becomes a member.
     Set<String> members = host.members().get();
     Roster roster = run.roster();
+    if (!roster.holdsLeases(run.incarnation())) {
+      // Its last statements may have overtaken a comparison, and its record may be outdated.
+      run.lease().end();
+      recordGap(host.node() + " returned after a long silence");
+      beat();
+      return;
+    }
     CopyRecord record = recordOwnGap(found);
     record = recordOthersGaps(record, roster, members);
     record = advance(record, roster, members);
@@ -240,6 +248,9 @@ final class CopyRun {
   void leave() {
     stopWork();
     try {
+      if (!registered) {
+        register(tables.control().read().orElseThrow(), true);
+      }
       if (!host.mirror().awaitIdle(MIRROR_DRAIN)) {
         run.missed().onUnknownRows(host.node() + " stopped with writes under way");
       }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A copy's sessions with both databases. The target may be down for any time. Thread-safe, but one
@@ -46,7 +47,7 @@ final class CopySessions implements AutoCloseable {
         access.flatMap(DatabaseAccess::tls).ifPresent(tls -> tls.tls().refresh());
         return;
       }
-      Optional<DatabaseAccess> loaded = spec.to().map(to -> to.load(config.secrets()));
+      Optional<DatabaseAccess> loaded = spec.to().map(to -> to.load(config.directory()));
       target = loaded.map(this::open);
       access = loaded;
     } catch (DriverException | WeirException e) {
@@ -56,6 +57,13 @@ final class CopySessions implements AutoCloseable {
         close();
       }
     }
+  }
+
+  /** Reads the schema again where a table is missing, because the driver's first try may fail. */
+  void findMissingTables() {
+    Stream.concat(Stream.of(source), target.stream())
+        .filter(session -> spec.tables().stream().anyMatch(name -> table(session, name).isEmpty()))
+        .forEach(CqlSession::refreshSchema);
   }
 
   CqlSession source() {

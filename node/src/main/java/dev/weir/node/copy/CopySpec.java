@@ -63,6 +63,9 @@ record CopySpec(
   }
 
   private static String table(String name) {
+    if (name.matches("system(_\\w+)?\\..*")) {
+      throw new IllegalArgumentException("'%s' belongs to the database itself".formatted(name));
+    }
     return SpecFields.matching("\\w{1,48}\\.\\w{1,222}", "KEYSPACE.TABLE").apply(name);
   }
 

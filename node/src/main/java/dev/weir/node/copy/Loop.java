@@ -82,7 +82,7 @@ final class Loop {
 
   /** Describes the last step's failure. */
   Optional<String> failure() {
-    return failure;
+    return thread.isAlive() || stopped ? failure : Optional.of(thread.getName() + " has died; restart the node");
   }
 
   /** Interrupts the step, without waiting. */

@@ -55,12 +55,14 @@ final class MirrorPlans {
     for (String name : spec.tables()) {
       CopySessions.table(sessions.source(), name).ifPresent(table -> found.put(name, table));
     }
+    boolean lackedTables =
+        current.map(Basis::tables).orElse(found).size() < spec.tables().size();
+    if (lackedTables) {
+      missed.onUnknownRows(host.node() + " did not know every copied table");
+    }
     Basis basis = new Basis(found, sessions.targetAccess());
     if (closed || current.equals(Optional.of(basis))) {
       return;
-    }
-    if (current.filter(known -> known.tables().size() < found.size()).isPresent()) {
-      missed.onUnknownRows(host.node() + " learned of a copied table late");
     }
     Map<String, MirrorPlan.Table> tables = new HashMap<>();
     found.forEach((name, table) -> tables.put(name, table(table)));

@@ -1,15 +1,19 @@
 package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.DriverException;
+import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
+import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Job;
 import dev.weir.node.copy.state.JobTable;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Plan;
+import dev.weir.node.copy.state.Proof;
 import dev.weir.node.copy.state.Totals;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,12 +21,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes ranges, and copies or compares them. All of a node's workers call {@link #step}. */
 final class RangeWork {
 
+  private static final Logger log = LoggerFactory.getLogger(RangeWork.class);
   private static final Duration IDLE = Duration.ofMillis(500);
 
   /** Keeps a failing database from failing every range within seconds. */
@@ -94,24 +103,35 @@ final class RangeWork {
     }
   }
 
-  /** Finds candidates, and ends each pass whose ranges were all tried. */
+  /** Finds candidates. Retries come last, or a few slow ones would keep a pass from ending. */
   private void survey(CopyRecord record) {
-    for (Pass pass : passes(record)) {
-      JobTable.Survey survey = jobs.survey(record, pass, block -> free(pass, block));
-      if (!survey.wanted().isEmpty()) {
-        survey.wanted().forEach(job -> candidates.add(new Task(pass, job)));
-        // In a random order, nodes rarely compete for a range.
-        Collections.shuffle(candidates, run.host().random());
-        return;
-      }
-      endIfTried(pass, survey.totals(), record.plan().ranges());
+    List<Pass> passes = passes(record);
+    long now = run.host().millis();
+    boolean found =
+        passes.stream().anyMatch(pass -> offer(record, pass, job -> job.result(pass).isEmpty()))
+            || passes.stream()
+                .filter(Pass::copies)
+                .anyMatch(pass -> offer(record, pass, job -> job.isDue(pass, now)));
+    if (!found) {
+      nextSurveyNanos = run.host().nanos() + IDLE.toNanos();
     }
-    nextSurveyNanos = run.host().nanos() + IDLE.toNanos();
   }
 
-  private List<Job> free(Pass pass, List<Job> block) {
-    long now = run.host().millis();
-    List<Job> due = block.stream().filter(job -> job.isDue(pass, now)).toList();
+  /** Adds one block's wanted jobs to the candidates. Without any, the pass may have ended. */
+  private boolean offer(CopyRecord record, Pass pass, Predicate<Job> wanted) {
+    JobTable.Survey survey =
+        jobs.survey(record, pass, block -> free(pass, block.stream().filter(wanted).toList()));
+    if (survey.wanted().isEmpty()) {
+      endIfTried(pass, survey.totals(), record.plan().ranges());
+      return false;
+    }
+    survey.wanted().forEach(job -> candidates.add(new Task(pass, job)));
+    // In a random order, nodes rarely compete for a range.
+    Collections.shuffle(candidates, run.host().random());
+    return true;
+  }
+
+  private List<Job> free(Pass pass, List<Job> due) {
     if (due.stream().allMatch(job -> job.owner().isEmpty())) {
       return due;
     }
@@ -168,7 +188,7 @@ final class RangeWork {
     RangeProgress progress = progress(pass, range.table(), guard);
     List<RangeResult> results =
         task.job().parts(pass, range.tokens()).stream()
-            .map(part -> pass.copies() ? copier.copy(part, progress) : copier.compare(part, progress))
+            .map(part -> attempt(copier, pass, part, progress))
             .toList();
     // A stopping node closes its sessions. That is no failure of the range.
     guard.run();
@@ -176,7 +196,25 @@ final class RangeWork {
       // A range with changing rows counts as equal only because their keys are listed.
       run.missed().flush();
     }
+    if (results.stream().anyMatch(result -> result.differing() > 0)) {
+      run.tables().control().update(run.copy(), record -> record.withProof(Proof::refuted));
+    }
     return task.job().after(pass, results, run.host().millis());
+  }
+
+  /** Any error sets the tokens aside, so that the other ranges go on and the status names them. */
+  private static RangeResult attempt(
+      TableCopier copier, Pass pass, TokenRange tokens, RangeProgress progress) {
+    try {
+      return pass.copies() ? copier.copy(tokens, progress) : copier.compare(tokens, progress);
+    } catch (CancellationException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      log.warn("cannot work on {}", tokens, e);
+      DatabaseFailure failure =
+          e instanceof DatabaseFailure known ? known : new DatabaseFailure(Side.SOURCE, e);
+      return new RangeResult(0, List.of(failure.leavingOut(tokens, false)), 0, List.of(), 0);
+    }
   }
 
   private RangeProgress progress(Pass pass, String table, Runnable guard) {

@@ -18,6 +18,8 @@ final class ReadTurner {
   record Share(int percent, Optional<String> held) {}
 
   private final RunParts run;
+  private final SilenceDetector silence = new SilenceDetector(MAX_POLL_AGE);
+  private Optional<String> silentNode = Optional.empty();
   private Roster roster = new Roster(List.of());
   private long recordedGaps;
   private boolean closed;
@@ -30,6 +32,11 @@ final class ReadTurner {
   synchronized void onPoll(Roster latest, long gaps) {
     roster = latest;
     recordedGaps = gaps;
+    // A dead node's queued writes are lost long before its gap is recorded.
+    silentNode =
+        silence.silent(latest.open(), run.host().nanos()).stream()
+            .findFirst()
+            .map(node -> node.node() + " sends no heartbeat");
   }
 
   synchronized Share apply() {
@@ -58,7 +65,7 @@ final class ReadTurner {
     if (gaps.count() != recordedGaps) {
       return Optional.of(gaps.reason());
     }
-    return roster.whyReadsStay(record, run.host().millis()).or(run.copiers()::problem);
+    return roster.whyReadsStay(record, run.host().millis()).or(() -> silentNode).or(run.copiers()::problem);
   }
 
   /** Turns the reads back for good. */

@@ -26,17 +26,15 @@ final class RepairRound {
    * One repair, which stands for all equal or narrower keys.
    *
    * @param oldestMillis when the first of them was missed
-   * @param newestMillis when the last of them was missed
    */
-  record Repair(Rows rows, long oldestMillis, long newestMillis, long dueMillis, int tries) {
+  record Repair(Rows rows, long oldestMillis, long dueMillis, int tries) {
 
     private Repair and(Repair other) {
       return new Repair(
           rows,
           Math.min(oldestMillis, other.oldestMillis),
-          Math.max(newestMillis, other.newestMillis),
           Math.min(dueMillis, other.dueMillis),
-          Math.min(tries, other.tries));
+          Math.max(tries, other.tries));
     }
   }
 
@@ -56,7 +54,7 @@ final class RepairRound {
       int columns = Math.min(partitionColumns.applyAsInt(key.table()), key.values().size());
       Rows rows = new Rows(key.table(), key.values());
       var repair =
-          new Repair(rows, key.sinceMillis(), key.sinceMillis(), key.dueMillis(), key.tries());
+          new Repair(rows, key.sinceMillis(), key.dueMillis(), key.tries());
       partitions
           .computeIfAbsent(
               new Rows(key.table(), key.values().subList(0, columns)), _ -> new LinkedHashMap<>())
@@ -89,22 +87,13 @@ final class RepairRound {
     untried.remove(repair.rows());
   }
 
-  /** Records a repair that a database failed. */
-  void failed(Repair repair, long nowMillis) {
-    retry(repair, repair.oldestMillis(), nowMillis);
-  }
-
-  /** Records a repair that ran, but left a difference. A hot key does that, and is not behind. */
-  void stillDiffers(Repair repair, long nowMillis) {
-    retry(repair, repair.newestMillis(), nowMillis);
-  }
-
-  private synchronized void retry(Repair repair, long sinceMillis, long nowMillis) {
+  /** Records a repair that a database failed, or that left a difference. */
+  synchronized void failed(Repair repair, long nowMillis) {
     Rows rows = repair.rows();
     long next = nowMillis + (FIRST_RETRY.toMillis() << Math.min(repair.tries(), MAX_DOUBLINGS));
     untried.remove(rows);
     failed.put(
-        rows, new MissedKey(rows.table(), rows.values(), sinceMillis, next, repair.tries() + 1));
+        rows, new MissedKey(rows.table(), rows.values(), repair.oldestMillis(), next, repair.tries() + 1));
   }
 
   /** Returns the keys to list again. Failed ones come last, so that they starve no others. */

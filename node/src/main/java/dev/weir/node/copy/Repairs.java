@@ -72,11 +72,11 @@ final class Repairs {
 
   /** Runs one round, and returns the pause before the next. */
   Duration step() {
-    if (!isRepairer(run.lease().record())) {
+    if (!hasTurn(run.lease().record())) {
       problem = Optional.empty();
       return IDLE;
     }
-    Runnable guard = run.lease().guard(record -> isRepairer(record) && mayRepair(record));
+    Runnable guard = run.lease().guard(record -> hasTurn(record) && mayRepair(record));
     run.missed().flush();
     long began = host.millis();
     Roster roster = run.roster();
@@ -100,7 +100,7 @@ final class Repairs {
   }
 
   /** Before the history ends, one of its pages could bring back a row that a repair has deleted. */
-  private boolean isRepairer(CopyRecord record) {
+  private boolean hasTurn(CopyRecord record) {
     return record.repairer().equals(Optional.of(run.incarnation()))
         && record.proof().history().ended();
   }
@@ -125,7 +125,7 @@ final class Repairs {
         }
         List<MissedKey> more = run.tables().missedKeys().read(owner.incarnation(), position);
         if (more.isEmpty()) {
-          // Another repairer has been here since the roster was read.
+          skipIfLost(owner, position);
           return new Batch(keys, ends, false);
         }
         keys.addAll(more);
@@ -135,6 +135,20 @@ final class Repairs {
       }
     }
     return new Batch(keys, ends, true);
+  }
+
+  /** A missing row is lost, unless another repairer has moved the cursor meanwhile. */
+  private void skipIfLost(Participant owner, long position) {
+    boolean stuck =
+        run.roster().all().stream()
+            .anyMatch(now -> now.incarnation().equals(owner.incarnation()) && now.repaired() == position);
+    if (stuck) {
+      String reason = "the source lost keys that %s had listed".formatted(owner.node());
+      run.tables()
+          .control()
+          .update(run.copy(), record -> record.withProof(proof -> proof.withGap(reason, host.millis())));
+      moveCursor(owner, owner.listed());
+    }
   }
 
   private void repairAll(RepairRound round, Runnable guard) {
@@ -161,7 +175,7 @@ final class Repairs {
         round.succeeded(repair);
         succeeded.increment();
       } else {
-        round.stillDiffers(repair, host.millis());
+        round.failed(repair, host.millis());
         if (repair.tries() > 1) {
           report(table, "its rows still differ; weir copy compare names them");
         }

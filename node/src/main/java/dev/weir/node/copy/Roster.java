@@ -40,14 +40,13 @@ record Roster(List<Participant> all) {
     return Stream.concat(behind, outsiders(members).stream()).distinct().sorted().toList();
   }
 
-  /** Every key missed before this time is repaired; 0 if no node knows such a time. */
-  long repairedUpToMillis() {
-    return all.stream().mapToLong(each -> each.heartbeat().repairedUpToMillis()).max().orElse(0);
-  }
-
   /** Says why no node may turn reads now. */
   Optional<String> whyReadsStay(CopyRecord record, long nowMillis) {
-    boolean lags = nowMillis - repairedUpToMillis() > MAX_REPAIR_LAG.toMillis();
+    // A time far in the future comes from a wrong clock, and says nothing.
+    boolean lags =
+        all.stream()
+            .mapToLong(each -> Math.abs(nowMillis - each.heartbeat().repairedUpToMillis()))
+            .allMatch(lag -> lag > MAX_REPAIR_LAG.toMillis());
     return record
         .proof()
         .doubt()

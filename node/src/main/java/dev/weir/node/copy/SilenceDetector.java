@@ -14,19 +14,24 @@ import java.util.UUID;
 final class SilenceDetector {
 
   /** Above {@link Lease#TERM}, so that a cut-off node stops its work before others take it. */
-  static final Duration LIMIT = Duration.ofSeconds(15);
+  static final Duration GIVE_UP = Duration.ofSeconds(15);
 
   private record Beat(UUID incarnation, long number) {}
 
+  private final Duration limit;
   private Map<Beat, Long> firstSeenNanos = new HashMap<>();
 
-  /** Returns those that have been silent for {@link #LIMIT}. */
+  SilenceDetector(Duration limit) {
+    this.limit = limit;
+  }
+
+  /** Returns those that have been silent for the limit. */
   List<Participant> silent(List<Participant> open, long nowNanos) {
     Map<Beat, Long> before = firstSeenNanos;
     firstSeenNanos = new HashMap<>();
     open.forEach(each -> firstSeenNanos.put(beat(each), before.getOrDefault(beat(each), nowNanos)));
     return open.stream()
-        .filter(each -> nowNanos - before.getOrDefault(beat(each), nowNanos) >= LIMIT.toNanos())
+        .filter(each -> nowNanos - before.getOrDefault(beat(each), nowNanos) >= limit.toNanos())
         .toList();
   }
 

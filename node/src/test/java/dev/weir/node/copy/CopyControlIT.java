@@ -89,7 +89,7 @@ class CopyControlIT {
     plan_printsWhatTheTargetLacks(database.contactPoints().getFirst());
     history_pauses_andOutlivesADeadNode();
     comparison_findsADifference_andResumes();
-    turnedReads_surviveACleanRestart_butNoGap();
+    turnedReads_surviveACleanRestart_butNoGap(database.contactPoints().getFirst());
     stop_endsTheWork();
   }
 
@@ -107,6 +107,7 @@ class CopyControlIT {
     lacking.tables().getFirst().create().forEach(target::execute);
 
     CopyPlanView ready = plan(address, "eu");
+    assertThat(ready.tables().getFirst().notKept()).noneMatch(note -> note.contains("has rows"));
     assertThat(ready.obstacles()).isEmpty();
     assertThat(ready.tables().getFirst().rows()).isEqualTo(ROWS);
   }
@@ -147,8 +148,10 @@ class CopyControlIT {
     assertThat(proven.comparison().orElseThrow().began()).isEqualTo(failed.began());
   }
 
-  private void turnedReads_surviveACleanRestart_butNoGap() {
+  private void turnedReads_surviveACleanRestart_butNoGap(InetSocketAddress targetAddress) {
     target.execute("UPDATE " + TABLE + " SET text = 'target' WHERE id = 5");
+    assertThat(plan(targetAddress, "eu").tables().getFirst().notKept())
+        .anyMatch(note -> note.contains("the target has rows"));
     post("/copy/turn?reads=100");
     await().until(() -> textOf(5).equals("target"));
 

@@ -48,6 +48,7 @@ class CopySpecTest {
         "{TABLES, 'to': {ADDRESS}, 'into': {}} | to: give either",
         "{'tables': [], 'into': {}} | tables: give a list",
         "{'tables': ['messages'], 'into': {}} | tables: 'messages' is not KEYSPACE.TABLE",
+        "{'tables': ['system_auth.roles'], 'into': {}} | belongs to the database itself",
         "{'tables': ['a.b', 'a.c'], 'into': {}} | into takes one table",
         "{TABLES, 'to': 'there'} | to: give keys",
         "{TABLES, 'to': {'contact-points': ['a:1']}} | to.local-datacenter: missing",

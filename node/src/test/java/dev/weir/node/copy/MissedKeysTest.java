@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.type.DataTypes;
-import dev.weir.node.copy.RepairRound.Repair;
 import dev.weir.node.copy.state.MissedKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -79,13 +78,5 @@ class MissedKeysTest {
     RepairRound next = round(left.getLast());
     assertThat(next.due()).isEmpty();
     assertThat(next.left()).containsExactly(left.getLast());
-  }
-
-  @Test
-  void hotKey_isNotBehind() {
-    RepairRound round = round(missed("a", 1), missed("a", 9));
-    Repair repair = round.due().getFirst().getFirst();
-    round.stillDiffers(repair, NOW);
-    assertThat(round.left()).map(MissedKey::sinceMillis).containsExactly(9L);
   }
 }

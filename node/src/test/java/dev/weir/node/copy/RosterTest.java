@@ -21,7 +21,7 @@ class RosterTest {
 
   private static final CopyRecord PLANNED =
       CopyRecord.planned(new UUID(0, 0), new Plan("", List.of()), 0);
-  private static final long LIMIT = SilenceDetector.LIMIT.toNanos();
+  private static final long LIMIT = SilenceDetector.GIVE_UP.toNanos();
 
   private static Participant node(String name, long beat, int round, int percent, long upTo) {
     var counts = new Participant.Counts(0, 0, 0, 0, 0, 0, 0, 0);
@@ -56,6 +56,7 @@ class RosterTest {
     CopyRecord proven = PLANNED.withProof(proof -> finish(finish(proof).comparing(0)));
     assertThat(roster.whyReadsStay(proven, 60_000)).isEmpty();
     assertThat(roster.whyReadsStay(proven, 60_001)).contains("the repairs are over 10 s behind");
+    assertThat(roster.whyReadsStay(proven, 30_000)).as("a clock that was ahead").isPresent();
     assertThat(roster.whyReadsStay(PLANNED, 50_000)).contains("the history has not ended");
   }
 
@@ -70,7 +71,7 @@ class RosterTest {
 
   @Test
   void silence_countsOnlyWhileTheObserverCanRead() {
-    SilenceDetector detector = new SilenceDetector();
+    SilenceDetector detector = new SilenceDetector(SilenceDetector.GIVE_UP);
     Participant dead = node("dead", 7, 1, 0, 0);
     assertThat(detector.silent(List.of(dead, node("a", 1, 1, 0, 0)), 0)).isEmpty();
     assertThat(detector.silent(List.of(dead, node("a", 2, 1, 0, 0)), LIMIT - 1)).isEmpty();

@@ -92,6 +92,11 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
         : with(ended);
   }
 
+  /** Records that a comparison has found a difference, before that comparison ends. */
+  public Proof refuted() {
+    return new Proof(history, comparison, gap, false);
+  }
+
   private Proof with(Pass pass) {
     return pass.copies()
         ? new Proof(pass, comparison, gap, proven)

@@ -69,6 +69,7 @@ class ProofTest {
     assertThat(again.latest().number()).isNotEqualTo(PROVEN.latest().number());
     assertThat(again.proven()).isTrue();
     assertThat(end(again, false).proven()).isFalse();
+    assertThat(again.refuted().doubt()).contains("the comparison has not ended");
   }
 
   @Test
