@@ -83,8 +83,10 @@ final class Copiers {
     TableCopier rows =
         spec.into()
             .map(into ->
-                host.messages().copier(source.session(), shape.keyspace(), shape.name(), into, pacer))
-            .orElseGet(() -> between(source, side(sessions.target().orElseThrow(), name, "target")));
+                host.messages()
+                    .copier(source.session(), shape.keyspace(), shape.name(), into, pacer))
+            .orElseGet(
+                () -> between(source, side(sessions.target().orElseThrow(), name, "target")));
     return new Copier(rows, shape.partitionKey().size());
   }
 

@@ -99,7 +99,9 @@ public final class CopyOperations {
     CopyPlanView view = CopyPlanner.plan(spec, host);
     if (view.obstacles().isEmpty()) {
       List<Plan.Table> parts =
-          view.tables().stream().map(table -> new Plan.Table(table.name(), table.ranges())).toList();
+          view.tables().stream()
+              .map(table -> new Plan.Table(table.name(), table.ranges()))
+              .toList();
       CopyRecord planned = planned(new Plan(spec.json(), parts));
       tables.keyspace().create();
       replace(found -> {

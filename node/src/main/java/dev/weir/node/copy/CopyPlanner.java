@@ -70,7 +70,8 @@ final class CopyPlanner {
 
   private boolean isSource(CqlSession target) {
     return !Collections.disjoint(
-        target.getMetadata().getNodes().keySet(), sessions.source().getMetadata().getNodes().keySet());
+        target.getMetadata().getNodes().keySet(),
+        sessions.source().getMetadata().getNodes().keySet());
   }
 
   private CopyPlanView.Table table(String name, TableShape shape, Optional<CqlSession> target) {
@@ -78,7 +79,8 @@ final class CopyPlanner {
     List<String> create = new ArrayList<>();
     if (spec.into().isPresent()) {
       MessageCopy.Plan into =
-          host.messages().plan(sessions.source(), shape.keyspace(), shape.name(), spec.into().get());
+          host.messages()
+              .plan(sessions.source(), shape.keyspace(), shape.name(), spec.into().get());
       obstacles.addAll(into.obstacles());
       notKept.addAll(into.notKept());
     } else if (target.isPresent()) {
@@ -137,7 +139,8 @@ final class CopyPlanner {
 
   private boolean spansDatacenters(String table) {
     KeyspaceMetadata keyspace = CopySessions.keyspace(sessions.source(), table).orElseThrow();
-    return keyspace.getReplication().keySet().stream().filter(key -> !key.equals("class")).count() > 1;
+    return keyspace.getReplication().keySet().stream().filter(key -> !key.equals("class")).count()
+        > 1;
   }
 
   /** Returns the statements for what the target lacks: the keyspace, types, and the table. */
@@ -146,7 +149,8 @@ final class CopyPlanner {
     Stream<String> types =
         shape.columns().stream()
             .flatMap(column -> userTypes(column.type()))
-            .filter(type -> keyspace.flatMap(has -> has.getUserDefinedType(type.getName())).isEmpty())
+            .filter(
+                type -> keyspace.flatMap(has -> has.getUserDefinedType(type.getName())).isEmpty())
             .map(type -> type.describe(true));
     String table = CopySessions.table(sessions.source(), name).orElseThrow().describe(true);
     Stream<String> first = keyspace.isEmpty() ? Stream.of(keyspace(shape, target)) : Stream.empty();

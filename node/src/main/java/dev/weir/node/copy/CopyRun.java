@@ -199,7 +199,8 @@ final class CopyRun {
     CopyRecord record = found;
     Pass pass = found.proof().latest();
     if (pass.stage() == Pass.Stage.WAITING && roster.awaitedFor(pass.round(), members).isEmpty()) {
-      record = update(latest -> latest.withProof(proof -> proof.begun(pass.round(), host.millis())));
+      record =
+          update(latest -> latest.withProof(proof -> proof.begun(pass.round(), host.millis())));
     }
     Optional<UUID> repairer = found.repairer();
     // The roster may be older than the repairer, so a second one has to confirm.
@@ -260,7 +261,8 @@ final class CopyRun {
       beat();
       tables.participants().end(run.copy(), run.incarnation());
     } catch (RuntimeException e) {
-      log.warn("cannot leave the copy cleanly; it needs a new comparison: {}", Problems.describe(e));
+      log.warn(
+          "cannot leave the copy cleanly; it needs a new comparison: {}", Problems.describe(e));
     } finally {
       sessions.close();
     }

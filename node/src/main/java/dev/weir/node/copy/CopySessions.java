@@ -36,7 +36,8 @@ final class CopySessions implements AutoCloseable {
   }
 
   private CqlSession open(DatabaseAccess database) {
-    List<String> keyspaces = spec.tables().stream().map(CopySessions::keyspaceOf).distinct().toList();
+    List<String> keyspaces =
+        spec.tables().stream().map(CopySessions::keyspaceOf).distinct().toList();
     return database.open(keyspaces, Math.ceilDiv(config.workers(), 2));
   }
 

@@ -74,9 +74,8 @@ record CopyStatus(CopyHost host, CopyTables tables) {
     for (Participant node : roster.open()) {
       node.heartbeat()
           .problem()
-          .ifPresent(
-              problem ->
-                  nodesByProblem.computeIfAbsent(problem, _ -> new ArrayList<>()).add(node.node()));
+          .ifPresent(problem ->
+              nodesByProblem.computeIfAbsent(problem, _ -> new ArrayList<>()).add(node.node()));
     }
     List<String> problems = new ArrayList<>();
     nodesByProblem.forEach((problem, nodes) ->
@@ -113,7 +112,10 @@ record CopyStatus(CopyHost host, CopyTables tables) {
             : Optional.empty(),
         totals.differingRows(),
         totals.changingRows(),
-        totals.failed().stream().flatMap(job -> failures(plan, job)).limit(Totals.MAX_LISTED).toList(),
+        totals.failed().stream()
+            .flatMap(job -> failures(plan, job))
+            .limit(Totals.MAX_LISTED)
+            .toList(),
         totals.differing().stream()
             .flatMap(job -> result(job).examples().stream())
             .limit(Totals.MAX_LISTED)
@@ -148,7 +150,8 @@ record CopyStatus(CopyHost host, CopyTables tables) {
     long oldest =
         present.all().stream()
             .filter(owner -> owner.backlog() > 0)
-            .flatMap(owner -> tables.missedKeys().read(owner.incarnation(), owner.repaired()).stream())
+            .flatMap(
+                owner -> tables.missedKeys().read(owner.incarnation(), owner.repaired()).stream())
             .mapToLong(MissedKey::sinceMillis)
             .reduce(now, Math::min);
     return new CopyView.Writes(
@@ -166,7 +169,9 @@ record CopyStatus(CopyHost host, CopyTables tables) {
         present
             .whyReadsStay(record, host.millis())
             .or(() ->
-                present.open().stream().flatMap(node -> node.heartbeat().held().stream()).findFirst())
+                present.open().stream()
+                    .flatMap(node -> node.heartbeat().held().stream())
+                    .findFirst())
             .filter(_ -> record.readPercent() > 0);
     return new CopyView.Reads(
         record.readPercent(),

@@ -82,7 +82,9 @@ final class Loop {
 
   /** Describes the last step's failure. */
   Optional<String> failure() {
-    return thread.isAlive() || stopped ? failure : Optional.of(thread.getName() + " has died; restart the node");
+    return thread.isAlive() || stopped
+        ? failure
+        : Optional.of(thread.getName() + " has died; restart the node");
   }
 
   /** Interrupts the step, without waiting. */

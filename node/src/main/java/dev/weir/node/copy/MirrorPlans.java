@@ -48,15 +48,16 @@ final class MirrorPlans {
     this.host = host;
   }
 
-  /** Starts the mirror, or replaces its plan. Until the target is reached, every write is missed. */
+  /**
+   * Starts the mirror, or replaces its plan. Until the target is reached, every write is missed.
+   */
   synchronized void refresh() {
     // A dropped table stays, so that its writes are seen from the moment at which it returns.
     Map<String, TableMetadata> found = new HashMap<>(current.map(Basis::tables).orElse(Map.of()));
     for (String name : spec.tables()) {
       CopySessions.table(sessions.source(), name).ifPresent(table -> found.put(name, table));
     }
-    boolean lackedTables =
-        current.map(Basis::tables).orElse(found).size() < spec.tables().size();
+    boolean lackedTables = current.map(Basis::tables).orElse(found).size() < spec.tables().size();
     if (lackedTables) {
       missed.onUnknownRows(host.node() + " did not know every copied table");
     }
@@ -67,7 +68,8 @@ final class MirrorPlans {
     Map<String, MirrorPlan.Table> tables = new HashMap<>();
     found.forEach((name, table) -> tables.put(name, table(table)));
     host.mirror()
-        .start(new MirrorPlan(tables, basis.target().map(this::target), missed, host.clock().wall()));
+        .start(
+            new MirrorPlan(tables, basis.target().map(this::target), missed, host.clock().wall()));
     current = Optional.of(basis);
   }
 

@@ -155,7 +155,8 @@ final class RangeWork {
       long now = run.host().millis();
       run.tables()
           .control()
-          .update(run.copy(), record -> record.withProof(proof -> proof.ended(pass, succeeded, now)));
+          .update(
+              run.copy(), record -> record.withProof(proof -> proof.ended(pass, succeeded, now)));
     }
   }
 

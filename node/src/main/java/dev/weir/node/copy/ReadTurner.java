@@ -65,7 +65,10 @@ final class ReadTurner {
     if (gaps.count() != recordedGaps) {
       return Optional.of(gaps.reason());
     }
-    return roster.whyReadsStay(record, run.host().millis()).or(() -> silentNode).or(run.copiers()::problem);
+    return roster
+        .whyReadsStay(record, run.host().millis())
+        .or(() -> silentNode)
+        .or(run.copiers()::problem);
   }
 
   /** Turns the reads back for good. */

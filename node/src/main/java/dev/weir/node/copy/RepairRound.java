@@ -53,8 +53,7 @@ final class RepairRound {
       }
       int columns = Math.min(partitionColumns.applyAsInt(key.table()), key.values().size());
       Rows rows = new Rows(key.table(), key.values());
-      var repair =
-          new Repair(rows, key.sinceMillis(), key.dueMillis(), key.tries());
+      var repair = new Repair(rows, key.sinceMillis(), key.dueMillis(), key.tries());
       partitions
           .computeIfAbsent(
               new Rows(key.table(), key.values().subList(0, columns)), _ -> new LinkedHashMap<>())
@@ -93,7 +92,9 @@ final class RepairRound {
     long next = nowMillis + (FIRST_RETRY.toMillis() << Math.min(repair.tries(), MAX_DOUBLINGS));
     untried.remove(rows);
     failed.put(
-        rows, new MissedKey(rows.table(), rows.values(), repair.oldestMillis(), next, repair.tries() + 1));
+        rows,
+        new MissedKey(
+            rows.table(), rows.values(), repair.oldestMillis(), next, repair.tries() + 1));
   }
 
   /** Returns the keys to list again. Failed ones come last, so that they starve no others. */

@@ -141,12 +141,15 @@ final class Repairs {
   private void skipIfLost(Participant owner, long position) {
     boolean stuck =
         run.roster().all().stream()
-            .anyMatch(now -> now.incarnation().equals(owner.incarnation()) && now.repaired() == position);
+            .anyMatch(
+                now -> now.incarnation().equals(owner.incarnation()) && now.repaired() == position);
     if (stuck) {
       String reason = "the source lost keys that %s had listed".formatted(owner.node());
       run.tables()
           .control()
-          .update(run.copy(), record -> record.withProof(proof -> proof.withGap(reason, host.millis())));
+          .update(
+              run.copy(),
+              record -> record.withProof(proof -> proof.withGap(reason, host.millis())));
       moveCursor(owner, owner.listed());
     }
   }

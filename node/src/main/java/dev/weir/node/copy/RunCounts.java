@@ -47,6 +47,7 @@ final class RunCounts {
     }
     samples.add(now);
     Sample oldest = samples.size() > WINDOW ? samples.removeFirst() : samples.getFirst();
-    return Math.round((now.rows() - oldest.rows()) * 1e9 / Math.max(1, now.nanos() - oldest.nanos()));
+    return Math.round(
+        (now.rows() - oldest.rows()) * 1e9 / Math.max(1, now.nanos() - oldest.nanos()));
   }
 }

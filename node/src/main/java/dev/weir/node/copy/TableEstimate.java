@@ -55,7 +55,8 @@ record TableEstimate(long rows, long bytes, double readSeconds) {
     for (int probe = 0; probe < PROBES; probe++) {
       sample.probe(Plan.part(probe, PROBES));
     }
-    double rowBytes = sample.rows == 0 ? USUAL_ROW_BYTES : Math.max(1.0, (double) sample.bytes / sample.rows);
+    double rowBytes =
+        sample.rows == 0 ? USUAL_ROW_BYTES : Math.max(1.0, (double) sample.bytes / sample.rows);
     double rows = sample.tokens == 0 ? 0 : sample.rows * (RING / sample.tokens);
     if (!sample.complete && sample.partitions.size() < MIN_PARTITIONS) {
       rows = Math.max(rows, storedBytes(source, table) / rowBytes);

@@ -123,7 +123,8 @@ class CopyControlIT {
     awaitStatus(view -> view.history().isPresent() && view.problems().isEmpty());
     application.execute("UPDATE " + TABLE + " SET text = 'plain' WHERE id = 1");
     application.execute("DELETE FROM " + TABLE + " WHERE id = 2 IF EXISTS");
-    CopyView paused = awaitStatus(view -> view.writes().missedKeys() > 0 && view.writes().mirrored() == 1);
+    CopyView paused =
+        awaitStatus(view -> view.writes().missedKeys() > 0 && view.writes().mirrored() == 1);
     assertThat(paused.history().orElseThrow().rangesDone()).isZero();
     assertThat(rows(target)).hasSize(1);
 
@@ -133,7 +134,10 @@ class CopyControlIT {
     assertThat(copied.gap().orElseThrow().reason()).contains("dead fell silent");
     application.execute("DELETE FROM " + TABLE + " WHERE id = 3 IF EXISTS");
     await().untilAsserted(() -> assertThat(rows(target)).isEqualTo(rows(source)));
+
+    tables.participants().setListed(copy.id(), dead, 5);
     awaitStatus(view -> view.writes().missedKeys() == 0);
+    assertThat(status().gap().orElseThrow().reason()).contains("lost keys that dead had listed");
   }
 
   private void comparison_findsADifference_andResumes() {
@@ -190,7 +194,8 @@ class CopyControlIT {
         .untilAsserted(() ->
             assertThat(node.snapshot().events())
                 .map(TimelineEvent::text)
-                .contains("the copy started", "the copy's comparison succeeded", "the copy stopped"));
+                .contains(
+                    "the copy started", "the copy's comparison succeeded", "the copy stopped"));
   }
 
   private static boolean noCopyThreadRuns() {
@@ -255,9 +260,11 @@ class CopyControlIT {
         DriverConfigLoader.programmaticBuilder()
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
             .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, Duration.ofMinutes(1))
-            .withStringList(DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(KEYSPACE))
+            .withStringList(
+                DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(KEYSPACE))
             .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, Duration.ofMillis(10))
-            .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, Duration.ofMinutes(1))
+            .withDuration(
+                DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, Duration.ofMinutes(1))
             .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
             .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
@@ -312,9 +319,7 @@ class CopyControlIT {
             .build();
     HttpResponse<byte[]> response =
         http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
-    assertThat(response.statusCode())
-        .as(new String(response.body(), UTF_8))
-        .isEqualTo(status);
+    assertThat(response.statusCode()).as(new String(response.body(), UTF_8)).isEqualTo(status);
     return AdminJson.read(response.body(), type);
   }
 }

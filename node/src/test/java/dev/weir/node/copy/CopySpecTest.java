@@ -69,7 +69,9 @@ class CopySpecTest {
   @Test
   void password_comesFromTheSecretsDirectory(@TempDir Path secrets) throws IOException {
     TargetSpec to =
-        parse("{TABLES, 'to': {ADDRESS, 'username': 'u', 'password-file': 'pw'}}").to().orElseThrow();
+        parse("{TABLES, 'to': {ADDRESS, 'username': 'u', 'password-file': 'pw'}}")
+            .to()
+            .orElseThrow();
     assertThatThrownBy(() -> to.load(Optional.empty())).hasMessageContaining("set copy.secrets");
     assertThatThrownBy(() -> to.load(Optional.of(secrets))).hasMessageContaining("cannot read");
 

@@ -54,7 +54,8 @@ class MissedKeysTest {
   @Test
   void repairsOfOnePartition_runInOneList_andAWholePartitionCoversItsRows() {
     RepairRound round =
-        round(missed("a/1", 1), missed("b/1", 2), missed("a/2", 3), missed("b", 4), missed("a/1", 5));
+        round(
+            missed("a/1", 1), missed("b/1", 2), missed("a/2", 3), missed("b", 4), missed("a/1", 5));
     assertThat(round.due())
         .map(repairs -> repairs.stream().map(repair -> repair.rows().values()).toList())
         .containsExactly(List.of(key("a/1"), key("a/2")), List.of(key("b")));
@@ -73,7 +74,8 @@ class MissedKeysTest {
     RepairRound round = round(missed("a", 1), missed("a", 9), missed("b", 2));
     round.failed(round.due().getFirst().getFirst(), NOW);
     List<MissedKey> left = round.left();
-    assertThat(left).containsExactly(missed("b", 2), new MissedKey("k.t", key("a"), 1, NOW + 500, 1));
+    assertThat(left)
+        .containsExactly(missed("b", 2), new MissedKey("k.t", key("a"), 1, NOW + 500, 1));
 
     RepairRound next = round(left.getLast());
     assertThat(next.due()).isEmpty();

@@ -64,7 +64,8 @@ class RosterTest {
   void effectiveShare_isTheSlowestNodes_inBothDirections() {
     Roster roster =
         new Roster(
-            List.of(node("a", 1, 1, 0, 0), node("b", 1, 1, 25, 0), givenUp(node("c", 1, 1, 99, 0))));
+            List.of(
+                node("a", 1, 1, 0, 0), node("b", 1, 1, 25, 0), givenUp(node("c", 1, 1, 99, 0))));
     assertThat(roster.effectivePercent(25)).isZero();
     assertThat(roster.effectivePercent(0)).isEqualTo(25);
   }

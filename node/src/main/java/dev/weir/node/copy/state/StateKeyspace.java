@@ -46,7 +46,8 @@ public final class StateKeyspace {
 
   /** Creates the tables that are missing. */
   public void create() {
-    SCHEMA.forEach(cql -> session.execute(SimpleStatement.newInstance(cql).setTimeout(SCHEMA_TIMEOUT)));
+    SCHEMA.forEach(
+        cql -> session.execute(SimpleStatement.newInstance(cql).setTimeout(SCHEMA_TIMEOUT)));
   }
 
   ResultSet run(String cql, @Nullable Object... values) {
