@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 /** Looks at both databases, and says what a copy would move. It changes nothing. */
 final class CopyPlanner {
 
+  private static final int USUAL_REPLICAS = 3;
+
   private final CopySpec spec;
   private final CopyHost host;
   private final CopySessions sessions;
@@ -164,8 +166,10 @@ final class CopyPlanner {
         target.getMetadata().getNodes().values().stream()
             .filter(node -> datacenter.equals(node.getDatacenter()))
             .count();
-    return "CREATE KEYSPACE \"%s\" WITH replication = {'class': 'NetworkTopologyStrategy', '%s': %d};"
-        .formatted(shape.keyspace(), datacenter, Math.min(nodes, 3));
+    String replication =
+        "{'class': 'NetworkTopologyStrategy', '%s': %d}"
+            .formatted(datacenter, Math.min(nodes, USUAL_REPLICAS));
+    return "CREATE KEYSPACE \"%s\" WITH replication = %s;".formatted(shape.keyspace(), replication);
   }
 
   /** Returns the user types within a type, each after those that it needs. */

@@ -322,11 +322,11 @@ final class CqlExecutor implements AutoCloseable {
     }
   }
 
-  /** The driver's current view of the schema and the cluster. */
   CqlSession session() {
     return sessions.first();
   }
 
+  /** The driver's current view of the schema and the cluster. */
   Metadata metadata() {
     return sessions.first().getMetadata();
   }
