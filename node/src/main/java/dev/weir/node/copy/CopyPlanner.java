@@ -110,7 +110,7 @@ final class CopyPlanner {
           "%s: only the endpoints of region %s mirror writes".formatted(name, host.region()));
     }
     TableEstimate size =
-        shape.murmur3()
+        shape.obstacles().isEmpty()
             ? TableEstimate.of(sessions.source(), shape, host::nanos)
             : new TableEstimate(0, 0, 0);
     readSeconds += size.readSeconds();

@@ -138,9 +138,7 @@ final class MessageColumns {
       obstacles.add(
           "its rows expire after %s s, and Weir's messages never do".formatted(table.defaultTtl()));
     }
-    if (!table.murmur3()) {
-      obstacles.add("the database must use the Murmur3 partitioner");
-    }
+    obstacles.addAll(table.obstacles());
   }
 
   private List<Column> regular() {

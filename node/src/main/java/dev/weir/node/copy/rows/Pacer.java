@@ -2,13 +2,14 @@ package dev.weir.node.copy.rows;
 
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
  * Makes a copy yield to the application. The workers of a node share one. Thread-safe.
  *
- * <p>The pacer compares the time that recent answers took with the best time of the same kind of
- * work. Beyond twice the best, workers rest between pages, in proportion to the delay.
+ * <p>The pacer compares the time that recent answers took with the best time of similar
+ * requests. Beyond twice the best, workers rest between pages, in proportion to the delay.
  */
 public final class Pacer {
   /** Answers may take this many times the best before workers rest. */
@@ -19,11 +20,11 @@ public final class Pacer {
 
   private static final Duration MAX_REST = Duration.ofSeconds(2);
 
+  /** The slowdown at which workers rest the most. */
+  private static final double MAX_SLOWDOWN = TOLERATED_SLOWDOWN * (1 + MAX_REST_PER_WORK);
+
   /** The weight of the newest answer in the recent time. */
   private static final double SMOOTHING = 1 / 16.0;
-
-  /** A request without data costs about as much as this many bytes. */
-  private static final int BYTES_PER_REQUEST = 16 * 1024;
 
   /**
    * Beyond this slowdown, the best time may stem from other rows or hardware, so it rises. Below
@@ -34,7 +35,7 @@ public final class Pacer {
   /** The period in which a rising best time doubles. */
   private static final Duration BEST_DOUBLES = Duration.ofMinutes(1);
 
-  /** A kind of work without answers for this long has no effect on the pace. */
+  /** An answer or a failure has no effect on the pace after this time. */
   private static final Duration STALE = Duration.ofSeconds(10);
 
   /** The kinds of work, each with a best time of its own. */
@@ -44,8 +45,12 @@ public final class Pacer {
     TARGET_WRITE
   }
 
+  /** Requests of one kind whose sizes have the same highest bit. Small ones cost more per byte. */
+  private record Similar(Work work, long size) {}
+
   private final CopyClock clock;
-  private final Map<Work, AnswerTimes> times = new EnumMap<>(Work.class);
+  private final Map<Similar, AnswerTimes> times = new HashMap<>();
+  private final Map<Work, Long> lastFailures = new EnumMap<>(Work.class);
 
   public Pacer(CopyClock clock) {
     this.clock = clock;
@@ -53,17 +58,15 @@ public final class Pacer {
 
   /** Notes that a request which moved {@code bytes} took {@code nanos}. */
   public synchronized void onAnswer(Work work, long nanos, long bytes) {
-    double cost = Math.max(1, nanos) / (double) (bytes + BYTES_PER_REQUEST);
+    double cost = Math.max(1, nanos) / (double) Math.max(1, bytes);
     long now = clock.nanoTime().getAsLong();
-    times.computeIfAbsent(work, _ -> new AnswerTimes(cost, now)).add(cost, now);
+    var similar = new Similar(work, Long.highestOneBit(bytes));
+    times.computeIfAbsent(similar, _ -> new AnswerTimes(cost, now)).add(cost, now);
   }
 
   /** Notes a timeout or an overload. It sets the slowest pace. */
   public synchronized void onFailure(Work work) {
-    AnswerTimes known = times.get(work);
-    if (known != null) {
-      known.fail(clock.nanoTime().getAsLong());
-    }
+    lastFailures.put(work, clock.nanoTime().getAsLong());
   }
 
   /** Pauses a worker that has worked for {@code workedNanos} since its last call. */
@@ -77,6 +80,9 @@ public final class Pacer {
   /** How many times as long as it works a worker rests; 0 at full speed. */
   public synchronized double restPerWork() {
     long now = clock.nanoTime().getAsLong();
+    if (lastFailures.values().stream().anyMatch(failed -> now - failed < STALE.toNanos())) {
+      return MAX_REST_PER_WORK;
+    }
     double slowdown = 0;
     for (AnswerTimes each : times.values()) {
       if (now - each.updated < STALE.toNanos()) {
@@ -100,20 +106,11 @@ public final class Pacer {
 
     void add(double cost, long now) {
       // The cap lets the pace recover soon after one very late answer.
-      recent += (Math.min(cost, 2 * slowest()) - recent) * SMOOTHING;
+      recent += (Math.min(cost, 2 * MAX_SLOWDOWN * best) - recent) * SMOOTHING;
       double doublings = (now - updated) / (double) BEST_DOUBLES.toNanos();
       double risen = Math.min(best * Math.pow(2, doublings), recent / LASTING_SLOWDOWN);
       best = Math.min(recent, Math.max(best, risen));
       updated = now;
-    }
-
-    void fail(long now) {
-      recent = Math.max(recent, slowest());
-      updated = now;
-    }
-
-    private double slowest() {
-      return best * TOLERATED_SLOWDOWN * (1 + MAX_REST_PER_WORK);
     }
   }
 }

@@ -43,6 +43,6 @@ final class Shapes {
   }
 
   TableShape expiringAfter(int seconds) {
-    return new TableShape("chat", "messages", columns, seconds, true);
+    return new TableShape("chat", "messages", columns, seconds, List.of());
   }
 }

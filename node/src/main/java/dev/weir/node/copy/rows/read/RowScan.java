@@ -137,9 +137,9 @@ public final class RowScan {
       throw failure;
     }
     onRead.run();
-    // A database that cannot even read nothing is down, and smaller slices would not help.
-    Slice nothing = Rows.ofToken(slice.range().upTo() ^ TO_NEIGHBOUR);
-    DatabaseFailure.await(side, pages.read(nothing, null, 1));
+    // If an empty read fails too, the database is down, and smaller slices would not help.
+    Slice probe = Rows.ofToken(slice.range().upTo() ^ TO_NEIGHBOUR);
+    DatabaseFailure.await(side, pages.read(probe, null, 1));
     plan.onFailure(failure, pageRows == 1);
     pageRows = Math.max(1, pageRows / PAGE_GROWTH);
   }

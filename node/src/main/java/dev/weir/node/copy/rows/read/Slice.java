@@ -17,7 +17,6 @@ sealed interface Slice {
   /**
    * Rows of one partition.
    *
-   * @param token the partition's; 0 if a scan starts from a key and has read no row yet
    * @param partition the partition key; empty if only the token is known
    * @param prefix the values of the leading clustering columns
    * @param above excluded bound of the next clustering column

@@ -27,6 +27,7 @@ final class SliceSelect {
   private final CqlSession session;
   private final PreparedStatements statements;
   private final RowLayout layout;
+  private final boolean hasStatics;
   private final String select;
   private final Work work;
   private final Pacer pacer;
@@ -36,6 +37,7 @@ final class SliceSelect {
     this.session = table.session();
     this.statements = new PreparedStatements(session, side);
     this.layout = new RowLayout(table.shape());
+    this.hasStatics = table.shape().hasStatics();
     this.select = "SELECT " + layout.selection() + " FROM " + table.shape().quoted() + " WHERE ";
     this.work = side == Side.SOURCE ? Work.SOURCE_READ : Work.TARGET_READ;
     this.pacer = pacer;
@@ -69,9 +71,22 @@ final class SliceSelect {
             result -> {
               long nanos = clock.nanoTime().getAsLong() - started;
               Page page = page(result, readAt);
-              pacer.onAnswer(work, nanos, page.bytes());
+              // Single rows are read many at a time, so their times tell little.
+              if (page.next() != null) {
+                pacer.onAnswer(work, nanos, page.bytes());
+              }
               return page;
             });
+  }
+
+  /** Returns 0 if the session keeps no token metadata. */
+  long tokenOf(List<ByteBuffer> partitionKey) {
+    ByteBuffer[] parts = partitionKey.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new);
+    return session
+        .getMetadata()
+        .getTokenMap()
+        .map(ring -> Long.parseLong(ring.format(ring.newToken(parts))))
+        .orElse(0L);
   }
 
   private BoundStatementBuilder ofTokens(TokenRange range) {
@@ -130,6 +145,9 @@ final class SliceSelect {
         values[i] = selected.getBytesUnsafe(i);
       }
       boolean isStatic = values[layout.primaryKeySize() - 1] == null;
+      if (isStatic && !hasStatics) {
+        throw new IllegalStateException("a row lacks part of its key, as COMPACT STORAGE allows");
+      }
       var row = new TableRow(layout, values, readAt, isStatic);
       rows.add(row);
       bytes += row.bytes();

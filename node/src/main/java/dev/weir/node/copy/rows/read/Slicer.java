@@ -37,8 +37,7 @@ final class Slicer {
   }
 
   /**
-   * Returns the part of a slice that follows one of its rows. It takes a token for one partition,
-   * which holds for all but one in 2^64 pairs.
+   * Returns the part of a slice that follows one of its rows. Assumes that no other partition has that row's token.
    *
    * @param key the row's primary key, or the partition key of a partition without rows
    */

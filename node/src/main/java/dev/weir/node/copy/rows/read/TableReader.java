@@ -27,7 +27,7 @@ public final class TableReader {
   /** The number of keys that one {@link #look} may read. */
   public static final int MAX_LOOKS = 32;
 
-  /** A page with room to spare tells at once that no row follows. */
+  /** Two, so that the answer has no paging state. */
   private static final int ROWS_PER_LOOK = 2;
 
   private final TableShape shape;
@@ -101,9 +101,10 @@ public final class TableReader {
           "a key of %s has %d to %d values, not %d"
               .formatted(shape.quoted(), partitionKeySize, primaryKeySize, values.size()));
     }
+    List<ByteBuffer> partition = values.subList(0, partitionKeySize);
     return new Rows(
-        0,
-        values.subList(0, partitionKeySize),
+        select.tokenOf(partition),
+        partition,
         values.subList(partitionKeySize, values.size()),
         null,
         null);

@@ -133,7 +133,7 @@ public final class TableRow {
     }
   }
 
-  /** Skips the count at the head of a serialized collection. */
+  /** Skips the count at the head of a serialized collection. Empty for null. */
   private static ByteBuffer items(@Nullable ByteBuffer collection) {
     return collection == null || !collection.hasRemaining()
         ? EMPTY

@@ -42,9 +42,8 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
 
   private static List<String> obstacles(TableShape source, TableShape target) {
     List<String> found = new ArrayList<>();
-    if (!source.murmur3() || !target.murmur3()) {
-      found.add("both databases must use the Murmur3Partitioner");
-    }
+    source.obstacles().forEach(obstacle -> found.add("in the source, " + obstacle));
+    target.obstacles().forEach(obstacle -> found.add("in the target, " + obstacle));
     if (!key(source).equals(key(target))) {
       found.add(differs("the primary key", key(source), key(target)));
     }
@@ -85,11 +84,19 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
         .ifPresent(found::add);
     if (source.has(Kind.COUNTER)) {
       found.add("counters keep their values, but not their write times");
+      return found;
     }
+    found.add(
+        "tombstones are not copied, so the application's write times must be the current time in"
+            + " microseconds");
     if (source.columns().stream().noneMatch(column -> column.role() == Role.REGULAR)) {
       found.add(
           "rows of key columns alone do not tell their write time and TTL;"
               + " they get the table's default TTL");
+    } else {
+      found.add(
+          "rows are copied as if inserted with their oldest cell; one that loses all its cells may"
+              + " differ until the next comparison");
     }
     return found;
   }

@@ -23,16 +23,17 @@ import java.util.Optional;
  * @param name without quotes
  * @param columns the partition key, the clustering columns, then the others by name
  * @param defaultTtl in seconds; 0 for none
- * @param murmur3 false if the database is known to use another partitioner
+ * @param obstacles what prevents a copy from or into this table, as texts for the operator
  */
 public record TableShape(
-    String keyspace, String name, List<Column> columns, int defaultTtl, boolean murmur3) {
+    String keyspace, String name, List<Column> columns, int defaultTtl, List<String> obstacles) {
 
   private static final CqlIdentifier DEFAULT_TTL =
       CqlIdentifier.fromInternal("default_time_to_live");
 
   public TableShape {
     columns = List.copyOf(columns);
+    obstacles = List.copyOf(obstacles);
   }
 
   /**
@@ -84,7 +85,7 @@ public record TableShape(
   public TableShape withoutElementTimes() {
     List<Column> changed =
         columns.stream().map(c -> c.kind().hasElements() ? c.withTimed(false) : c).toList();
-    return new TableShape(keyspace, name, changed, defaultTtl, murmur3);
+    return new TableShape(keyspace, name, changed, defaultTtl, obstacles);
   }
 
   private static TableShape of(CqlSession session, TableMetadata table) {
@@ -105,12 +106,21 @@ public record TableShape(
         table.getName().asInternal(),
         columns,
         table.getOptions().get(DEFAULT_TTL) instanceof Integer seconds ? seconds : 0,
-        session
-            .getMetadata()
-            .getTokenMap()
-            .map(TokenMap::getPartitionerName)
-            .map(partitioner -> partitioner.endsWith("Murmur3Partitioner"))
-            .orElse(true));
+        obstacles(session, table));
+  }
+
+  private static List<String> obstacles(CqlSession session, TableMetadata table) {
+    List<String> found = new ArrayList<>();
+    session
+        .getMetadata()
+        .getTokenMap()
+        .map(TokenMap::getPartitionerName)
+        .filter(partitioner -> !partitioner.endsWith("Murmur3Partitioner"))
+        .ifPresent(other -> found.add("the partitioner is " + other + ", not Murmur3Partitioner"));
+    if (table.isCompactStorage()) {
+      found.add("the table has COMPACT STORAGE, whose rows may lack parts of their key");
+    }
+    return found;
   }
 
   private static void add(List<Column> columns, ColumnMetadata column, Role role) {

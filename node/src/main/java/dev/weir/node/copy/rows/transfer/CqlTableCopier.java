@@ -89,17 +89,18 @@ public final class CqlTableCopier implements TableCopier {
     var isEqual = new AtomicBoolean(true);
     try (var batches = new WriteBatches(target, pacer, clock, REFUSAL_FAILS)) {
       var repair = new Repair(search.sides, writer(batches), batches, _ -> isEqual.set(false));
-      int partitionKeySize = shape.partitionKey().size();
-      // A write that names a row may set static cells too.
-      if (shape.hasStatics() && key.values().size() > partitionKeySize) {
-        repair.suspect(new KeyPrefix(key.values().subList(0, partitionKeySize)));
-      }
       if (key.values().size() == shape.primaryKey().size()) {
         repair.suspect(key);
       } else {
         search.run(key, repair);
       }
       repair.mendSuspects();
+      // A write that names a row may set static cells too. They come last, as they may be unreadable.
+      int partitionKeySize = shape.partitionKey().size();
+      if (shape.hasStatics() && key.values().size() > partitionKeySize) {
+        repair.suspect(new KeyPrefix(key.values().subList(0, partitionKeySize)));
+        repair.mendSuspects();
+      }
     }
     return isEqual.get();
   }
@@ -155,25 +156,40 @@ public final class CqlTableCopier implements TableCopier {
     void run(TokenRange range, long graceSeconds, Consumer<KeyPrefix> onSuspect) {
       RowScan inSource = sourceRows.scan(range, this::report);
       RowScan inTarget = targetRows.scan(range, this::report);
-      merge(inSource, inTarget, graceSeconds, onSuspect);
+      merge(
+          inSource,
+          inTarget,
+          graceSeconds,
+          suspect -> {
+            if (!isLeftOut(inSource, suspect) && !isLeftOut(inTarget, suspect)) {
+              onSuspect.accept(suspect.key());
+            }
+          });
       inSource.failures().forEach(failures::add);
       inTarget.failures().forEach(failures::add);
     }
 
     void run(KeyPrefix key, Repair repair) {
-      merge(sourceRows.scan(key, this::report), targetRows.scan(key, this::report), 0, repair::suspect);
+      merge(sourceRows.scan(key, this::report), targetRows.scan(key, this::report), 0, suspect -> repair.suspect(suspect.key()));
     }
 
     private void merge(
-        RowScan inSource, RowScan inTarget, long graceSeconds, Consumer<KeyPrefix> onSuspect) {
+        RowScan inSource, RowScan inTarget, long graceSeconds, Consumer<TableRow> onSuspect) {
       ScanMerge.Pairs pairs =
           (ofSource, ofTarget) -> {
             rows += ofSource == null || ofSource.isStatic() ? 0 : 1;
             RowDifference.between(ofSource, ofTarget, graceSeconds)
-                .ifPresent(difference -> onSuspect.accept(difference.row().key()));
+                .ifPresent(difference -> onSuspect.accept(difference.row()));
           };
       new ScanMerge(inSource::next, inTarget::next, pairs, ScanMerge.MAX_WAITING_BYTES).run();
       report();
+    }
+
+    /** A look at such a row could fail, and with it the whole range. */
+    private static boolean isLeftOut(RowScan scan, TableRow row) {
+      return scan.failures().stream()
+          .map(RangeResult.Failure::range)
+          .anyMatch(range -> range.after() < row.token() && row.token() <= range.upTo());
     }
 
     private void report() {

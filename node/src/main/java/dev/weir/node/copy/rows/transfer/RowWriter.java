@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * that is older than any write that the read can have missed.
  */
 final class RowWriter {
-  /** Loses against every write of the application. */
+  /** Older than every write of the application. */
   private static final long OLDEST_TIME = 1;
 
   /** Covers the clock skew of the application, and the time that its write is under way. */

@@ -39,7 +39,7 @@ final class WriteBatches implements AutoCloseable {
   private static final int MAX_ATTEMPTS = 3;
   private static final Duration BEFORE_RETRY = Duration.ofMillis(250);
 
-  /** Hears of the batches in the order of their writes, on the writing thread. */
+  /** Is called for each batch, in the order of their writes, on the writing thread. */
   interface Listener {
     /** A batch is written. Rows of its last token may follow. */
     void onWritten(long lastToken, int rows);
