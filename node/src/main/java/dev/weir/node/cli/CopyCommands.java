@@ -141,8 +141,8 @@ final class CopyCommands extends CommandGroup {
       header = "Compares all rows of both databases, with their write times and TTLs.",
       description = {
         "Waits for the history first. Exits with 0 only if every range is equal. The nodes repair"
-            + " the differences that they find, and the next run looks only at the ranges that"
-            + " were not equal.",
+            + " the differences that they find, and so delete rows that only the target has. The"
+            + " next run looks only at the ranges that were not equal.",
         "",
         "The comparison continues after Ctrl-C. Repeat the command to follow it again."
       },
@@ -236,7 +236,14 @@ final class CopyCommands extends CommandGroup {
 
     @Override
     public int run(CommandContext context) {
-      return change(context, adminOptions, "/copy/stop");
+      try (RegionAdminClient admin = adminOptions.open(context)) {
+        CopyView last = admin.copy();
+        CopyView stopped = admin.changeCopy("/copy/stop");
+        new CopyPrinter(context.output(), adminOptions).status(stopped, List.of());
+        CopyErrors.ofStopping(last)
+            .ifPresent(lack -> context.output().note("the target may lack writes: " + lack));
+      }
+      return ExitStatus.OK;
     }
   }
 

@@ -5,6 +5,7 @@ import dev.weir.node.admin.CopyView.Failure;
 import dev.weir.node.admin.CopyView.Pass;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Lists what is wrong with a copy, the gravest first. Details are indented below their line. */
 final class CopyErrors {
@@ -34,6 +35,9 @@ final class CopyErrors {
             lines.add(
                 "%,d of %,d ranges were not compared, because the copy is %s"
                     .formatted(pass.ranges() - tried(pass), pass.ranges(), view.state())));
+    if (view.comparison().filter(Pass::succeeded).isPresent()) {
+      view.unproven().ifPresent(lines::add);
+    }
     lines.addAll(of(view));
     if (lines.isEmpty()) {
       lines.add(view.unproven().orElse("the comparison has not found every range equal"));
@@ -41,7 +45,18 @@ final class CopyErrors {
     return lines;
   }
 
-  static long tried(Pass pass) {
+  /** Returns what a copy leaves undone if it stops in this state. */
+  static Optional<String> ofStopping(CopyView view) {
+    if (!view.state().equals(CopyView.RUNNING) && !view.state().equals(CopyView.PAUSED)) {
+      return Optional.empty();
+    }
+    long waiting = view.writes().queued() + view.writes().missedKeys();
+    return waiting > 0
+        ? Optional.of("%,d were queued or waited for a repair".formatted(waiting))
+        : view.unproven().map(_ -> "the copy was not proven");
+  }
+
+  private static long tried(Pass pass) {
     return pass.rangesDone() + pass.rangesFailed() + pass.rangesDiffering();
   }
 

@@ -43,8 +43,10 @@ final class CopyPrinter {
     List<String> create =
         plan.tables().stream().flatMap(table -> table.create().stream()).distinct().toList();
     section("Create in the target:", create.stream().flatMap(String::lines).toList());
-    if (status == ExitStatus.OK) {
-      output.line("");
+    output.line("");
+    if (status != ExitStatus.OK) {
+      output.line("This plan is not saved; an earlier one stays.");
+    } else {
       output.line(
           "The history takes about %s to reach %s with %d %s. The plan is saved."
               .formatted(
@@ -110,11 +112,16 @@ final class CopyPrinter {
   /** Reports a step of a turn that went well. Its JSON is a line before the result. */
   void step(CopyView view, long fromTarget, long fallbacks) {
     errorsFirst(List.of(), view);
-    output.line(
-        view.reads().percent() == 0
-            ? "  0 %: the source answers all reads"
-            : "%3d %%: the target answered %,d reads, and %,d fell back to the source"
-                .formatted(view.reads().percent(), fromTarget, fallbacks));
+    int percent = view.reads().percent();
+    if (percent == 0) {
+      output.line("  0 %: the source answers all reads");
+    } else if (fromTarget == 0) {
+      output.line("%3d %%: no read was turned, so this step has tested nothing".formatted(percent));
+    } else {
+      output.line(
+          "%3d %%: the target answered %,d reads, and %,d fell back to the source"
+              .formatted(percent, fromTarget, fallbacks));
+    }
     output.flush();
   }
 

@@ -1,6 +1,8 @@
 package dev.weir.node.cli;
 
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CopyView.Reads;
 import java.time.Duration;
@@ -33,8 +35,17 @@ final class ReadTurn {
 
   /** Blocks for all steps, and returns an {@link ExitStatus}. */
   int run(List<Integer> steps, Duration every) {
+    int reached = 0;
     for (int percent : steps) {
-      CopyView before = turn(percent);
+      CopyView before;
+      try {
+        before = turn(percent);
+      } catch (WeirException e) {
+        if (reached == 0 || e.code() != ErrorCode.COPY_REFUSED) {
+          throw e;
+        }
+        return turnBack(reached, String.valueOf(e.getMessage()));
+      }
       CopyView after = percent == 0 ? before : watch(before, percent, every);
       Step step = new Step(percent, before.reads(), after.reads());
       if (step.isOverruled()) {
@@ -43,13 +54,18 @@ final class ReadTurn {
       }
       Optional<String> failure = step.failure().or(step::failureAtEnd);
       if (failure.isPresent()) {
-        return percent == 0
-            ? fail(failure.get(), after)
-            : fail("turned back from %d %%: %s".formatted(percent, failure.get()), turn(0));
+        return percent == 0 ? fail(failure.get(), after) : turnBack(percent, failure.get());
       }
       printer.step(after, step.fromTarget(), step.fallbacks());
+      reached = percent;
     }
     return ExitStatus.OK;
+  }
+
+  private int turnBack(int from, String reason) {
+    CopyView view = turn(0);
+    String outcome = view.reads().effectivePercent() == 0 ? "turned" : "not every node has turned";
+    return fail("%s back from %d %%: %s".formatted(outcome, from, reason), view);
   }
 
   private int fail(String reason, CopyView view) {

@@ -49,7 +49,8 @@ public final class YamlFile {
   }
 
   /**
-   * Reads UTF-8, or UTF-16 with a byte order mark. Keys without a value are left out.
+   * Reads UTF-8, or UTF-16 with a byte order mark. A key without a value is an empty section, so
+   * that a bare {@code tls:} is not overlooked.
    *
    * @throws WeirException {@code FILE_UNREADABLE}, or {@code INVALID_ARGUMENT} with the line
    */
@@ -111,9 +112,8 @@ public final class YamlFile {
       if (!keys.add(key.getValue())) {
         throw mistake(key.getStartMark(), key.getValue() + " occurs twice; remove one");
       }
-      if (!isEmpty(entry.getValueNode())) {
-        map.put(key.getValue(), value(entry.getValueNode(), depth + 1));
-      }
+      Node value = entry.getValueNode();
+      map.put(key.getValue(), isEmpty(value) ? Map.of() : value(value, depth + 1));
     }
     return map;
   }

@@ -9,6 +9,7 @@ import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CopyView.Failure;
 import dev.weir.node.admin.CopyView.Pass;
 import dev.weir.node.admin.CopyView.Reads;
+import dev.weir.node.admin.ErrorView;
 import dev.weir.node.admin.http.HttpAnswer;
 import dev.weir.node.admin.http.HttpListener;
 import dev.weir.topology.NodeAddress;
@@ -93,6 +94,8 @@ class CopyCommandsTest {
             Create in the target:
               CREATE TABLE (
               )
+
+            This plan is not saved; an earlier one stays.
             """);
     assertThat(posts).containsExactly("/copy/plan");
   }
@@ -185,6 +188,30 @@ class CopyCommandsTest {
     assertThat(fixture.run("copy", "turn", "--reads", "1,100")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.out()).startsWith("error: turned back from 1 %: repairs lag");
     assertThat(posts).containsExactly("/copy/turn?reads=1", "/copy/turn?reads=0");
+  }
+
+  @Test
+  void refusedStep_turnsBack() {
+    answer(proven(reads(1, 0, 0)));
+    ErrorView refusal = new ErrorView("COPY_REFUSED", ErrorCode.COPY_REFUSED.number(), "a gap");
+    answers.add(new HttpAnswer(409, "application/json", AdminJson.write(refusal), Map.of()));
+    answer(proven(UNTURNED));
+
+    assertThat(fixture.run("copy", "turn", "--reads", "1,25", "--every", "0s")).isOne();
+    assertThat(fixture.out())
+        .startsWith("  1 %: no read was turned")
+        .contains("error: turned back from 1 %: a gap");
+    assertThat(posts).last().isEqualTo("/copy/turn?reads=0");
+  }
+
+  @Test
+  void stop_warnsOfAnUnprovenCopy() {
+    answer(running(HALF, Optional.empty()), proven(UNTURNED));
+
+    assertThat(fixture.run("copy", "stop")).isZero();
+    assertThat(fixture.err()).isEqualTo("the target may lack writes: the copy was not proven\n");
+    assertThat(fixture.run("copy", "stop")).isZero();
+    assertThat(fixture.err()).isEmpty();
   }
 
   @Test

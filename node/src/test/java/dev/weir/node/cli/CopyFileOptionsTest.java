@@ -44,7 +44,7 @@ class CopyFileOptionsTest {
         ("\ufeff" + FILE.replace("\n", "\r\n")).getBytes(UTF_8),
         ("\ufeff" + FILE).getBytes(UTF_16LE),
         ("\ufeff" + FILE).getBytes(UTF_16BE),
-        ("# Zürich\n---\n" + FILE + "  password-file:\n---\n").getBytes(UTF_8));
+        ("# Zürich\n---\n" + FILE + "---\n").getBytes(UTF_8));
   }
 
   @ParameterizedTest
@@ -87,6 +87,11 @@ class CopyFileOptionsTest {
         .isEqualTo("{\"tables\":[\"a.b\"],\"into\":{}}");
     assertThat(read("into: {id: n}".getBytes(UTF_8), "--into", "WEIR"))
         .isEqualTo("{\"into\":{\"id\":\"n\"}}");
+  }
+
+  @Test
+  void emptySection_reachesTheNode() throws IOException {
+    assertThat(read("to:\n  tls:\n".getBytes(UTF_8))).isEqualTo("{\"to\":{\"tls\":{}}}");
   }
 
   private String read(byte[] content, String... arguments) throws IOException {
