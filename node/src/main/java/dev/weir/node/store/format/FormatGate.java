@@ -32,6 +32,17 @@ import java.util.function.Function;
  *
  * <p>So the lease is checked again before the answer. The request repeats if the row has changed.
  *
+ * <p>While writes go to both formats, a lease is too weak for monotonic reads:
+ *
+ * <ol>
+ *   <li>A write has reached one format, and not yet the other.
+ *   <li>A session sees it on a node that reads the first format.
+ *   <li>The session asks a node that reads the other, and the write is gone.
+ * </ol>
+ *
+ * <p>So such a read confirms its format afterwards, and a write reaches that format last. Sessions
+ * then change formats only with the row, and only to one that has all they have seen.
+ *
  * @param <M> the messages of one format
  */
 public final class FormatGate<M> {
@@ -53,6 +64,7 @@ public final class FormatGate<M> {
   private final Ticker ticker;
   private final long leaseNanos;
   private final AtomicBoolean renewing = new AtomicBoolean();
+  private final SharedRowReads confirmations;
   private volatile Lease<M> lease;
 
   /**
@@ -74,6 +86,8 @@ public final class FormatGate<M> {
     this.wall = wall;
     this.ticker = ticker;
     this.leaseNanos = leaseTime.toNanos();
+    this.confirmations =
+        new SharedRowReads(() -> open(Call.by(new Deadline(ticker.nanos() + leaseNanos))));
     this.lease = new Lease<>(FormatRow.NONE, one, ticker.nanos() - leaseNanos, 0);
   }
 
@@ -89,7 +103,18 @@ public final class FormatGate<M> {
   public <A> CompletionStage<A> read(Call call, Function<M, CompletionStage<A>> read) {
     return run(
         call,
-        held -> read.apply(held.row.stage().readsTwo() ? held.highest : one),
+        held -> {
+          FormatStage stage = held.row.stage();
+          CompletionStage<A> answer = read.apply(stage.readsTwo() ? held.highest : one);
+          if (!stage.writesBoth() || call.level() == ReadLevel.EVENTUAL) {
+            return answer;
+          }
+          return answer.thenCompose(found ->
+              confirmations
+                  .next()
+                  .thenCompose(row ->
+                      row.stage().readsTwo() == stage.readsTwo() ? answer : read(call, read)));
+        },
         WeirException::of);
   }
 
@@ -98,24 +123,24 @@ public final class FormatGate<M> {
     return write(call, write, (first, second) -> second);
   }
 
-  /**
-   * Like {@link #write(Call, Function)}, for answers that differ between the formats.
-   *
-   * <p>Format 1 comes first. A write that fails in between is then never read in format 2 and
-   * missing after a downgrade.
-   */
+  /** Like {@link #write(Call, Function)}, for answers that differ between the formats. */
   public <A> CompletionStage<A> write(
       Call call, Function<M, CompletionStage<A>> write, BinaryOperator<A> merge) {
     return run(
         call,
-        held ->
-            held.row.stage().writesBoth()
-                ? write
-                    .apply(one)
-                    .thenCompose(first ->
-                        failing(write.apply(held.highest), FormatGate::partlyStored)
-                            .thenApply(second -> merge.apply(first, second)))
-                : write.apply(held.highest),
+        held -> {
+          FormatStage stage = held.row.stage();
+          if (!stage.writesBoth()) {
+            return write.apply(held.highest);
+          }
+          M unread = stage.readsTwo() ? one : held.highest;
+          M read = stage.readsTwo() ? held.highest : one;
+          return write
+              .apply(unread)
+              .thenCompose(first ->
+                  failing(write.apply(read), FormatGate::partlyStored)
+                      .thenApply(second -> merge.apply(first, second)));
+        },
         FormatGate::partlyStored);
   }
 

@@ -12,8 +12,10 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.store.SettableClock;
 import dev.weir.node.store.layout.StorageFormat;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -95,6 +97,41 @@ class FormatGateTest {
             code(gate.write(CALL, at -> at.isSwitched() ? failedStage(DOWN) : completedStage(1))))
         .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(code(gate.write(CALL, _ -> failedStage(DOWN)))).isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
+  void writeToBothFormats_reachesTheOneBeingReadLast() {
+    List<Boolean> wroteTwo = new ArrayList<>();
+    for (FormatStage stage : List.of(FormatStage.BOTH_READ_ONE, FormatStage.BOTH_READ_TWO)) {
+      database = _ -> completedStage(TWO.next(stage));
+      var _ = gate.open(CALL);
+      var _ = gate.write(CALL, at -> completedStage(wroteTwo.add(at.isSwitched())));
+    }
+    assertThat(wroteTwo).containsExactly(true, false, false, true);
+  }
+
+  @Test
+  void readsDuringAChange_shareALaterConfirmation_andFollowTheRow() {
+    FormatRow before = TWO.next(FormatStage.BOTH_READ_TWO);
+    database = _ -> completedStage(before);
+    var _ = gate.open(CALL);
+    Queue<CompletableFuture<FormatRow>> running = new ArrayDeque<>();
+    database =
+        _ -> {
+          CompletableFuture<FormatRow> row = new CompletableFuture<>();
+          running.add(row);
+          return row;
+        };
+    CompletableFuture<StorageFormat> early = read();
+    List<CompletableFuture<StorageFormat>> late = List.of(read(), read(), read());
+
+    running.remove().complete(before);
+    assertThat(early).isCompletedWithValue(TWO.format());
+    assertThat(late).noneMatch(CompletableFuture::isDone);
+    assertThat(running).hasSize(1);
+    database = _ -> completedStage(before.next(FormatStage.BOTH_READ_ONE));
+    running.remove().complete(before.next(FormatStage.BOTH_READ_ONE));
+    assertThat(late).allSatisfy(each -> assertThat(each).isCompletedWithValue(StorageFormat.ONE));
   }
 
   private CompletableFuture<StorageFormat> read() {
