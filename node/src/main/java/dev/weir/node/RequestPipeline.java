@@ -166,7 +166,7 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         membership::sendToPeer,
         membership::table,
         metrics::routed,
-        budget);
+        budget, () -> stage(InFlightLimitHandler.class).isExceeded());
   }
 
   private RequestHandler multiRegionWrites(RequestHandler next) {

@@ -36,6 +36,11 @@ public final class InFlightLimitHandler implements RequestHandler {
     return inFlight.get();
   }
 
+  /** Whether a re-entered request has returned to a full node, or a request is being refused. */
+  public boolean isExceeded() {
+    return inFlight.get() > max;
+  }
+
   @Override
   public <A extends Answer> CompletionStage<Served<A>> handle(Request<A> request, Call call) {
     if (inFlight.incrementAndGet() > max) {

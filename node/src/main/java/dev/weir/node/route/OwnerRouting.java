@@ -17,6 +17,7 @@ import dev.weir.topology.RangeTable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -43,6 +44,7 @@ public final class OwnerRouting implements RequestHandler {
   private final Supplier<Optional<RangeTable>> table;
   private final Consumer<RouteOutcome> outcomes;
   private final RetryBudget budget;
+  private final BooleanSupplier aboveLimit;
 
   /**
    * Creates the stage.
@@ -52,6 +54,8 @@ public final class OwnerRouting implements RequestHandler {
    * @param outcomes notified of each request's route
    * @param budget limits retries on the standby, because a dead database would fail every request
    *     twice
+   * @param aboveLimit whether the node exceeds its in-flight limit. A request that returns from
+   *     {@code reentry} may find its place taken, and must then start no further work
    */
   public OwnerRouting(
       NodeId self,
@@ -60,7 +64,8 @@ public final class OwnerRouting implements RequestHandler {
       PeerCalls peers,
       Supplier<Optional<RangeTable>> table,
       Consumer<RouteOutcome> outcomes,
-      RetryBudget budget) {
+      RetryBudget budget,
+      BooleanSupplier aboveLimit) {
     this.self = self;
     this.next = next;
     this.reentry = reentry;
@@ -68,6 +73,7 @@ public final class OwnerRouting implements RequestHandler {
     this.table = table;
     this.outcomes = outcomes;
     this.budget = budget;
+    this.aboveLimit = aboveLimit;
   }
 
   @Override
@@ -183,6 +189,7 @@ public final class OwnerRouting implements RequestHandler {
     if (standby.isEmpty()
         || QueuedCaller.wasForwarded(call)
         || call.caller().isGone()
+        || aboveLimit.getAsBoolean()
         || !budget.tryWithdraw()) {
       return CompletableFuture.failedStage(failure);
     }

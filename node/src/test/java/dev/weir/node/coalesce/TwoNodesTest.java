@@ -52,7 +52,7 @@ class TwoNodesTest {
               new OtherNode(),
               () -> table(self),
               outcome -> {},
-              new RetryBudget(0));
+              new RetryBudget(0), () -> false);
       nodes.put(
           self,
           new Coalescer(

@@ -81,7 +81,7 @@ final class TwoRegionFixture {
             new Others(),
             () -> Optional.of(tables.get(self)),
             outcome -> {},
-            new RetryBudget(0));
+            new RetryBudget(0), () -> false);
     nodes.put(self, design.sharing(ownerRouting, region, ownership));
   }
 
