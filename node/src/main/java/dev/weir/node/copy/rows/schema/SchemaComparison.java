@@ -70,17 +70,13 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
     List<String> found = new ArrayList<>();
     Predicate<Column> timedInTarget = c -> target.column(c.name()).map(Column::timed).orElse(true);
     names(source, c -> !c.isKey() && c.kind() != Kind.COUNTER && !c.timed())
-        .map(
-            "the source does not tell the write times and TTLs of %s; they get those of the row's oldest cell"
-                ::formatted)
+        .map(names -> untold("source", names, "they get those of the row's oldest cell"))
         .ifPresent(found::add);
     names(source, c -> c.timed() && !timedInTarget.test(c))
-        .map(
-            "the target does not tell the write times and TTLs of %s; only the values are compared"
-                ::formatted)
+        .map(names -> untold("target", names, "only the values are compared"))
         .ifPresent(found::add);
     names(source, c -> c.kind() == Kind.LIST && !timedInTarget.test(c))
-        .map("the elements of %s get the time of the copy as their write time"::formatted)
+        .map(names -> "the elements of " + names + " get the time of the copy as their write time")
         .ifPresent(found::add);
     if (source.has(Kind.COUNTER)) {
       found.add("counters keep their values, but not their write times");
@@ -104,6 +100,11 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
   private static Optional<String> names(TableShape table, Predicate<Column> chosen) {
     String names = table.columns().stream().filter(chosen).map(Column::name).collect(joining(", "));
     return names.isEmpty() ? Optional.empty() : Optional.of(names);
+  }
+
+  private static String untold(String side, String columns, String consequence) {
+    return "the %s does not tell the write times and TTLs of %s; %s"
+        .formatted(side, columns, consequence);
   }
 
   private static String differs(String what, Object inSource, Object inTarget) {

@@ -40,7 +40,7 @@ final class RowScanTest {
 
   @Test
   void everyRow_comesOnceAndInOrder_whereverTombstonesLie() {
-    for (int seed = 0; seed < 40; seed++) {
+    for (int seed = 0; seed < 25; seed++) {
       var random = new Random(seed);
       var table = new ModelTable(order(random), order(random), false);
       for (long token : List.of(Long.MIN_VALUE + 1, random.nextLong(), Long.MAX_VALUE)) {

@@ -222,6 +222,32 @@ final class AllColumnsIT {
     assertThat(table.repair(1, 1)).isTrue();
   }
 
+  /** The new write follows each of a repair's reads in turn. */
+  @Test
+  void repairOfADeletion_sparesALaterWrite() {
+    int k = 0;
+    for (String deleted : List.of("", "body", "tags")) {
+      for (int reads = 1; reads <= 5; reads++) {
+        String row = " WHERE k = " + ++k + " AND c = 1";
+        String set = " SET body = 'a', tags = tags + {'a'}, scores['a'] = 1" + row;
+        table.both("UPDATE %s USING TIMESTAMP 100" + set);
+        table.inSource("DELETE " + deleted + " FROM %s USING TIMESTAMP 101" + row);
+        int[] left = {reads};
+        table.afterRead =
+            () -> {
+              if (--left[0] == 0) {
+                table.both("UPDATE %s USING TIMESTAMP 102" + set);
+              }
+            };
+
+        assertThat(table.repair(k, 1)).as("'%s' after %d reads", deleted, reads).isTrue();
+      }
+    }
+
+    table.assertEqual();
+    assertThat(table.dump(table.target)).hasSize(k);
+  }
+
   /** After any read of a repair, the application may write. Half of its writes are mirrored. */
   @Test
   void repairs_thatRaceWithWrites_endInEqualRows() {
