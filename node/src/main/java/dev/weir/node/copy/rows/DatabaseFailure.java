@@ -3,11 +3,11 @@ package dev.weir.node.copy.rows;
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.RangeResult.Side;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.List;
-import java.util.Objects;
 
 /** One of the two databases failed a request. The cause is the driver's error. */
 public final class DatabaseFailure extends RuntimeException {

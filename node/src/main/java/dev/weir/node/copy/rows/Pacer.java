@@ -8,8 +8,8 @@ import java.util.Map;
 /**
  * Makes a copy yield to the application. The workers of a node share one. Thread-safe.
  *
- * <p>The pacer compares the time that recent answers took with the best time of similar
- * requests. Beyond twice the best, workers rest between pages, in proportion to the delay.
+ * <p>The pacer compares the time that recent answers took with the best time of similar requests.
+ * Beyond twice the best, workers rest between pages, in proportion to the delay.
  */
 public final class Pacer {
   /** Answers may take this many times the best before workers rest. */

@@ -33,7 +33,8 @@ public final class TwoKeyspaces {
                 .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, patience)
                 .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, Duration.ofMillis(1))
                 .withStringList(
-                    DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(SOURCE, TARGET))
+                    DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES,
+                    List.of(SOURCE, TARGET))
                 .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
                 .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
                 .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)

@@ -88,7 +88,8 @@ public final class RowScan {
   }
 
   private void read(Slice slice) {
-    CompletionStage<Page> answer = requested == null ? pages.read(slice, null, pageRows) : requested;
+    CompletionStage<Page> answer =
+        requested == null ? pages.read(slice, null, pageRows) : requested;
     requested = null;
     Page page;
     try {

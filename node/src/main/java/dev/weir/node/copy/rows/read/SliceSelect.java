@@ -60,28 +60,27 @@ final class SliceSelect {
     long started = clock.nanoTime().getAsLong();
     return session
         .executeAsync(statement.build())
-        .whenComplete(
-            (_, error) -> {
-              // Too many tombstones say nothing about the database's load.
-              if (error != null && !(error instanceof ReadFailureException)) {
-                pacer.onFailure(work);
-              }
-            })
-        .thenApply(
-            result -> {
-              long nanos = clock.nanoTime().getAsLong() - started;
-              Page page = page(result, readAt);
-              // Single rows are read many at a time, so their times tell little.
-              if (page.next() != null) {
-                pacer.onAnswer(work, nanos, page.bytes());
-              }
-              return page;
-            });
+        .whenComplete((_, error) -> {
+          // Too many tombstones say nothing about the database's load.
+          if (error != null && !(error instanceof ReadFailureException)) {
+            pacer.onFailure(work);
+          }
+        })
+        .thenApply(result -> {
+          long nanos = clock.nanoTime().getAsLong() - started;
+          Page page = page(result, readAt);
+          // Single rows are read many at a time, so their times tell little.
+          if (page.next() != null) {
+            pacer.onAnswer(work, nanos, page.bytes());
+          }
+          return page;
+        });
   }
 
   /** Returns 0 if the session keeps no token metadata. */
   long tokenOf(List<ByteBuffer> partitionKey) {
-    ByteBuffer[] parts = partitionKey.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new);
+    ByteBuffer[] parts =
+        partitionKey.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new);
     return session
         .getMetadata()
         .getTokenMap()

@@ -37,7 +37,8 @@ final class Slicer {
   }
 
   /**
-   * Returns the part of a slice that follows one of its rows. Assumes that no other partition has that row's token.
+   * Returns the part of a slice that follows one of its rows. Assumes that no other partition has
+   * that row's token.
    *
    * @param key the row's primary key, or the partition key of a partition without rows
    */
@@ -52,7 +53,8 @@ final class Slicer {
       rest.add(
           clustering.get(i).role() == Role.DESCENDING
               ? new Rows(token, partition, prefix, isBounded ? within.above() : null, values.get(i))
-              : new Rows(token, partition, prefix, values.get(i), isBounded ? within.below() : null));
+              : new Rows(
+                  token, partition, prefix, values.get(i), isBounded ? within.below() : null));
     }
     if (slice instanceof Tokens(TokenRange range) && token < range.upTo()) {
       rest.add(new Tokens(new TokenRange(token, range.upTo())));

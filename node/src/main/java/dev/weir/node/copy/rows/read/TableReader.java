@@ -74,11 +74,10 @@ public final class TableReader {
     for (KeyPrefix key : keys) {
       if (key.values().size() == primaryKeySize) {
         CompletionStage<Page> page = select.read(slice(key), null, ROWS_PER_LOOK, consistency);
-        answers.add(
-            () ->
-                DatabaseFailure.await(side, page).rows().stream()
-                    .filter(row -> !row.isStatic())
-                    .findFirst());
+        answers.add(() ->
+            DatabaseFailure.await(side, page).rows().stream()
+                .filter(row -> !row.isStatic())
+                .findFirst());
       } else {
         // The database sends static cells only with a row, which may lie behind tombstones.
         answers.add(() -> scan(slice(key), consistency, onRead).first().filter(TableRow::isStatic));

@@ -117,7 +117,9 @@ record ValueScale(
     long high = value.getLong(value.position());
     var uuid = new UUID(high, 0);
     long rest = uuid.version() == 1 ? uuid.timestamp() : ((high >>> 16) << 12) | (high & 0xFFF);
-    return BigInteger.valueOf(uuid.version()).shiftLeft(UUID_TIME_BITS).or(BigInteger.valueOf(rest));
+    return BigInteger.valueOf(uuid.version())
+        .shiftLeft(UUID_TIME_BITS)
+        .or(BigInteger.valueOf(rest));
   }
 
   private static ByteBuffer uuidAt(BigInteger position) {

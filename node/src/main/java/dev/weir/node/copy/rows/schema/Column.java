@@ -72,7 +72,8 @@ public record Column(int index, String name, DataType type, Role role, Kind kind
 
   /** The quoted field names of a column of the kind {@link Kind#FIELDS}. */
   public List<String> quotedFields() {
-    return ((UserDefinedType) type).getFieldNames().stream().map(name -> name.asCql(false)).toList();
+    return ((UserDefinedType) type)
+        .getFieldNames().stream().map(name -> name.asCql(false)).toList();
   }
 
   Column withTimed(boolean isTimed) {

@@ -141,11 +141,10 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
               .collect(joining(", ", "tuple<", ">"));
       case UserDefinedType fields ->
           IntStream.range(0, fields.getFieldNames().size())
-              .mapToObj(
-                  i ->
-                      fields.getFieldNames().get(i).asInternal()
-                          + " "
-                          + structure(fields.getFieldTypes().get(i)))
+              .mapToObj(i ->
+                  fields.getFieldNames().get(i).asInternal()
+                      + " "
+                      + structure(fields.getFieldTypes().get(i)))
               .collect(joining(", ", fields.getName().asInternal() + "(", ")"));
       default -> type.asCql(false, true);
     };

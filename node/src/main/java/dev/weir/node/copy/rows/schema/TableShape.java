@@ -93,9 +93,8 @@ public record TableShape(
     table.getPartitionKey().forEach(column -> add(columns, column, Role.PARTITION_KEY));
     table
         .getClusteringColumns()
-        .forEach(
-            (column, order) ->
-                add(columns, column, order == ClusteringOrder.ASC ? Role.ASCENDING : Role.DESCENDING));
+        .forEach((column, order) ->
+            add(columns, column, order == ClusteringOrder.ASC ? Role.ASCENDING : Role.DESCENDING));
     table.getColumns().values().stream()
         .filter(column -> !table.getPrimaryKey().contains(column))
         .sorted(Comparator.comparing(column -> column.getName().asInternal()))
@@ -126,7 +125,8 @@ public record TableShape(
   private static void add(List<Column> columns, ColumnMetadata column, Role role) {
     DataType type = column.getType();
     columns.add(
-        new Column(columns.size(), column.getName().asInternal(), type, role, Kind.of(type), false));
+        new Column(
+            columns.size(), column.getName().asInternal(), type, role, Kind.of(type), false));
   }
 
   private static boolean isTimed(CqlSession session, TableMetadata table, Column column) {

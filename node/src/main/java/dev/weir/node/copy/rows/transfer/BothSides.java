@@ -46,7 +46,8 @@ record BothSides(TableReader source, TableReader target, Runnable onRead) {
       List<Optional<TableRow>> inSource, List<Optional<TableRow>> inTarget, long graceSeconds) {
     List<RowDifference> found = new ArrayList<>();
     for (int i = 0; i < inSource.size(); i++) {
-      RowDifference.between(inSource.get(i).orElse(null), inTarget.get(i).orElse(null), graceSeconds)
+      RowDifference.between(
+              inSource.get(i).orElse(null), inTarget.get(i).orElse(null), graceSeconds)
           .ifPresent(found::add);
     }
     return found;

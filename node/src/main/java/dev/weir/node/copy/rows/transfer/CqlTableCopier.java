@@ -95,7 +95,8 @@ public final class CqlTableCopier implements TableCopier {
         search.run(key, repair);
       }
       repair.mendSuspects();
-      // A write that names a row may set static cells too. They come last, as they may be unreadable.
+      // A write that names a row may set static cells too. They come last, as they may be
+      // unreadable.
       int partitionKeySize = shape.partitionKey().size();
       if (shape.hasStatics() && key.values().size() > partitionKeySize) {
         repair.suspect(new KeyPrefix(key.values().subList(0, partitionKeySize)));
@@ -170,7 +171,11 @@ public final class CqlTableCopier implements TableCopier {
     }
 
     void run(KeyPrefix key, Repair repair) {
-      merge(sourceRows.scan(key, this::report), targetRows.scan(key, this::report), 0, suspect -> repair.suspect(suspect.key()));
+      merge(
+          sourceRows.scan(key, this::report),
+          targetRows.scan(key, this::report),
+          0,
+          suspect -> repair.suspect(suspect.key()));
     }
 
     private void merge(

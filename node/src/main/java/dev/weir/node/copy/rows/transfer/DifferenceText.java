@@ -57,7 +57,8 @@ final class DifferenceText {
       return "the target lacks " + cell;
     } else if (!source.value().equals(target.value())) {
       return cell + " has another value";
-    } else if (Math.abs(source.expiry() - target.expiry()) > RowDifference.EXPIRY_TOLERANCE_SECONDS) {
+    } else if (Math.abs(source.expiry() - target.expiry())
+        > RowDifference.EXPIRY_TOLERANCE_SECONDS) {
       return cell + " has another TTL";
     }
     return cell + " has another write time";

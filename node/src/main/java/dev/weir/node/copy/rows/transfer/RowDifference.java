@@ -67,7 +67,8 @@ record RowDifference(
     List<Mismatch> mismatches = new ArrayList<>();
     compareByPlace(inSource, inTarget, expiring, mismatches);
     compareLists(inSource, inTarget, expiring, mismatches);
-    boolean isBareKey = (source == null || target == null) && inSource.isEmpty() && inTarget.isEmpty();
+    boolean isBareKey =
+        (source == null || target == null) && inSource.isEmpty() && inTarget.isEmpty();
     return isBareKey || !mismatches.isEmpty()
         ? Optional.of(new RowDifference(source, target, mismatches))
         : Optional.empty();
@@ -143,15 +144,14 @@ record RowDifference(
     Map<Integer, List<Cell>> ofSource = lists(inSource);
     Map<Integer, List<Cell>> ofTarget = lists(inTarget);
     ofTarget.keySet().forEach(column -> ofSource.putIfAbsent(column, List.of()));
-    ofSource.forEach(
-        (column, wanted) -> {
-          List<Cell> found = ofTarget.getOrDefault(column, List.of());
-          if (!areEqual(wanted, found)
-              && !areEqual(lasting(wanted, expiring), lasting(found, expiring))) {
-            wanted.forEach(cell -> mismatches.add(new Mismatch(cell, null)));
-            found.forEach(cell -> mismatches.add(new Mismatch(null, cell)));
-          }
-        });
+    ofSource.forEach((column, wanted) -> {
+      List<Cell> found = ofTarget.getOrDefault(column, List.of());
+      if (!areEqual(wanted, found)
+          && !areEqual(lasting(wanted, expiring), lasting(found, expiring))) {
+        wanted.forEach(cell -> mismatches.add(new Mismatch(cell, null)));
+        found.forEach(cell -> mismatches.add(new Mismatch(null, cell)));
+      }
+    });
   }
 
   private static Map<Integer, List<Cell>> lists(List<Cell> cells) {

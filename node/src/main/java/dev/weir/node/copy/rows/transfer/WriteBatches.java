@@ -124,14 +124,13 @@ final class WriteBatches implements AutoCloseable {
     long started = clock.nanoTime().getAsLong();
     return session
         .executeAsync(batch.statements.setIdempotence(batch.isRepeatable).build())
-        .whenComplete(
-            (_, error) -> {
-              if (error == null) {
-                pacer.onAnswer(Work.TARGET_WRITE, clock.nanoTime().getAsLong() - started, batch.bytes);
-              } else if (!(error instanceof QueryValidationException)) {
-                pacer.onFailure(Work.TARGET_WRITE);
-              }
-            });
+        .whenComplete((_, error) -> {
+          if (error == null) {
+            pacer.onAnswer(Work.TARGET_WRITE, clock.nanoTime().getAsLong() - started, batch.bytes);
+          } else if (!(error instanceof QueryValidationException)) {
+            pacer.onFailure(Work.TARGET_WRITE);
+          }
+        });
   }
 
   private void awaitOldest() {
@@ -149,7 +148,8 @@ final class WriteBatches implements AutoCloseable {
           listener.onRefused(new TokenRange(batch.lowestToken - 1, batch.highestToken), failure);
           return;
         }
-        boolean isBusy = cause instanceof WriteTimeoutException || cause instanceof OverloadedException;
+        boolean isBusy =
+            cause instanceof WriteTimeoutException || cause instanceof OverloadedException;
         if (!isBusy || !batch.isRepeatable || attempt == MAX_ATTEMPTS) {
           throw failure;
         }

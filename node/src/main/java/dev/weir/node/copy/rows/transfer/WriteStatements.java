@@ -20,9 +20,9 @@ import java.util.List;
 /**
  * The statements that change the target's table. Thread-safe.
  *
- * <p>One INSERT and one UPDATE name all columns but lists, and a write leaves those of other times unset.
- * Collections only get elements added. Assigning one would delete its older elements, and one of
- * those may be a live write that overtook the copy.
+ * <p>One INSERT and one UPDATE name all columns but lists, and a write leaves those of other times
+ * unset. Collections only get elements added. Assigning one would delete its older elements, and
+ * one of those may be a live write that overtook the copy.
  */
 final class WriteStatements {
   private static final int BYTES_PER_STATEMENT = 48;
@@ -123,7 +123,8 @@ final class WriteStatements {
     return switch (column.kind()) {
       case SCALAR, COUNTER -> deleteColumn(row, column, writeTime);
       case FIELDS ->
-          delete(row, column.quoted() + "." + column.quotedFields().get(cell.position()), writeTime);
+          delete(
+              row, column.quoted() + "." + column.quotedFields().get(cell.position()), writeTime);
       case SET, MAP, LIST -> remove(row, List.of(cell), writeTime);
     };
   }
@@ -178,7 +179,12 @@ final class WriteStatements {
       }
     }
     String using = takesTimes ? " USING TIMESTAMP ? AND TTL ?" : "";
-    return "UPDATE " + shape.quoted() + using + " SET " + String.join(", ", assignments) + where(key);
+    return "UPDATE "
+        + shape.quoted()
+        + using
+        + " SET "
+        + String.join(", ", assignments)
+        + where(key);
   }
 
   private List<Column> key(TableRow row) {

@@ -209,7 +209,8 @@ final class RowScanTest {
       }
       List<Long> values = entry.clustering();
       return entry.token() == (partition.isEmpty() ? token : partition.getFirst().getLong(0))
-          && IntStream.range(0, prefix.size()).allMatch(i -> prefix.get(i).getLong(0) == values.get(i))
+          && IntStream.range(0, prefix.size())
+              .allMatch(i -> prefix.get(i).getLong(0) == values.get(i))
           && (above == null || values.get(prefix.size()) > above.getLong(0))
           && (below == null || values.get(prefix.size()) < below.getLong(0));
     }

@@ -19,14 +19,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The database itself judges whether cuts are valid values, and lie in order between their bounds. */
+/**
+ * The database itself judges whether cuts are valid values, and lie in order between their bounds.
+ */
 @Tag("long")
 final class ValueScaleIT {
   private static final String SCHEMA =
       """
       CREATE TABLE rows_source.scales (k int, a tinyint, b smallint, c int, d bigint, e varint,
         f timestamp, g date, h time, i uuid, j timeuuid, l text, m ascii, n blob,
-        PRIMARY KEY (k, a, b, c, d, e, f, g, h, i, j, l, m, n))""";
+        PRIMARY KEY (k, a, b, c, d, e, f, g, h, i, j, l, m, n))\
+      """;
   private static final String COLUMNS = "rows_source.scales (k,a,b,c,d,e,f,g,h,i,j,l,m,n)";
 
   /** Bounds that no cut would be: huge, not ASCII, with all bits of a UUID. */
@@ -34,7 +37,8 @@ final class ValueScaleIT {
       """
       (0, -7, 300, -70000, 5, -99999999999999999999999, '2026-01-01', '2026-01-01', '12:00:00',
        f47ac10b-58cc-4372-a567-0e02b2c3d479, 50554d6e-29bb-11e5-b345-feff819cdc9f,
-       'grüße', 'general', 0x80ff00)""";
+       'grüße', 'general', 0x80ff00)\
+      """;
 
   private final Random random = new Random(1);
   private int partitions;

@@ -46,12 +46,14 @@ final class SchemaComparisonTest {
             .columns();
 
     assertThat(
-            SchemaComparison.of(source, new TableShape("chat", "messages", columns, 60, List.of("it is odd")))
+            SchemaComparison.of(
+                    source, new TableShape("chat", "messages", columns, 60, List.of("it is odd")))
                 .obstacles())
         .map(text -> text.substring("chat.messages: ".length()))
         .containsExactly(
             "in the target, it is odd",
-            "the primary key is ((channel), id DESC) in the source, but ((channel), id) in the target",
+            "the primary key is ((channel), id DESC) in the source, but ((channel), id) in the"
+                + " target",
             "the target lacks the column gone int",
             "the column name is text static in the source, but text in the target",
             "the column place is place(x int) in the source, but place(x bigint) in the target",

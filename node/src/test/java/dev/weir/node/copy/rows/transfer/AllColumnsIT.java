@@ -48,7 +48,8 @@ final class AllColumnsIT {
         CREATE TABLE %s."AllColumns" (k int, c int, body text, "Odd ""name" blob, tags set<text>,
           scores map<text, int>, steps list<text>, place place, fixed frozen<list<int>>,
           pair tuple<int, text>, near vector<float, 2>, topic text STATIC, pins list<int> STATIC,
-          PRIMARY KEY (k, c)) WITH CLUSTERING ORDER BY (c DESC) AND default_time_to_live = 80000""");
+          PRIMARY KEY (k, c)) WITH CLUSTERING ORDER BY (c DESC) AND default_time_to_live = 80000\
+        """);
   }
 
   @ParameterizedTest
@@ -83,7 +84,9 @@ final class AllColumnsIT {
       table.inSource("INSERT INTO %s (k, c, body) VALUES (" + k + ", 1, 'a')");
     }
     PreparedStatement append =
-        session().prepare("UPDATE rows_source.\"AllColumns\" SET steps = steps + ? WHERE k = 1 AND c = 0");
+        session()
+            .prepare(
+                "UPDATE rows_source.\"AllColumns\" SET steps = steps + ? WHERE k = 1 AND c = 0");
     for (int i = 0; i < 9; i++) {
       session().execute(append.bind(List.of("x".repeat(500_000))));
     }
@@ -149,8 +152,8 @@ final class AllColumnsIT {
     tellElementTimes(inSource, inTarget);
     WRITES.forEach(table::both);
     table.inSource(
-        "UPDATE %s SET tags = tags - {'x'}, scores = {'n': 5}, place.x = null, steps = steps - ['t'],"
-            + " pins = null WHERE k = 1 AND c = 1");
+        "UPDATE %s SET tags = tags - {'x'}, scores = {'n': 5}, place.x = null, steps = steps -"
+            + " ['t'], pins = null WHERE k = 1 AND c = 1");
     table.inSource("DELETE FROM %s WHERE k = 1 AND c > 1");
 
     assertThat(table.repair(1, 1)).isTrue();
@@ -253,10 +256,14 @@ final class AllColumnsIT {
   void repairs_thatRaceWithWrites_endInEqualRows() {
     List<String> writes =
         List.of(
-            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', tags = tags + {'%d'} WHERE k = %d AND c = %d",
-            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', tags = tags - {'%d'} WHERE k = %d AND c = %d",
-            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', scores = {'%d': 1} WHERE k = %d AND c = %d",
-            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', steps = steps + ['%d'] WHERE k = %d AND c = %d",
+            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', tags = tags + {'%d'} WHERE k = %d AND"
+                + " c = %d",
+            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', tags = tags - {'%d'} WHERE k = %d AND"
+                + " c = %d",
+            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', scores = {'%d': 1} WHERE k = %d AND c"
+                + " = %d",
+            "UPDATE %%s USING TIMESTAMP %d SET body = 'v%<d', steps = steps + ['%d'] WHERE k = %d"
+                + " AND c = %d",
             "UPDATE %%s USING TIMESTAMP %d SET topic = '%d' WHERE k = %d",
             "DELETE FROM %%s USING TIMESTAMP %d WHERE k = %3$d AND c = %4$d",
             "DELETE FROM %%s USING TIMESTAMP %d WHERE k = %3$d");
@@ -271,7 +278,8 @@ final class AllColumnsIT {
               String write =
                   writes
                       .get(random.nextInt(writes.size()))
-                      .formatted(1_000 - 10 * left[0]--, random.nextInt(2), partition, random.nextInt(2));
+                      .formatted(
+                          1_000 - 10 * left[0]--, random.nextInt(2), partition, random.nextInt(2));
               table.inSource(write);
               if (write.contains("steps") || random.nextBoolean()) {
                 isMissed[0] = true;
@@ -280,7 +288,8 @@ final class AllColumnsIT {
               }
             }
           };
-      while (isMissed[0] || left[0] > 0) {
+      for (int round = 0; isMissed[0] || left[0] > 0; round++) {
+        assertThat(round).as("rounds of partition %d", partition).isLessThan(100);
         if (isMissed[0]) {
           isMissed[0] = false;
           boolean isEqual = table.repair(partition);

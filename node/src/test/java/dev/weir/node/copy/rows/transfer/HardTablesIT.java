@@ -36,14 +36,16 @@ final class HardTablesIT {
         "CREATE TABLE %s.plain (k int, c int, v text, PRIMARY KEY (k, c))"
             + " WITH CLUSTERING ORDER BY (c DESC)");
     TablePair.create(
-        "CREATE TABLE %s.counts (k int, c int, a counter, b counter, s counter STATIC, PRIMARY KEY (k, c))");
+        "CREATE TABLE %s.counts (k int, c int, a counter, b counter, s counter STATIC, PRIMARY KEY"
+            + " (k, c))");
     TablePair.create("CREATE TABLE %s.bare (k int, j int, PRIMARY KEY ((k, j)))");
   }
 
   @Test
   void partitionOf200000Tombstones_isCopiedComparedAndRepaired() {
     var table = new TablePair("plain");
-    PreparedStatement delete = session().prepare("DELETE FROM rows_source.plain WHERE k = 7 AND c = ?");
+    PreparedStatement delete =
+        session().prepare("DELETE FROM rows_source.plain WHERE k = 7 AND c = ?");
     inBatches(200_000, i -> delete.bind(2 * i));
     for (int c : List.of(-1, 100_001, 400_001)) {
       table.inSource("INSERT INTO %s (k, c, v) VALUES (7, " + c + ", 'alive')");
@@ -56,7 +58,11 @@ final class HardTablesIT {
 
     table.inSource("DELETE FROM %s WHERE k = 7 AND c = 100001");
     long token =
-        session().execute("SELECT token(k) FROM rows_target.plain WHERE k = 7").all().getFirst().getLong(0);
+        session()
+            .execute("SELECT token(k) FROM rows_target.plain WHERE k = 7")
+            .all()
+            .getFirst()
+            .getLong(0);
     assertThat(table.copier().compare(new TokenRange(token - 1, token), table).examples())
         .containsExactly("k = 7 AND c = 100001: only the target has the row");
     assertThat(table.repair(7)).isTrue();

@@ -104,7 +104,9 @@ final class TablePair implements RangeProgress {
   List<String> dump(CqlTable table) {
     List<Column> columns = source.shape().columns();
     List<Column> timed =
-        columns.stream().filter(c -> c.timed() && target.shape().columns().get(c.index()).timed()).toList();
+        columns.stream()
+            .filter(c -> c.timed() && target.shape().columns().get(c.index()).timed())
+            .toList();
     String select =
         "SELECT %s%s%s FROM %s"
             .formatted(
