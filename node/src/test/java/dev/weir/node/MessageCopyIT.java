@@ -267,6 +267,30 @@ class MessageCopyIT {
   }
 
   @Test
+  void manyUnfitRows_keepTheirFailuresNarrow_andAComparisonCountsAll() {
+    for (int i = 0; i < 12; i++) {
+      table.set(table.insert(channel + i, NEW, 0), "author_id = null");
+    }
+
+    assertThat(copier.copy(RING, table).failures())
+        .isNotEmpty()
+        .allMatch(failure -> failure.range().after() == failure.range().upTo() - 1);
+    assertThat(copier.compare(RING, table).differing()).isEqualTo(12);
+  }
+
+  @Test
+  void aRepair_leavesAClientsEditAlone() {
+    Key key = table.insert(channel, NEW, 0);
+    copy();
+    table.ask(new Edit(new ChannelId(channel), key.id(), Body.of("mine"), table.wall.micros()));
+
+    assertThat(copier.repair(key.row(), table)).isFalse();
+
+    assertThat(table.stored(key).orElseThrow().content()).isEqualTo("mine");
+    assertThat(table.differences(copier)).singleElement().asString().contains("another writer");
+  }
+
+  @Test
   void anEditAfterADeletion_canCountAsDeleted() {
     Key key = table.insert(channel, NEW, 0);
     copy();

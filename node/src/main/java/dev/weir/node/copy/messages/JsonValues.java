@@ -13,6 +13,7 @@ import com.datastax.oss.driver.api.core.type.UserDefinedType;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Base64;
@@ -68,7 +69,19 @@ final class JsonValues {
           DataTypes.TIMESTAMP, text -> TypeCodecs.TIMESTAMP.encode(Instant.parse(text), V4),
           DataTypes.DATE, text -> TypeCodecs.DATE.encode(LocalDate.parse(text), V4));
 
+  /** Databases accept some byte sequences as text that Java decodes to U+FFFD. */
+  static final class MalformedText extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   private JsonValues() {}
+
+  /** Throws {@link MalformedText} if decoding has replaced some of the bytes. */
+  static void requireExact(String decoded, ByteBuffer utf8) {
+    if (decoded.indexOf('\uFFFD') >= 0 && !StandardCharsets.UTF_8.encode(decoded).equals(utf8)) {
+      throw new MalformedText();
+    }
+  }
 
   static void write(JsonGenerator json, DataType type, @Nullable ByteBuffer value) {
     if (value == null) {
@@ -91,6 +104,7 @@ final class JsonValues {
 
   private static void scalar(JsonGenerator json, DataType type, ByteBuffer value) {
     String text = text(type, value);
+    requireExact(text, value);
     if (LITERALS.containsKey(type) && !text.equals("NaN") && !text.endsWith("Infinity")) {
       json.writeRawValue(text);
     } else {

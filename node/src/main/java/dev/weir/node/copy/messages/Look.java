@@ -40,6 +40,9 @@ record Look(Wanted wanted, Optional<Message> stored, Optional<RowKey> origin) {
   }
 
   private Optional<String> difference(Message source, Message target) {
+    if (origin.isEmpty()) {
+      return Optional.of("another writer has stored or edited the message with this id");
+    }
     if (rival().isPresent()) {
       return Optional.of("a row of another partition has the same channel and id");
     }

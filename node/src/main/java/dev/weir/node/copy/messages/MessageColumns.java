@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /** Finds the column for each part of a message, and what keeps a table from being copied. */
 final class MessageColumns {
@@ -23,6 +24,10 @@ final class MessageColumns {
           DataTypes.ASCII,
           DataTypes.UUID,
           DataTypes.TIMEUUID);
+
+  /** The names of key columns that divide one channel. */
+  private static final Pattern BUCKET =
+      Pattern.compile("bucket|(^|_)(hour|day|date|week|month|year)$", Pattern.CASE_INSENSITIVE);
 
   private final TableShape table;
   private final Map<Field, Column> found = new EnumMap<>(Field.class);
@@ -39,6 +44,9 @@ final class MessageColumns {
       }
     }
     checkTable();
+    if (mapping.column(Field.CHANNEL).isEmpty()) {
+      of(Field.CHANNEL).ifPresent(this::checkGuessedChannel);
+    }
     if (mapping.column(Field.AUTHOR).filter(MessageMapping.NONE::equals).isPresent()
         && mapping.defaultAuthor().isEmpty()) {
       obstacles.add("into.author is none; set into.without-author to an author's number");
@@ -55,7 +63,7 @@ final class MessageColumns {
             () -> obstacles.add("into.%s cannot be %s; %s".formatted(field.key(), name, need(field))));
   }
 
-  /** Only keys are guessed without a usual name, because a wrong author or text looks right. */
+  /** Author and text need a usual name, because a wrong guess would go unnoticed. */
   private void guess(Field field) {
     List<Column> candidates = candidates(field);
     boolean isOnlyKey =
@@ -114,6 +122,17 @@ final class MessageColumns {
             place,
             String.join(" or ", types),
             names.isEmpty() ? "the table has no such column" : "here: " + String.join(", ", names));
+  }
+
+  /** With a key such as (tenant, channel_id), a guess would merge the tenants' channels. */
+  private void checkGuessedChannel(Column channel) {
+    for (Column other : table.partitionKey()) {
+      if (!other.equals(channel) && !BUCKET.matcher(other.name()).find()) {
+        obstacles.add(
+            "partitions that differ only in %s would become one channel; to confirm, set into.channel"
+                .formatted(other.name()));
+      }
+    }
   }
 
   private void checkTable() {

@@ -24,6 +24,12 @@ final class MessageCopier implements TableCopier {
   static final String DELETED_IN_WEIR =
       "its message was deleted in Weir, which is final; delete the row or give it another id";
 
+  /**
+   * The most partitions of a range that fail for rows which Weir cannot hold. More would merge into
+   * one wide failure, which every retry copies again. A comparison finds the other rows.
+   */
+  private static final int MAX_UNFIT_PARTITIONS = RangeResult.MAX_LISTED / 2;
+
   private final SourceRows source;
   private final StoredMessages target;
   private final SuspectFinder finder;
@@ -70,9 +76,9 @@ final class MessageCopier implements TableCopier {
     int copied = 0;
     for (RowGroups.Row row : group) {
       if (row.wanted() instanceof Wanted.Unfit unfit) {
-        failures.add(leftOut(row, unfit.reason()));
+        leaveOut(row, unfit.reason(), failures);
       } else if (!deleted.isEmpty() && deleted.contains(row.wanted())) {
-        failures.add(leftOut(row, DELETED_IN_WEIR));
+        leaveOut(row, DELETED_IN_WEIR, failures);
       } else {
         copied++;
       }
@@ -80,12 +86,12 @@ final class MessageCopier implements TableCopier {
     return copied;
   }
 
-  private Failure leftOut(RowGroups.Row row, String reason) {
-    return new Failure(
-        new TokenRange(row.token() - 1, row.token()),
-        Side.TARGET,
-        false,
-        source.keys().describe(row.wanted().key()) + ": " + reason);
+  private void leaveOut(RowGroups.Row row, String reason, FailureList failures) {
+    if (failures.toList().size() < MAX_UNFIT_PARTITIONS) {
+      String error = source.keys().describe(row.wanted().key()) + ": " + reason;
+      failures.add(
+          new Failure(new TokenRange(row.token() - 1, row.token()), Side.TARGET, false, error));
+    }
   }
 
   @Override

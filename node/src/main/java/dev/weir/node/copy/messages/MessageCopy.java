@@ -64,6 +64,12 @@ public final class MessageCopy {
   private List<String> losses(MessageColumns columns, MessageMapping mapping) {
     List<String> losses = new ArrayList<>();
     losses.add("write times are not kept, and a row with a TTL is a failure");
+    losses.add(
+        "until the copy stops, a row that leaves the table is deleted in Weir, also by TRUNCATE;"
+            + " its id can never be used again");
+    if (columns.table().columns().stream().anyMatch(each -> !each.isKey() && !each.timed())) {
+      losses.add("the database does not tell the TTLs of collections, so their elements stay");
+    }
     if (mapping.epochMillis() != MessageId.EPOCH_MILLIS) {
       losses.add("ids change to Weir's epoch; ids in other columns stay as they are");
     }

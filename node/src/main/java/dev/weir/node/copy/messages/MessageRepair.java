@@ -58,7 +58,7 @@ final class MessageRepair {
         refuse(row.key(), MessageCopier.DELETED_IN_WEIR);
         return;
       }
-    } else if (look.rival().filter(this::exists).isPresent()) {
+    } else if (look.origin().isEmpty() || look.rival().filter(this::exists).isPresent()) {
       refuse(row.key(), look.difference().orElseThrow());
       return;
     } else {

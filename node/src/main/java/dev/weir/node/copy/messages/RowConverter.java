@@ -101,9 +101,13 @@ final class RowConverter {
       return new Wanted.Unfit(key, "its id does not date from 1970 to 2084; check into.epoch");
     }
     Optional<Instant> editedAt = draft.editedAt(id.get());
-    Payload text = draft.text();
-    var message =
-        new Message(id.get(), author.getAsLong(), Body.ofUtf8(text, draft.payload()), editedAt);
+    Body body;
+    try {
+      body = Body.ofUtf8(draft.text(), draft.payload());
+    } catch (JsonValues.MalformedText _) {
+      return new Wanted.Unfit(key, "it has text that is not UTF-8; write the row again");
+    }
+    var message = new Message(id.get(), author.getAsLong(), body, editedAt);
     return refusal(message)
         .<Wanted>map(reason -> new Wanted.Unfit(key, reason))
         .orElseGet(() -> new Wanted.Present(key, message));
@@ -130,12 +134,12 @@ final class RowConverter {
     return Optional.empty();
   }
 
-  /** Takes the message's fields from a row. The payload comes last, and gets what they left. */
+  /** Takes the message's fields from a row. The payload comes last, with the other values. */
   private final class Draft {
     private final Function<Column, @Nullable ByteBuffer> row;
     private final BitSet taken = new BitSet();
 
-    /** The columns whose null the payload states, because the message has a stand-in. */
+    /** The columns whose null the payload states, because the message holds a default instead. */
     private final BitSet replacedNulls = new BitSet();
 
     Draft(Function<Column, @Nullable ByteBuffer> row) {
@@ -178,6 +182,7 @@ final class RowConverter {
         return Payload.EMPTY;
       }
       taken.set(column.index());
+      JsonValues.requireExact(JsonValues.text(column.type(), value), value);
       return Payload.of(value.slice());
     }
 

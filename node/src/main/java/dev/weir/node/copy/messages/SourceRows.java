@@ -74,7 +74,7 @@ final class SourceRows {
   }
 
   /**
-   * Finds the keys without a row. Naming the ids spares the database the tombstones between them.
+   * Finds the keys without a row. With IN, the database skips the tombstones between the ids.
    *
    * @param keys of one partition
    */

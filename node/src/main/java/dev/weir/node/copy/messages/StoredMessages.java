@@ -172,7 +172,7 @@ final class StoredMessages {
         return answer;
       } catch (DatabaseFailure failure) {
         pacer.onFailure(work);
-        if (tries == TRIES || !mayPass(failure)) {
+        if (tries == TRIES || !isTransient(failure)) {
           throw failure;
         }
         clock.pause().accept(FIRST_PAUSE.multipliedBy(1L << (tries - 1)));
@@ -180,7 +180,7 @@ final class StoredMessages {
     }
   }
 
-  private static boolean mayPass(DatabaseFailure failure) {
+  private static boolean isTransient(DatabaseFailure failure) {
     return failure.getCause() instanceof WeirException error
         && (error.code().isRetryable() || error.code() == ErrorCode.OVERLOADED);
   }

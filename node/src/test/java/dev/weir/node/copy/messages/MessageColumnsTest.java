@@ -68,11 +68,29 @@ class MessageColumnsTest {
   }
 
   @Test
+  void aKeyThatMayMergeChannels_needsConfirmation() {
+    TableShape table =
+        new Shapes()
+            .key("tenant", DataTypes.INT)
+            .key("channel_id", DataTypes.BIGINT)
+            .with("message_id", DataTypes.BIGINT, Role.DESCENDING)
+            .with("author_id", DataTypes.BIGINT)
+            .with("content", DataTypes.TEXT)
+            .build();
+
+    assertThat(columns(table, Map.of()).obstacles())
+        .singleElement()
+        .asString()
+        .contains("differ only in tenant");
+    assertThat(columns(table, Map.of("channel", "channel_id")).obstacles()).isEmpty();
+  }
+
+  @Test
   void whatWeirCannotHold_isAnObstacle() {
     TableShape table =
         new Shapes()
             .key("channel_id", DataTypes.BIGINT)
-            .key("shard", DataTypes.BLOB)
+            .key("bucket", DataTypes.BLOB)
             .with("message_id", DataTypes.BIGINT, Role.DESCENDING)
             .with("revision", DataTypes.INT, Role.ASCENDING)
             .with("author_id", DataTypes.BIGINT)
@@ -83,7 +101,7 @@ class MessageColumnsTest {
     assertThat(columns(table, Map.of()).obstacles())
         .satisfiesExactly(
             text -> assertThat(text).contains("several clustering columns"),
-            text -> assertThat(text).contains("shard has the type blob"),
+            text -> assertThat(text).contains("bucket has the type blob"),
             text -> assertThat(text).contains("topic is static"),
             text -> assertThat(text).contains("expire after 60 s"));
   }

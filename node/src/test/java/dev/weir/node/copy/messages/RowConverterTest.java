@@ -13,6 +13,7 @@ import dev.weir.messages.Payload;
 import dev.weir.node.copy.rows.schema.Column.Role;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.topology.ChannelId;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -52,8 +53,7 @@ class RowConverterTest {
   private Wanted convert() {
     return converter()
         .convert(column ->
-            CodecRegistry.DEFAULT
-                .codecFor(column.type())
+            row.get(column.name()) instanceof ByteBuffer raw ? raw : CodecRegistry.DEFAULT.codecFor(column.type())
                 .encode(row.get(column.name()), ProtocolVersion.V4));
   }
 
@@ -152,6 +152,17 @@ class RowConverterTest {
     keys = Map.of("epoch", "2020-01-01T00:00:00Z");
     row.put("message_id", Long.MAX_VALUE);
     assertThat(reason()).contains("1970 to 2084");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"content", "embed"})
+  void textThatDecodingWouldChange_isRefused(String column) {
+    table = Shapes.usual().with("embed", DataTypes.TEXT).build();
+    row.put(column, "\uFFFD");
+    assertThat(convert()).isInstanceOf(Wanted.Present.class);
+
+    row.put(column, ByteBuffer.wrap(new byte[] {(byte) 0xC0, (byte) 0x80}));
+    assertThat(reason()).contains("not UTF-8");
   }
 
   @Test
