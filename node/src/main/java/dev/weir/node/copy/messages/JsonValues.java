@@ -34,8 +34,6 @@ final class JsonValues {
   /** Types whose JSON form is the string of the driver's value. */
   private static final Map<DataType, TypeCodec<?>> STRINGS =
       Map.of(
-          DataTypes.TEXT, TypeCodecs.TEXT,
-          DataTypes.ASCII, TypeCodecs.TEXT,
           DataTypes.BIGINT, TypeCodecs.BIGINT,
           DataTypes.VARINT, TypeCodecs.VARINT,
           DataTypes.DECIMAL, TypeCodecs.DECIMAL,
@@ -116,6 +114,10 @@ final class JsonValues {
   static String text(DataType type, ByteBuffer value) {
     if (!value.hasRemaining()) {
       return "";
+    }
+    if (type.equals(DataTypes.TEXT) || type.equals(DataTypes.ASCII)) {
+      // The driver's codec would throw for malformed text, even to name the row.
+      return StandardCharsets.UTF_8.decode(value.slice()).toString();
     }
     TypeCodec<?> codec = STRINGS.getOrDefault(type, LITERALS.get(type));
     if (codec != null) {
