@@ -102,7 +102,8 @@ final class CopiedTable implements RangeProgress, AutoCloseable {
           numbers tuple<tinyint, smallint, varint, decimal, float, double, double, int>,
           others tuple<blob, inet, inet, uuid, date, time, duration, text, int>,
           PRIMARY KEY ((channel_id, bucket), message_id))
-        WITH CLUSTERING ORDER BY (message_id DESC)""");
+        WITH CLUSTERING ORDER BY (message_id DESC)\
+        """);
     var limits = new MessageStore.Limits(1_000, 1_000, Duration.ofMinutes(1));
     copy = new MessageCopy(new NodeMessageCopy(store, store, limits), clock);
   }
@@ -129,7 +130,8 @@ final class CopiedTable implements RangeProgress, AutoCloseable {
     }
 
     KeyPrefix row() {
-      return new KeyPrefix(List.of(bigint(channel), partition().values().getLast(), bigint(id.value())));
+      return new KeyPrefix(
+          List.of(bigint(channel), partition().values().getLast(), bigint(id.value())));
     }
 
     KeyPrefix partition() {
@@ -143,7 +145,8 @@ final class CopiedTable implements RangeProgress, AutoCloseable {
 
   Key key(long channel, int daysAgo, int sequence) {
     Instant sent = wall.instant().minus(Duration.ofDays(daysAgo));
-    return new Key(channel, -daysAgo, new MessageId(MessageId.floor(sent.toEpochMilli()).value() + sequence));
+    return new Key(
+        channel, -daysAgo, new MessageId(MessageId.floor(sent.toEpochMilli()).value() + sequence));
   }
 
   static String insertion(Key key) {

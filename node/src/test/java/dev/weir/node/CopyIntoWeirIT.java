@@ -81,7 +81,14 @@ class CopyIntoWeirIT {
   private List<String> texts() {
     var newest = new History(new ChannelId(42), Slice.newest(), 10);
     Call call = Call.by(Deadline.in(Deadline.MAX, System::nanoTime));
-    return node.core().handler().history(newest, call).toCompletableFuture().join().messages().stream()
+    return node
+        .core()
+        .handler()
+        .history(newest, call)
+        .toCompletableFuture()
+        .join()
+        .messages()
+        .stream()
         .map(Message::content)
         .toList();
   }

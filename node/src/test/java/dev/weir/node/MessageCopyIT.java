@@ -93,7 +93,8 @@ class MessageCopyIT {
         reactions = {'👍': 2}, cover = {alt: 'x'},
         numbers = (-1, 2, 123456789012345678901, 1.50, 0.1, 1e21, NaN, blobAsInt(0x)),
         others = (0x00ff, '10.0.0.200', '::1', 123e4567-e89b-12d3-a456-426614174000,
-          '2020-02-29', '08:12:54.123456789', 1y2d3ms, '"\\\u001f', null)""");
+          '2020-02-29', '08:12:54.123456789', 1y2d3ms, '"\\\u001f', null)\
+        """);
 
     copy();
 
@@ -105,7 +106,8 @@ class MessageCopyIT {
             "numbers":[-1,2,"123456789012345678901","1.50",0.1,1.0E21,"NaN",""],\
             "others":["AP8=","10.0.0.200","0000:0000:0000:0000:0000:0000:0000:0001",\
             "123e4567-e89b-12d3-a456-426614174000","2020-02-29","08:12:54.123456789",\
-            "12mo2d3000000ns","\\"\\\\\\u001F",null],"pinned":true,"reactions":[["👍",2]]}}"""
+            "12mo2d3000000ns","\\"\\\\\\u001F",null],"pinned":true,"reactions":[["👍",2]]}}\
+            """
                 .formatted(table.keyspace));
   }
 
@@ -314,7 +316,10 @@ class MessageCopyIT {
     table.run(CopiedTable.insertion(second));
 
     assertThat(copier.repair(second.row(), table)).isFalse();
-    assertThat(table.differences(copier)).singleElement().asString().contains("same channel and id");
+    assertThat(table.differences(copier))
+        .singleElement()
+        .asString()
+        .contains("same channel and id");
     table.delete(second);
     repair(second);
 
@@ -326,7 +331,8 @@ class MessageCopyIT {
     Key key = table.insert(channel, OLD, 0);
     table.set(key, "author_id = null");
 
-    var plan = table.copy.plan(table.session, table.keyspace, "chat", MessageMapping.parse(Map.of()));
+    var plan =
+        table.copy.plan(table.session, table.keyspace, "chat", MessageMapping.parse(Map.of()));
 
     assertThat(plan.obstacles()).isEmpty();
     String notes = String.join("\n", plan.notKept());

@@ -60,7 +60,8 @@ final class Differences {
       if (round > 1) {
         clock.pause().accept(BETWEEN_LOOKS);
       }
-      for (List<RowKey> some : suspects.stream().gather(windowFixed(TableReader.MAX_LOOKS)).toList()) {
+      for (List<RowKey> some :
+          suspects.stream().gather(windowFixed(TableReader.MAX_LOOKS)).toList()) {
         List<Look> looks = finder.look(some, () -> progress.onRows(0));
         for (int i = 0; i < some.size(); i++) {
           RowKey key = some.get(i);

@@ -60,7 +60,9 @@ final class MessageColumns {
     named(candidates(field), name)
         .ifPresentOrElse(
             column -> found.put(field, column),
-            () -> obstacles.add("into.%s cannot be %s; %s".formatted(field.key(), name, need(field))));
+            () ->
+                obstacles.add(
+                    "into.%s cannot be %s; %s".formatted(field.key(), name, need(field))));
   }
 
   /** Author and text need a usual name, because a wrong guess would go unnoticed. */
@@ -76,7 +78,8 @@ final class MessageColumns {
     if (column.isPresent()) {
       found.put(field, column.get());
     } else if (field != Field.EDITED) {
-      obstacles.add("into.%s is not set and cannot be guessed; %s".formatted(field.key(), need(field)));
+      obstacles.add(
+          "into.%s is not set and cannot be guessed; %s".formatted(field.key(), need(field)));
     }
   }
 
@@ -84,7 +87,8 @@ final class MessageColumns {
     return columns.stream()
         .filter(column -> column.name().equals(name))
         .findFirst()
-        .or(() -> columns.stream().filter(column -> column.name().equalsIgnoreCase(name)).findFirst());
+        .or(() ->
+            columns.stream().filter(column -> column.name().equalsIgnoreCase(name)).findFirst());
   }
 
   private List<Column> candidates(Field field) {
@@ -148,7 +152,8 @@ final class MessageColumns {
     }
     for (Column column : regular()) {
       if (column.role() == Column.Role.STATIC) {
-        obstacles.add("the column %s is static, so it belongs to no message".formatted(column.name()));
+        obstacles.add(
+            "the column %s is static, so it belongs to no message".formatted(column.name()));
       } else if (column.type().equals(DataTypes.COUNTER)) {
         obstacles.add("the column %s is a counter".formatted(column.name()));
       }

@@ -83,8 +83,8 @@ public final class MessageCopy {
         .filter(start -> start.plus(USUAL_BUCKET).isBefore(clock.wall().instant()))
         .ifPresent(start ->
             losses.add(
-                ("a channel's messages since %s, the start of storage format 2, share one partition;"
-                        + " for busy channels, copy into a new keyspace")
+                ("a channel's messages since %s, the start of storage format 2, share one"
+                        + " partition; for busy channels, copy into a new keyspace")
                     .formatted(start)));
     return losses;
   }
@@ -102,7 +102,8 @@ public final class MessageCopy {
                       .formatted(String.join(", ", names), shape.quoted(), SAMPLE_ROWS))
               .all();
     } catch (DriverException e) {
-      return List.of("the first rows could not be read, so into.epoch is unchecked: " + e.getMessage());
+      return List.of(
+          "the first rows could not be read, so into.epoch is unchecked: " + e.getMessage());
     }
     RowConverter converter = converter(columns, mapping);
     TreeSet<MessageId> ids = new TreeSet<>();
@@ -125,7 +126,10 @@ public final class MessageCopy {
       notes.add(
           "Weir cannot hold %s of the first %s rows, such as %s: %s"
               .formatted(
-                  unfit.size(), rows.size(), converter.keys().describe(first.key()), first.reason()));
+                  unfit.size(),
+                  rows.size(),
+                  converter.keys().describe(first.key()),
+                  first.reason()));
     }
     return notes;
   }
@@ -144,7 +148,8 @@ public final class MessageCopy {
     if (!columns.obstacles().isEmpty()) {
       throw WeirException.invalid(String.join("; ", columns.obstacles()));
     }
-    var rows = new SourceRows(new CqlTable(source, shape), converter(columns, mapping), pacer, clock);
+    var rows =
+        new SourceRows(new CqlTable(source, shape), converter(columns, mapping), pacer, clock);
     return new MessageCopier(rows, new StoredMessages(store, pacer, clock), pacer, clock);
   }
 

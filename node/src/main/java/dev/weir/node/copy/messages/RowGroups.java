@@ -38,7 +38,8 @@ final class RowGroups {
         break;
       }
       Wanted wanted = source.convert(read);
-      if (rows.isEmpty() || !rows.getLast().wanted.key().partition().equals(wanted.key().partition())) {
+      if (rows.isEmpty()
+          || !rows.getLast().wanted.key().partition().equals(wanted.key().partition())) {
         partitions++;
       }
       if (wanted instanceof Wanted.Present present) {

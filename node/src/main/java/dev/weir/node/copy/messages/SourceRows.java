@@ -43,7 +43,8 @@ final class SourceRows {
     String id = shape.clustering().getFirst().quoted();
     String partition =
         shape.partitionKey().stream().map(key -> key.quoted() + " = ?").collect(joining(" AND "));
-    selectIds = "SELECT %s FROM %s WHERE %s AND %s IN ?".formatted(id, shape.quoted(), partition, id);
+    selectIds =
+        "SELECT %s FROM %s WHERE %s AND %s IN ?".formatted(id, shape.quoted(), partition, id);
   }
 
   RowKeys keys() {

@@ -81,13 +81,15 @@ final class StoredMessages {
     List<Present> deleted = new ArrayList<>();
     List<Present> live = new ArrayList<>();
     for (Present row : rows) {
-      boolean isDeleted = log.getOrDefault(row.key().channel(), Set.of()).contains(row.message().id());
+      boolean isDeleted =
+          log.getOrDefault(row.key().channel(), Set.of()).contains(row.message().id());
       (isDeleted ? deleted : live).add(row);
     }
     if (!live.isEmpty()) {
       var request = new AppendBatches(deleted.isEmpty() ? all : batches(live));
       var _ =
-          await(Work.TARGET_WRITE, call -> store.ask(request, call), _ -> bytes(request.messages()));
+          await(
+              Work.TARGET_WRITE, call -> store.ask(request, call), _ -> bytes(request.messages()));
       var _ =
           live.stream()
               .flatMap(row -> edit(row).stream())

@@ -35,11 +35,16 @@ class RowConverterTest {
   private final Map<String, Object> row =
       new HashMap<>(
           Map.of(
-              "channel_id", 42L,
-              "bucket", 7,
-              "message_id", ID.value(),
-              "author_id", 5L,
-              "content", "hi"));
+              "channel_id",
+              42L,
+              "bucket",
+              7,
+              "message_id",
+              ID.value(),
+              "author_id",
+              5L,
+              "content",
+              "hi"));
 
   private RowConverter converter() {
     MessageMapping mapping = MessageMapping.parse(keys);
@@ -53,8 +58,11 @@ class RowConverterTest {
   private Wanted convert() {
     return converter()
         .convert(column ->
-            row.get(column.name()) instanceof ByteBuffer raw ? raw : CodecRegistry.DEFAULT.codecFor(column.type())
-                .encode(row.get(column.name()), ProtocolVersion.V4));
+            row.get(column.name()) instanceof ByteBuffer raw
+                ? raw
+                : CodecRegistry.DEFAULT
+                    .codecFor(column.type())
+                    .encode(row.get(column.name()), ProtocolVersion.V4));
   }
 
   /** Also checks that the message leads back to its row. */
