@@ -133,7 +133,7 @@ final class MessageColumns {
     for (Column other : table.partitionKey()) {
       if (!other.equals(channel) && !BUCKET.matcher(other.name()).find()) {
         obstacles.add(
-            "partitions that differ only in %s would become one channel; to confirm, set into.channel"
+            "partitions that differ only in %s become one channel; set into.channel to confirm"
                 .formatted(other.name()));
       }
     }

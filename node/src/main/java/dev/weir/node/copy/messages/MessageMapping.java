@@ -74,7 +74,7 @@ public final class MessageMapping {
       }
     }
     throw WeirException.invalid(
-        "into.%s is unknown; the keys are channel, id, author, text, edited, epoch and without-author"
+        "into.%s is unknown; use channel, id, author, text, edited, epoch or without-author"
             .formatted(key));
   }
 

@@ -123,7 +123,8 @@ class RowConverterTest {
     assertThat(message().author()).isEqualTo(ChannelId.stableId("zoë"));
     assertThat(payload())
         .isEqualTo(
-            "{\"chat.messages\":{\"day\":\"2020-01-01\",\"channel\":\"#a/b\",\"author\":\"zoë\"}}");
+            "{\"chat.messages\":{\"day\":\"2020-01-01\",\"channel\":\"#a/b\","
+                + "\"author\":\"zoë\"}}");
     assertThat(converter().keys().origin(new ChannelId(1), message())).isEmpty();
   }
 
