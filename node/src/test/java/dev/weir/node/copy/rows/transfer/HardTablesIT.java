@@ -79,7 +79,7 @@ final class HardTablesIT {
       table.afterRead =
           () -> {
             if (table.rows > 1_000) {
-              failing.close();
+              failing.closeAsync().toCompletableFuture().join();
             }
           };
       first = table.copier().copy(RING, table);
