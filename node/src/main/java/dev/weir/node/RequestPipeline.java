@@ -166,7 +166,8 @@ final class RequestPipeline implements RequestHandler, AutoCloseable {
         membership::sendToPeer,
         membership::table,
         metrics::routed,
-        budget, () -> stage(InFlightLimitHandler.class).isExceeded());
+        budget,
+        () -> stage(InFlightLimitHandler.class).isExceeded());
   }
 
   private RequestHandler multiRegionWrites(RequestHandler next) {

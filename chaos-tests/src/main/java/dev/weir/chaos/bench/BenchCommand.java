@@ -133,8 +133,8 @@ public final class BenchCommand extends CommandGroup {
         paramLabel = "N",
         description =
             "The most warm-up rounds per side in storm, watched, fanout, spread, cold, append,"
-                + " edit, poll, scale, cql and copy; in idle, the rounds of 10 s to wait (default: by"
-                + " scenario).")
+                + " edit, poll, scale, cql and copy; in idle, the rounds of 10 s to wait (default:"
+                + " by scenario).")
     private @Nullable Integer warmUp;
 
     @Option(

@@ -27,7 +27,8 @@ final class BenchScenarios {
           sideBySide("edit", WriteScenarios::edit, "latency of single edits"),
           sideBySide("poll", ReadScenarios::poll, "1,000 pollers of one channel, at different ids"),
           new Entry("cql", new CqlScenario(), "one driver, with and without the CQL endpoint"),
-          new Entry("copy", new CopyScenario(), "weir copy against DSBulk; a frozen or full target"),
+          new Entry(
+              "copy", new CopyScenario(), "weir copy against DSBulk; a frozen or full target"),
           new Entry("scale", new ScaleScenario(), "cost of more channels, connections and ranges"),
           new Entry("idle", new IdleScenario(), "CPU and wake-ups of nodes without requests"),
           new Entry("start", new DemoStartScenario(), "the time until weir demo serves"),

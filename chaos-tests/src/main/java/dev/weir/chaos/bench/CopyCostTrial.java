@@ -96,7 +96,11 @@ final class CopyCostTrial {
     Path files = directory.resolve("csv-" + round);
     Cost before = read(rival);
     dsBulk.copy(
-        CopiedTable.KEYSPACE, CopiedTable.NAME, SideBySideSetup.DATABASE, CopyTarget.ADDRESS, files);
+        CopiedTable.KEYSPACE,
+        CopiedTable.NAME,
+        SideBySideSetup.DATABASE,
+        CopyTarget.ADDRESS,
+        files);
     return read(rival).since(before);
   }
 
@@ -114,15 +118,12 @@ final class CopyCostTrial {
     report.add(ratio("rows_total", "tool and databases", Cost::all, goal));
     List<String> columns =
         List.of(
-            "tool",
-            "rows_per_second",
-            "tool_cpu_micros",
-            "source_cpu_micros",
-            "target_cpu_micros");
+            "tool", "rows_per_second", "tool_cpu_micros", "source_cpu_micros", "target_cpu_micros");
     report.add(new ResultTable("history", columns, List.of(row(weir), row(rival))));
   }
 
-  private MeasuredRatio ratio(String id, String whose, ToDoubleFunction<Cost> time, Threshold goal) {
+  private MeasuredRatio ratio(
+      String id, String whose, ToDoubleFunction<Cost> time, Threshold goal) {
     String meaning = "%,d rows: rows per CPU second of %s, weir ÷ dsbulk";
     return MeasuredRatio.of(
         id, meaning.formatted(table.rows(), whose), rates(weir, time), rates(rival, time), goal);

@@ -27,8 +27,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Measures {@code weir copy}: its cost against DSBulk's, and what an application notices of a target
- * that has failed. Two nodes serve the same source, and only one of them has a copy.
+ * Measures {@code weir copy}: its cost against DSBulk's, and what an application notices of a
+ * target that has failed. Two nodes serve the same source, and only one of them has a copy.
  */
 final class CopyScenario implements BenchScenario {
 
@@ -51,7 +51,8 @@ final class CopyScenario implements BenchScenario {
     try (CqlSetup setup = new CqlSetup(options.nodeJvm(), BenchScenario.progress(context))) {
       // A copy's state lies in the node's keyspace, where the other node must not find it.
       Endpoint copying = setup.start(Map.of("database.keyspace", "weir_copying"));
-      try (CopyTarget target = new CopyTarget(copying.node().admin(), directory, context.ticker())) {
+      try (CopyTarget target =
+          new CopyTarget(copying.node().admin(), directory, context.ticker())) {
         Run run = new Run(context, options, setup, copying, target);
         run.costOfHistory(directory);
         run.failedTarget();

@@ -135,7 +135,8 @@ final class CqlSetup implements AutoCloseable {
 
   private CpuTime.Meter meter(List<Endpoint> used) {
     return new CpuTime.Meter(
-        used.stream().map(each -> cluster.pid(each.node().id())).toList(), cluster.databasePid(region));
+        used.stream().map(each -> cluster.pid(each.node().id())).toList(),
+        cluster.databasePid(region));
   }
 
   /** Returns the session that goes past Weir. */

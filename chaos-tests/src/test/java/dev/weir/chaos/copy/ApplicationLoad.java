@@ -57,7 +57,9 @@ final class ApplicationLoad implements AutoCloseable {
     }
   }
 
-  /** Runs a fault of the source or a node. Calls that overlap it may fail, but get no wrong rows. */
+  /**
+   * Runs a fault of the source or a node. Calls that overlap it may fail, but get no wrong rows.
+   */
   void excusing(Runnable fault) {
     faults.incrementAndGet();
     fault.run();

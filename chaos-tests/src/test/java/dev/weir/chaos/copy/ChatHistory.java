@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The rows that the source holds before the copy. Each channel has {@value #MESSAGES} messages, with
- * TTLs, edits and collections on some, and five deleted ones.
+ * The rows that the source holds before the copy. Each channel has {@value #MESSAGES} messages,
+ * with TTLs, edits and collections on some, and five deleted ones.
  *
  * @param tombstones the deleted rows of the channel {@value #PURGED_CHANNEL}
  */
@@ -133,7 +133,8 @@ record ChatHistory(long channels, int tombstones) {
       batch.addStatement(
           decorate.bind(micros + 2, 0, Map.of("up", 1), Set.of("news"), links, channel, id));
       batch.addStatement(
-          decorate.bind(micros + 3, TTL_SECONDS, Map.of("wow", 2), Set.of(), List.of(), channel, id));
+          decorate.bind(
+              micros + 3, TTL_SECONDS, Map.of("wow", 2), Set.of(), List.of(), channel, id));
     }
 
     BatchStatement purged(long slice) {
@@ -142,7 +143,9 @@ record ChatHistory(long channels, int tombstones) {
       for (long id = last - SLICE; id < last; id++) {
         batch.addStatement(delete.bind(FIRST_MICROS, PURGED_CHANNEL, id));
       }
-      return batch.addStatement(insert.bind(PURGED_CHANNEL, last, 1, "kept", FIRST_MICROS, 0)).build();
+      return batch
+          .addStatement(insert.bind(PURGED_CHANNEL, last, 1, "kept", FIRST_MICROS, 0))
+          .build();
     }
   }
 }

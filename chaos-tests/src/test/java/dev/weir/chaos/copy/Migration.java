@@ -201,7 +201,8 @@ final class Migration {
 
   /** Only a comparison can lead to the repair of these rows. */
   List<PlantedDifference> plant() {
-    List<PlantedDifference> planted = PlantedDifference.plantAll(databases.source(), history, random);
+    List<PlantedDifference> planted =
+        PlantedDifference.plantAll(databases.source(), history, random);
     System.out.println("planted " + planted);
     return planted;
   }

@@ -29,7 +29,8 @@ record PlantedDifference(Kind kind, long channel, long id) {
       PlantedDifference difference;
       do {
         long quiet = random.nextLong(history.channels() / ChatHistory.QUIET_EVERY);
-        difference = new PlantedDifference(kind, quiet * ChatHistory.QUIET_EVERY, random.nextInt(IDS));
+        difference =
+            new PlantedDifference(kind, quiet * ChatHistory.QUIET_EVERY, random.nextInt(IDS));
       } while (!difference.plant(source));
       planted.add(difference);
     }

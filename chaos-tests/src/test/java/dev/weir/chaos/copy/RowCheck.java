@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads both databases in full, and fails at the first row whose values, write times or TTLs differ.
- * It shares no code with the product's comparison, and needs databases that no longer change.
+ * Reads both databases in full, and fails at the first row whose values, write times or TTLs
+ * differ. It shares no code with the product's comparison, and needs databases that no longer
+ * change.
  */
 final class RowCheck {
 
@@ -41,7 +42,8 @@ final class RowCheck {
     String messages =
         Stream.of("%s", "WRITETIME(%s)", "TTL(%s)")
             .flatMap(form -> CELLS.stream().map(form::formatted))
-            .collect(Collectors.joining(", ", "SELECT channel, id, ", " FROM chat.messages WHERE "));
+            .collect(
+                Collectors.joining(", ", "SELECT channel, id, ", " FROM chat.messages WHERE "));
     long purged = ChatHistory.PURGED_CHANNEL;
     compare(messages + "token(channel) < token(%d)".formatted(purged), CELLS.size());
     compare(messages + "token(channel) > token(%d)".formatted(purged), CELLS.size());
@@ -121,7 +123,8 @@ final class RowCheck {
     private Optional<CompletionStage<AsyncResultSet>> coming;
 
     Scan(CqlSession session, String query) {
-      coming = Optional.of(session.executeAsync(SimpleStatement.newInstance(query).setPageSize(PAGE)));
+      coming =
+          Optional.of(session.executeAsync(SimpleStatement.newInstance(query).setPageSize(PAGE)));
     }
 
     Optional<Row> next() {

@@ -148,7 +148,8 @@ final class TwoDatabases implements AutoCloseable {
     }
     await("the drivers reconnect")
         .atMost(Duration.ofMinutes(2))
-        .until(() -> connected(source) == 1 && connected(target) == 1 && connected(application) == 2);
+        .until(
+            () -> connected(source) == 1 && connected(target) == 1 && connected(application) == 2);
   }
 
   private static long connected(CqlSession session) {

@@ -120,7 +120,9 @@ public final class AdminClient implements AutoCloseable {
    */
   public HttpResponse<byte[]> send(NodeAddress node, String method, String path, Duration wait) {
     return send(
-        node, HttpRequest.newBuilder(uri(node, path)).method(method, BodyPublishers.noBody()), wait);
+        node,
+        HttpRequest.newBuilder(uri(node, path)).method(method, BodyPublishers.noBody()),
+        wait);
   }
 
   private HttpResponse<byte[]> send(NodeAddress node, HttpRequest.Builder request, Duration wait) {

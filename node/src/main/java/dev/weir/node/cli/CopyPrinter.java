@@ -104,7 +104,8 @@ final class CopyPrinter {
         .map(Pass::changingRows)
         .filter(rows -> rows > 0)
         .ifPresent(rows ->
-            output.line("Rows that changed at every look, and are copied again: %,d.".formatted(rows)));
+            output.line(
+                "Rows that changed at every look, and are copied again: %,d.".formatted(rows)));
     nextStep(view).ifPresent(this::next);
     return status;
   }
@@ -161,7 +162,9 @@ final class CopyPrinter {
 
   private void reads(CopyView.Reads reads) {
     String wanted =
-        reads.effectivePercent() == reads.percent() ? "" : " (set: %d %%)".formatted(reads.percent());
+        reads.effectivePercent() == reads.percent()
+            ? ""
+            : " (set: %d %%)".formatted(reads.percent());
     field(
         "reads",
         "%d %% to the target%s; %,d answered there, %,d fell back"
@@ -183,7 +186,10 @@ final class CopyPrinter {
     String bar =
         "%3d%% │%s%s│ %,d rows"
             .formatted(
-                (int) (done * 100), "█".repeat(filled), " ".repeat(BAR_WIDTH - filled), pass.rows());
+                (int) (done * 100),
+                "█".repeat(filled),
+                " ".repeat(BAR_WIDTH - filled),
+                pass.rows());
     if (pass.ended()) {
       return bar;
     }

@@ -93,7 +93,9 @@ final class ReadTurn {
         before,
         view -> {
           Step step = new Step(percent, before.reads(), view.reads());
-          return step.isOverruled() || step.failure().isPresent() || !left(begun, time).isPositive();
+          return step.isOverruled()
+              || step.failure().isPresent()
+              || !left(begun, time).isPositive();
         },
         _ -> "watching %d %%, %s left".formatted(percent, Durations.format(left(begun, time))));
   }

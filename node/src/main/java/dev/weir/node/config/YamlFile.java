@@ -121,7 +121,8 @@ public final class YamlFile {
   private Object value(Node node, int depth) {
     if (++values > MAX_VALUES || depth > MAX_DEPTH) {
       throw mistake(
-          node.getStartMark(), "more than %,d values or %d levels".formatted(MAX_VALUES, MAX_DEPTH));
+          node.getStartMark(),
+          "more than %,d values or %d levels".formatted(MAX_VALUES, MAX_DEPTH));
     }
     return switch (node) {
       case MappingNode map -> map(map, depth);

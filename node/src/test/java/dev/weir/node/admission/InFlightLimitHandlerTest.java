@@ -94,7 +94,8 @@ class InFlightLimitHandlerTest {
             new Lost(),
             () -> Optional.of(table),
             outcome -> {},
-            new RetryBudget(0), () -> false);
+            new RetryBudget(0),
+            () -> false);
     InFlightLimitHandler limit = new InFlightLimitHandler(ownerRouting, 10);
     back.set(limit.reentryAt(limit));
     List<CompletableFuture<?>> taken = new ArrayList<>();

@@ -126,7 +126,8 @@ class CopyCommandsTest {
 
   @Test
   void rangeLeftOut_isTheFirstLine() {
-    answer(running(WHOLE, Optional.of(pass(true, 98, List.of(UNREADABLE), List.of("(7, 9) body")))));
+    answer(
+        running(WHOLE, Optional.of(pass(true, 98, List.of(UNREADABLE), List.of("(7, 9) body")))));
 
     assertThat(fixture.run("copy", "compare")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.out())
@@ -138,7 +139,8 @@ class CopyCommandsTest {
             error: 1 row differs
               (7, 9) body
 
-            Not proven: 98 of 100 ranges are equal""");
+            Not proven: 98 of 100 ranges are equal\
+            """);
     assertThat(fixture.run("copy", "status", "-o", "json")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.json().at("/errors/0").asString()).contains("left out");
   }
@@ -270,7 +272,8 @@ class CopyCommandsTest {
         why);
   }
 
-  private static Pass pass(boolean ended, int done, List<Failure> failures, List<String> differences) {
+  private static Pass pass(
+      boolean ended, int done, List<Failure> failures, List<String> differences) {
     return new Pass(
         "2020-06-01T12:00:00Z",
         ended,

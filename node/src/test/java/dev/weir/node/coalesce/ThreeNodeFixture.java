@@ -54,7 +54,8 @@ final class ThreeNodeFixture {
               new Others(),
               () -> Optional.of(tables.get(self)),
               outcome -> {},
-              new RetryBudget(0), () -> false);
+              new RetryBudget(0),
+              () -> false);
       OwnershipView ownership = new OwnershipView(self, () -> Optional.of(tables.get(self)));
       nodes.put(self, design.sharing(ownerRouting, TwoRegionFixture.HOME, ownership));
     }

@@ -52,7 +52,8 @@ class TwoNodesTest {
               new OtherNode(),
               () -> table(self),
               outcome -> {},
-              new RetryBudget(0), () -> false);
+              new RetryBudget(0),
+              () -> false);
       nodes.put(
           self,
           new Coalescer(

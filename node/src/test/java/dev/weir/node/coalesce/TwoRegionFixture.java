@@ -81,7 +81,8 @@ final class TwoRegionFixture {
             new Others(),
             () -> Optional.of(tables.get(self)),
             outcome -> {},
-            new RetryBudget(0), () -> false);
+            new RetryBudget(0),
+            () -> false);
     nodes.put(self, design.sharing(ownerRouting, region, ownership));
   }
 

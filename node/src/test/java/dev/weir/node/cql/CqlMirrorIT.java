@@ -67,11 +67,13 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
             .withYaml("authenticator", "PasswordAuthenticator")
             .withYaml("authorizer", "CassandraAuthorizer");
     var member = new CassandraMember("db", SECOND.getHostString(), "eu", "r1");
-    database = EmbeddedCassandra.start(new DatabaseSpec("second", List.of(member), directory, tuning));
+    database =
+        EmbeddedCassandra.start(new DatabaseSpec("second", List.of(member), directory, tuning));
     second = new RawDriver(new Socket(SECOND.getAddress(), SECOND.getPort()));
     second.call(new Startup());
     // The database creates its superuser in the background.
-    eventually(() -> second.call(new AuthResponse(token("cassandra"))).opcode() == Opcode.AUTH_SUCCESS);
+    eventually(
+        () -> second.call(new AuthResponse(token("cassandra"))).opcode() == Opcode.AUTH_SUCCESS);
     for (String statement : TestEndpoint.schema("mirrored")) {
       second.query(statement);
       direct(statement);
@@ -104,8 +106,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   private Mirror mirror(TestEndpoint weir, InetSocketAddress target, Optional<ByteBuffer> login) {
-    var key =
-        new MirrorPlan.KeyColumn("k", text -> Optional.of(number(Integer.parseInt(text))));
+    var key = new MirrorPlan.KeyColumn("k", text -> Optional.of(number(Integer.parseInt(text))));
     var nodes = List.of(new Database.Node(new UUID(0, 3), target, true, true));
     Mirror mirror = weir.endpoint.mirror();
     mirror.start(
@@ -113,7 +114,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
             Map.of("mirrored.t", new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of())),
             Optional.of(
                 new MirrorPlan.Target(
-                    new Database(() -> nodes, Optional.empty(), false, new RetryBudget(10)), login)),
+                    new Database(() -> nodes, Optional.empty(), false, new RetryBudget(10)),
+                    login)),
             this,
             InstantSource.system()));
     return mirror;
@@ -162,7 +164,9 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       eventually(() -> mirror.awaitIdle(PATIENCE));
 
       String all = "SELECT k, v, writetime(v) FROM mirrored.t WHERE k IN (10,11,12,13,14,15,16)";
-      assertThat(RawDriver.rows(second.query(all))).hasSize(6).isEqualTo(RawDriver.rows(direct(all)));
+      assertThat(RawDriver.rows(second.query(all)))
+          .hasSize(6)
+          .isEqualTo(RawDriver.rows(direct(all)));
       assertThat(missed).isEmpty();
       assertThat(mirror.counts().mirrored()).isEqualTo(6);
     }

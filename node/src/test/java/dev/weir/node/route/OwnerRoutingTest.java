@@ -165,7 +165,8 @@ class OwnerRoutingTest {
             asking.peers(),
             () -> Optional.of(table(A, B)),
             outcome -> {},
-            new RetryBudget(0), () -> false);
+            new RetryBudget(0),
+            () -> false);
     Delete delete = new Delete(new ChannelId(42), MessageId.MIN, 1);
     return ownerRouting
         .handle(delete, CALL)
@@ -179,7 +180,14 @@ class OwnerRoutingTest {
     PeerCalls refusingPeers = ((Asking) this::refuse).peers();
     OwnerRouting ownerRouting =
         new OwnerRouting(
-            A.node(), here(), this::here, refusingPeers, Optional::empty, outcomes::add, budget, () -> false);
+            A.node(),
+            here(),
+            this::here,
+            refusingPeers,
+            Optional::empty,
+            outcomes::add,
+            budget,
+            () -> false);
     ownerRouting.get(GET, CALL).toCompletableFuture().join();
     OwnerRouting routed = route(A, table(B, C), this::refuse);
     routed.channels(new Channels(Optional.empty(), 1), CALL).toCompletableFuture().join();
@@ -198,7 +206,8 @@ class OwnerRoutingTest {
         asking.peers(),
         () -> Optional.of(table),
         outcomes::add,
-        budget, () -> false);
+        budget,
+        () -> false);
   }
 
   /** Allows a lambda, which cannot implement a generic method. */

@@ -68,7 +68,8 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
           .partitions()
           .ifPresentOrElse(
               keys ->
-                  keys.forEach(key -> slots.add(UnfinishedWrites.slotOf(StatementKeys.hashOf(key)))),
+                  keys.forEach(
+                      key -> slots.add(UnfinishedWrites.slotOf(StatementKeys.hashOf(key)))),
               () -> slots.add(UnfinishedWrites.ANY_PARTITION));
     }
     return slots.build().toArray();
@@ -103,8 +104,6 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
   }
 
   private static List<ByteBuffer> copyOf(List<ByteBuffer> key) {
-    return key.stream()
-        .map(view -> ByteBuffer.wrap(BodyReader.bytesOf(view)))
-        .toList();
+    return key.stream().map(view -> ByteBuffer.wrap(BodyReader.bytesOf(view))).toList();
   }
 }

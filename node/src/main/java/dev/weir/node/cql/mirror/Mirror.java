@@ -67,7 +67,8 @@ public final class Mirror {
         plan.target()
             .map(target ->
                 new TargetLinks(
-                    new DatabaseConnector(target.database(), TARGET_LIMITS, transport, ticker, self),
+                    new DatabaseConnector(
+                        target.database(), TARGET_LIMITS, transport, ticker, self),
                     target.saslToken(),
                     ticker));
     replace(Optional.of(new Active(plan, links)));
@@ -137,6 +138,7 @@ public final class Mirror {
     }
     return part.id()
         .flatMap(prepared::find)
-        .flatMap(entry -> parsed.get(entry, _ -> RowAccess.of(entry.statement().text(), entry.keyspace())));
+        .flatMap(entry ->
+            parsed.get(entry, _ -> RowAccess.of(entry.statement().text(), entry.keyspace())));
   }
 }

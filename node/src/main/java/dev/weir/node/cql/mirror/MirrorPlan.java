@@ -16,7 +16,8 @@ import java.util.function.Function;
  * @param target empty if no frame can be repeated, so that every write is missed
  * @param wall dates the writes that bring no timestamp
  */
-public record MirrorPlan(Map<String, Table> tables, Optional<Target> target, MissedWrites missed, InstantSource wall) {
+public record MirrorPlan(
+    Map<String, Table> tables, Optional<Target> target, MissedWrites missed, InstantSource wall) {
 
   /**
    * What the endpoint has to know about a table.

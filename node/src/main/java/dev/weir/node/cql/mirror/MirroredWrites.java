@@ -19,9 +19,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Repeats the writes of one driver connection on a copy's target. Each write that may have changed a
- * copied table is acknowledged by the target, or reported as missed. The driver never waits for the
- * target's answer to a write, and never gets one of its errors.
+ * Repeats the writes of one driver connection on a copy's target. Each write that may have changed
+ * a copied table is acknowledged by the target, or reported as missed. The driver never waits for
+ * the target's answer to a write, and never gets one of its errors.
  *
  * <p>The methods return actions, which pass exactly one answer to their argument. Without a copy,
  * they only run the request on the source. Runs on the connection's event loop.

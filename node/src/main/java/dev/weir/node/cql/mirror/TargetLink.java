@@ -109,9 +109,12 @@ final class TargetLink implements Upstream.Owner {
             .whenComplete((_, failure) -> {
               if (failure == null) {
                 upstream.send(
-                    request.withIds(id -> needed.getOrDefault(id, unknown()).join()), kind, callback);
+                    request.withIds(id -> needed.getOrDefault(id, unknown()).join()),
+                    kind,
+                    callback);
               } else {
-                callback.accept(ErrorFrames.notRun(request.frame(), "the target cannot prepare it"));
+                callback.accept(
+                    ErrorFrames.notRun(request.frame(), "the target cannot prepare it"));
               }
             });
   }

@@ -1,7 +1,7 @@
 /**
  * The endpoint's part in a table copy: it repeats writes on the target database, and can read from
- * it. Start at {@link dev.weir.node.cql.mirror.MirroredWrites}. {@code docs/design/copy.md}
- * states the rules.
+ * it. Start at {@link dev.weir.node.cql.mirror.MirroredWrites}. {@code docs/design/copy.md} states
+ * the rules.
  *
  * <p>A request stays on the event loop of its driver connection. Each loop has its own connections
  * to the target.

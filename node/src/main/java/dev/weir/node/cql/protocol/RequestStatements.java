@@ -99,6 +99,10 @@ public final class RequestStatements {
     }
     bytes.write(body, copied, body.length - copied);
     return new Frame(
-        frame.versionByte(), frame.flags() & ~Frame.TRACING, 0, frame.opcode(), bytes.toByteArray());
+        frame.versionByte(),
+        frame.flags() & ~Frame.TRACING,
+        0,
+        frame.opcode(),
+        bytes.toByteArray());
   }
 }

@@ -27,7 +27,9 @@ public sealed interface Term {
             .findFirst()
             .map(StatementFrame.Value::bytes);
       }
-      return index < values.size() && !ambiguous ? Optional.of(values.get(index).bytes()) : Optional.empty();
+      return index < values.size() && !ambiguous
+          ? Optional.of(values.get(index).bytes())
+          : Optional.empty();
     }
   }
 

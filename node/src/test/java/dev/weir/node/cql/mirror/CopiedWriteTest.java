@@ -41,7 +41,9 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                   Set.of("l"),
                   Set.of("s"))),
           Optional.of(
- new MirrorPlan.Target(new Database(List::of, Optional.empty(), false, new RetryBudget(0)), Optional.empty())),
+              new MirrorPlan.Target(
+                  new Database(List::of, Optional.empty(), false, new RetryBudget(0)),
+                  Optional.empty())),
           this,
           InstantSource.system());
 
@@ -160,9 +162,9 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   void damagedStatements_neverThrow_andUnknownRowsHoldBackAllReads() {
     List<String> words =
         Arrays.asList(
-            ("BEGIN BATCH INSERT INTO t ( a , \"B\" , m ) VALUES ( ? , :b , { 1 : :c } ) ; UPDATE chat"
-                    + " . t SET l [ 0 ] = '' WHERE a IN ? AND \"B\" IN ( 1 , 2 ) DELETE l FROM t WHERE"
-                    + " a = 1 group by per partition APPLY BATCH")
+            ("BEGIN BATCH INSERT INTO t ( a , \"B\" , m ) VALUES ( ? , :b , { 1 : :c } ) ; UPDATE"
+                 + " chat . t SET l [ 0 ] = '' WHERE a IN ? AND \"B\" IN ( 1 , 2 ) DELETE l FROM t"
+                 + " WHERE a = 1 group by per partition APPLY BATCH")
                 .split(" ", -1));
     Random random = new Random(1);
     int copied = 0;
@@ -177,7 +179,10 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
       if (write.isPresent()) {
         reported.clear();
         write.orElseThrow().reportTo(this, true);
-        assertThat(reported.contains("unknown")).isEqualTo(Arrays.stream(write.orElseThrow().slots()).anyMatch(slot -> slot == UnfinishedWrites.ANY_PARTITION));
+        assertThat(reported.contains("unknown"))
+            .isEqualTo(
+                Arrays.stream(write.orElseThrow().slots())
+                    .anyMatch(slot -> slot == UnfinishedWrites.ANY_PARTITION));
         copied++;
       }
     }
