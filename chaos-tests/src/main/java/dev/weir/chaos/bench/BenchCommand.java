@@ -119,8 +119,8 @@ public final class BenchCommand extends CommandGroup {
     @Option(
         names = "--messages",
         paramLabel = "N",
-        description = "Messages per round of the import scenario (default: 60000).")
-    private int messages = 60_000;
+        description = "Messages per round (default: 60000 in import, 200000 in copy).")
+    private @Nullable Integer messages;
 
     @Option(
         names = "--rounds",
@@ -202,7 +202,7 @@ public final class BenchCommand extends CommandGroup {
       LogSetup.configure(LogFormat.TEXT, LogLevel.WARN);
       BenchOptions options =
           new BenchOptions(
-              messages,
+              messages == null ? OptionalInt.empty() : OptionalInt.of(messages),
               rounds == null ? OptionalInt.empty() : OptionalInt.of(positive(rounds)),
               warmUp == null ? OptionalInt.empty() : OptionalInt.of(positive(warmUp)),
               positive(concurrency),

@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 /**
  * The options of {@code weir bench run}. Each scenario uses those that apply to it.
  *
+ * @param messages messages per round; empty for the scenario's default
  * @param rounds rounds per contender; empty for the scenario's default
  * @param warmUp maximum warm-up windows per contender; empty for the scenario's default
  * @param perSecond rate of open-loop loads; empty for the scenario's default
@@ -19,7 +20,7 @@ import java.util.OptionalInt;
  * @param overrides the options, as typed, that change what is measured
  */
 record BenchOptions(
-    int messages,
+    OptionalInt messages,
     OptionalInt rounds,
     OptionalInt warmUp,
     int concurrency,

@@ -37,7 +37,8 @@ final class CopiedTable {
   private final String sums;
 
   /** Creates the table in both databases, and fills the source's. Blocks. */
-  CopiedTable(CqlSession source, CqlSession target, int partitions) {
+  CopiedTable(CqlSession source, CqlSession target, int minRows) {
+    int partitions = Math.max(1, Math.ceilDiv(minRows, ROWS_PER_PARTITION));
     this.target = target;
     this.rows = partitions * ROWS_PER_PARTITION;
     for (CqlSession session : List.of(source, target)) {

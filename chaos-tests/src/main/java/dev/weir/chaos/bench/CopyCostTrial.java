@@ -22,8 +22,8 @@ import java.util.function.ToDoubleFunction;
 final class CopyCostTrial {
 
   static final int ROUNDS = 5;
+  static final int ROWS = 200_000;
 
-  private static final int PARTITIONS = 2_000;
   private static final double SECOND = 1e9;
 
   /** The seconds that one copy has taken: of the clock, and of each process's CPU. */
@@ -54,7 +54,7 @@ final class CopyCostTrial {
 
   /** Fills the table. Blocks. */
   CopyCostTrial(
-      CqlSetup setup, Endpoint node, CopyTarget target, DsBulk dsBulk, CommandContext context) {
+      CqlSetup setup, Endpoint node, CopyTarget target, DsBulk dsBulk, CommandContext context, int rows) {
     this.target = target;
     this.dsBulk = dsBulk;
     this.context = context;
@@ -62,7 +62,7 @@ final class CopyCostTrial {
     sourcePid = processes.database();
     weir = new Tool(SideBySideSetup.WEIR, processes.nodes().getFirst(), new ArrayList<>());
     rival = new Tool("dsbulk", dsBulk.pid(), new ArrayList<>());
-    table = new CopiedTable(setup.session(), target.session(), PARTITIONS);
+    table = new CopiedTable(setup.session(), target.session(), rows);
   }
 
   /** Blocks. */

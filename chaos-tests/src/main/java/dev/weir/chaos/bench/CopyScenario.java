@@ -95,7 +95,8 @@ final class CopyScenario implements BenchScenario {
         return;
       }
       try (DsBulk dsBulk = new DsBulk(options.dsBulk().get(), directory)) {
-        var trial = new CopyCostTrial(setup, copying, target, dsBulk, context);
+        int rows = options.messages().orElse(CopyCostTrial.ROWS);
+        var trial = new CopyCostTrial(setup, copying, target, dsBulk, context, rows);
         trial.run(options.rounds().orElse(CopyCostTrial.ROUNDS), directory);
         trial.addTo(report, atLeast(2));
       }

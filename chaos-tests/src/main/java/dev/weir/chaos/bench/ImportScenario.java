@@ -39,6 +39,7 @@ import java.util.function.Consumer;
  */
 final class ImportScenario implements BenchScenario {
 
+  private static final int MESSAGES = 60_000;
   private static final Threshold DRIVER_TARGET = Threshold.atLeast(0.8);
   private static final Threshold SPARSE_TARGET = Threshold.atLeast(0.5);
   private static final int WARM_UP_MESSAGES = 20_000;
@@ -80,7 +81,7 @@ final class ImportScenario implements BenchScenario {
       Results warmUp = new Results("warm-up");
       runner.round(0, WARM_UP_MESSAGES, warmUp, warmUp, warmUp);
       for (int round = 1; round <= options.rounds().orElse(5); round++) {
-        runner.round(round, options.messages(), bare, dense, sparse);
+        runner.round(round, options.messages().orElse(MESSAGES), bare, dense, sparse);
         progress.accept(
             "round %d: bare driver %.0f/s, weir %.0f/s, sparse %.0f/s"
                 .formatted(
@@ -105,7 +106,7 @@ final class ImportScenario implements BenchScenario {
   private static List<Object> row(Results side, BenchOptions options) {
     return List.of(
         side.name,
-        options.messages(),
+        options.messages().orElse(MESSAGES),
         options.concurrency(),
         MeasuredRatio.median(side.rates),
         MeasuredRatio.median(side.cpuMicros));
