@@ -120,7 +120,7 @@ record ChatHistory(long channels, int tombstones) {
         } else if (id % 13 == 0) {
           batch.addStatement(edit.bind(micros + 1, body(channel, id), channel, id));
         }
-        if (id % 25 == 1) {
+        if (id < MESSAGES && id % 25 == 1) {
           decorate(batch, micros, channel, id);
         }
       }
