@@ -57,6 +57,12 @@ final class CommandAnswers {
       region restore nowhere
       storage status
       storage downgrade
+      copy status
+      copy start
+      copy pause
+      copy stop
+      copy compare
+      copy turn --reads 1
       """;
 
   /** These try an unreachable node, some for five seconds. */
@@ -77,6 +83,7 @@ final class CommandAnswers {
       drain eu-1
       region status
       region restore us
+      copy status
       """;
 
   /** These need no node. */
@@ -87,6 +94,8 @@ final class CommandAnswers {
       config check MISSING
       node --config MISSING
       node --embedded
+      copy plan MISSING
+      copy turn --reads 101
       token issue --key MISSING --subject api
       errors
       errors OVERLOADED

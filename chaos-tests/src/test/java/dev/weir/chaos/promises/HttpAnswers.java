@@ -52,6 +52,14 @@ final class HttpAnswers implements AutoCloseable {
       GET /storage/upgrade
       POST /storage/upgrade?nonsense
       POST /storage/downgrade
+      GET /copy
+      POST /copy/plan
+      POST /copy/start
+      POST /copy/pause
+      POST /copy/stop
+      POST /copy/compare
+      POST /copy/turn?reads=1
+      POST /copy/turn?reads=101
       """;
 
   private final String address;

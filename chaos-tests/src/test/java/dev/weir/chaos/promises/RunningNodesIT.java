@@ -190,6 +190,7 @@ class RunningNodesIT {
     settled(() -> {
       Set<String> present = eu.of(HttpAnswers.REQUESTS);
       present.addAll(duringAFinding(() -> eu.of("GET /advice")));
+      present.addAll(CopyDocuments.fields());
       ROUTES.check(present);
     });
   }
