@@ -66,7 +66,11 @@ class ClientApiTest {
           new Seal(
               "2026-12-25, shared reads",
               1115,
-              "9329dd1659f1b8ef551482177217589a15c9c5027eb16e76d8a552d51324a608"));
+              "9329dd1659f1b8ef551482177217589a15c9c5027eb16e76d8a552d51324a608"),
+          new Seal(
+              "2026-12-26, copy",
+              1116,
+              "1b54c80b2974151706f39b87fb46dcc08110d0f05b56484c9e998fa974a80f98"));
 
   @Test
   void releasedApi_isStillThere() throws Exception {

@@ -62,7 +62,11 @@ class CommandsTest {
           new Seal(
               "2026-12-25, storage format",
               918,
-              "0db0a56942b1c61ac0fd76701e31be85405dc5de3f0aaedf83f6a396a6f4e94e"));
+              "0db0a56942b1c61ac0fd76701e31be85405dc5de3f0aaedf83f6a396a6f4e94e"),
+          new Seal(
+              "2026-12-26, copy",
+              1035,
+              "23328034754aa8be99c62ad3c17054dac346cb928c716282d6b4219cc3dd1d59"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

@@ -47,7 +47,11 @@ class ConfigKeysTest {
           new Seal(
               "2026-12-25, storage format",
               122,
-              "dab42279098114ea368cc82810f7889ba20eda4df5494438ca1d9b05be7153d3"));
+              "dab42279098114ea368cc82810f7889ba20eda4df5494438ca1d9b05be7153d3"),
+          new Seal(
+              "2026-12-26, copy",
+              124,
+              "0955ecd9a66f48d1ef1b11d3a6b6944e7221e553a361211cae597e7c70c5438e"));
 
   /** Such as {@code text, json}, or {@code true or false}. */
   private static final Pattern CHOICE = Pattern.compile("[a-z-]+((, | or )[a-z-]+)+");

@@ -57,7 +57,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, storage format",
               446,
-              "b996235745066561b713bbe32652cf002d04e9a934705852b5490340d139b6b5"));
+              "b996235745066561b713bbe32652cf002d04e9a934705852b5490340d139b6b5"),
+          new Seal(
+              "2026-12-26, copy",
+              490,
+              "f522183b69af4a3af0cc5615059d41f1fe8a201e4ec34762f77c4051dbd2c1c5"));
   private static final ReleasedList ROUTES =
       ReleasedList.named(
           "http.txt",
@@ -82,7 +86,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, storage format",
               280,
-              "3182da62b65daec0cf42bc02fb825b4589aaad2f5dba936e5c2e2cad1cb92857"));
+              "3182da62b65daec0cf42bc02fb825b4589aaad2f5dba936e5c2e2cad1cb92857"),
+          new Seal(
+              "2026-12-26, copy",
+              387,
+              "9b1a0ca62fa6288022d31739904579a183b096ca64e6e785bb2c171031b724db"));
   private static final ReleasedList METRICS =
       ReleasedList.named(
           "metrics.txt",
@@ -111,7 +119,11 @@ class RunningNodesIT {
           new Seal(
               "2026-12-25, eighths",
               161,
-              "bcd7e31074cb7929131b864b2f85d4b55c56e934eef0fbbbad650426c5415c78"));
+              "bcd7e31074cb7929131b864b2f85d4b55c56e934eef0fbbbad650426c5415c78"),
+          new Seal(
+              "2026-12-26, copy",
+              172,
+              "8bf10a7ea9ac737f9086087cfd76d44f676f92bc557a2cc1f409f9e5afb571fe"));
 
   /** A released result that was wrong: there is no such message. The list also has status 1. */
   private static final String CORRECTED = "weir delete 42 1: status 0";

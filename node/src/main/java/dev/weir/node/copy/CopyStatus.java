@@ -117,13 +117,18 @@ record CopyStatus(CopyHost host, CopyTables tables) {
             .limit(Totals.MAX_LISTED)
             .toList(),
         totals.differing().stream()
-            .flatMap(job -> result(job).examples().stream())
+            .flatMap(job -> differences(plan, job))
             .limit(Totals.MAX_LISTED)
             .toList());
   }
 
   private static RangeResult result(Job job) {
     return job.outcome().orElseThrow().result();
+  }
+
+  private static Stream<String> differences(Plan plan, Job job) {
+    String table = plan.range(job.number()).table();
+    return result(job).examples().stream().map(example -> table + ", " + example);
   }
 
   private static Stream<CopyView.Failure> failures(Plan plan, Job job) {
