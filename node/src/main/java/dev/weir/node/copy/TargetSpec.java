@@ -28,8 +28,10 @@ record TargetSpec(
   private static final Function<String, String> FILE =
       SpecFields.matching("\\w[\\w.-]{0,127}", "the name of a file in copy.secrets");
 
+  /** The login, with the name of the file that holds its password. */
   record User(String name, String passwordFile) {}
 
+  /** The names of the PEM files. */
   record TlsFiles(
       String authorities,
       Optional<String> certificate,
