@@ -26,11 +26,13 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Handshakes, limits, and faults on either side of a connection. */
+@Tag("long")
 class CqlConnectionIT {
   private static final Query READ = new Query("SELECT v FROM link.t WHERE k = 1");
   private static final Query WRITE = new Query("INSERT INTO link.t (k, v) VALUES (9, 'x')");

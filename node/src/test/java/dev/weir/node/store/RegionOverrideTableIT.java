@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class RegionOverrideTableIT {
 
   private static final Instant NOON = Instant.parse("2026-06-01T12:00:00Z");
