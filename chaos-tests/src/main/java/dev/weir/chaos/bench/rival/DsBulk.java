@@ -23,6 +23,8 @@ public final class DsBulk implements AutoCloseable {
   public static final String ARTIFACT = "com.datastax.oss:dsbulk-distribution:1.11.0";
 
   private static final String MAIN = "com.datastax.oss.dsbulk.runner.DataStaxBulkLoader";
+  private static final String URL_HANDLERS =
+      "com.datastax.oss.dsbulk.url.BulkLoaderURLStreamHandlerFactory";
   private static final String SUCCESS = "STATUS_OK";
   private static final String SEPARATOR = "\t";
 
@@ -108,6 +110,7 @@ public final class DsBulk implements AutoCloseable {
     URL[] urls = {Path.of(jar[0]).toUri().toURL()};
     ClassLoader own = new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
     Thread.currentThread().setContextClassLoader(own);
+    own.loadClass(URL_HANDLERS).getMethod("install").invoke(null);
     Class<?> loader = own.loadClass(MAIN);
     BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = commands.readLine(); line != null; line = commands.readLine()) {
