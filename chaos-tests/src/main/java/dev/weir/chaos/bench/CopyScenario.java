@@ -32,9 +32,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class CopyScenario implements BenchScenario {
 
-  private static final RoundPlan FROZEN = new RoundPlan(10, Duration.ofSeconds(2), 8);
-  private static final RoundPlan FULL = new RoundPlan(10, Duration.ofSeconds(2), 2);
-  private static final double RATE = 500;
+  private static final RoundPlan FROZEN = new RoundPlan(16, Duration.ofSeconds(1), 12);
+  private static final RoundPlan FULL = new RoundPlan(16, Duration.ofSeconds(1), 4);
+  private static final double RATE = 600;
   private static final int CHANNELS = 500;
   private static final String NO_COPY = "no copy";
   private static final String COPY = "copy";
@@ -110,7 +110,7 @@ final class CopyScenario implements BenchScenario {
       try (var _ = setup.freeze(target.pid())) {
         compare("frozen", FROZEN, plain);
       }
-      target.fillDisk();
+      target.runOutOfSpace();
       compare("full", FULL, plain);
       report.add(new ResultTable("writes", List.of("target", "mirrored", "dropped"), writes));
     }

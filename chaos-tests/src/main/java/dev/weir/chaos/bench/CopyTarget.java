@@ -1,6 +1,7 @@
 package dev.weir.chaos.bench;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.servererrors.WriteFailureException;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.cluster.ClusterTuning;
@@ -32,18 +33,18 @@ final class CopyTarget implements AutoCloseable {
   private static final Duration HISTORY_LIMIT = Duration.ofMinutes(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /** Cassandra's guardrail then finds the disk full, and refuses every write. */
-  private static final DatabaseTuning FULL =
-      DatabaseTuning.DEFAULT
-          .withYaml("data_disk_usage_max_disk_size", "1KiB")
-          .withYaml("data_disk_usage_percentage_fail_threshold", "1");
+  /** The log of changes has less space than one of its segments needs. */
+  private static final DatabaseTuning TUNING =
+      ClusterTuning.FAST
+          .database()
+          .withYaml("cdc_enabled", "true")
+          .withYaml("cdc_total_space", "1MiB");
 
   private final AdminClient admin = new AdminClient(TIMEOUT, ClientConfig.Security.NONE);
   private final NodeAddress node;
-  private final DatabaseSpec spec;
   private final Ticker ticker;
-  private EmbeddedCassandra database;
-  private ChatApplication direct;
+  private final EmbeddedCassandra database;
+  private final ChatApplication direct;
 
   /**
    * Starts the database, with the table of {@link ChatApplication}.
@@ -53,14 +54,10 @@ final class CopyTarget implements AutoCloseable {
   CopyTarget(NodeAddress node, Path directory, Ticker ticker) {
     this.node = node;
     this.ticker = ticker;
-    spec = new DatabaseSpec("target", List.of(MEMBER), directory, ClusterTuning.FAST.database());
-    database = EmbeddedCassandra.start(spec);
-    direct = connect();
-  }
-
-  private ChatApplication connect() {
+    database =
+        EmbeddedCassandra.start(new DatabaseSpec("target", List.of(MEMBER), directory, TUNING));
     try {
-      return new ChatApplication(MEMBER.contactPoint(), MEMBER.dataCenter());
+      direct = new ChatApplication(MEMBER.contactPoint(), MEMBER.dataCenter());
     } catch (RuntimeException e) {
       database.close();
       throw e;
@@ -114,12 +111,12 @@ final class CopyTarget implements AutoCloseable {
     admin.post(node, "/copy/stop", CopyView.class);
   }
 
-  /** Restarts the database with a disk that counts as full. */
-  void fillDisk() {
-    direct.close();
-    database.close();
-    database = EmbeddedCassandra.start(spec.with(FULL));
-    direct = connect();
+  /**
+   * Makes the database refuse each write of a message for lack of space, in its log of changes. The
+   * guardrail for a full disk would spare every client of a database without logins.
+   */
+  void runOutOfSpace() {
+    session().execute("ALTER TABLE chat.messages WITH cdc = true");
     Eventually.await("the target to refuse writes", this::refusesWrites, ticker);
   }
 
@@ -128,7 +125,7 @@ final class CopyTarget implements AutoCloseable {
       direct.write(0, 0).toCompletableFuture().join();
       return false;
     } catch (CompletionException e) {
-      return String.valueOf(e.getMessage()).contains("disk usage");
+      return e.getCause() instanceof WriteFailureException;
     }
   }
 

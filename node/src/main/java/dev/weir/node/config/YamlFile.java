@@ -6,7 +6,7 @@ import dev.weir.node.text.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +40,7 @@ public final class YamlFile {
   private static final int MAX_VALUES = 2_000;
 
   private static final int MAX_DEPTH = 8;
+  private static final char NO_BREAK_SPACE = (char) 0xa0;
 
   private final Path path;
   private int values;
@@ -59,7 +60,7 @@ public final class YamlFile {
   }
 
   private Map<String, Object> document() {
-    List<Node> documents = parse(bytes());
+    List<Node> documents = parse(text());
     if (documents.isEmpty()) {
       throw WeirException.invalid(path + " is empty");
     }
@@ -72,31 +73,30 @@ public final class YamlFile {
     return map(root, 1);
   }
 
-  private byte[] bytes() {
+  /** Text that was pasted from a web page has no-break spaces, which YAML takes for letters. */
+  private String text() {
     try (InputStream file = Files.newInputStream(path)) {
       byte[] bytes = file.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
         throw WeirException.invalid("%s is larger than %,d bytes".formatted(path, MAX_BYTES));
       }
-      return bytes;
+      return new UnicodeReader(new ByteArrayInputStream(bytes))
+          .readAllAsString()
+          .replace(NO_BREAK_SPACE, ' ');
     } catch (IOException e) {
       throw new WeirException(
           ErrorCode.FILE_UNREADABLE, "cannot read %s: %s".formatted(path, FileErrors.reason(e)), e);
     }
   }
 
-  private List<Node> parse(byte[] bytes) {
+  private List<Node> parse(String text) {
     List<Node> documents = new ArrayList<>();
     try {
-      new Yaml(new LoaderOptions())
-          .composeAll(new UnicodeReader(new ByteArrayInputStream(bytes)))
-          .forEach(documents::add);
+      new Yaml(new LoaderOptions()).composeAll(new StringReader(text)).forEach(documents::add);
     } catch (MarkedYAMLException e) {
       throw mistake(e.getProblemMark(), "not YAML: " + e.getProblem());
     } catch (YAMLException e) {
-      boolean isEncoding = e.getCause() instanceof CharacterCodingException;
-      throw WeirException.invalid(
-          "%s is not YAML: %s".formatted(path, isEncoding ? "save it as UTF-8" : e.getMessage()));
+      throw WeirException.invalid("%s is not YAML: %s".formatted(path, e.getMessage()));
     }
     documents.removeIf(YamlFile::isEmpty);
     return documents;

@@ -40,6 +40,7 @@ class CopyFileOptionsTest {
     return Stream.of(
         FILE.getBytes(UTF_8),
         commas.getBytes(UTF_8),
+        FILE.replace(' ', (char) 0xa0).getBytes(UTF_8),
         dashes.getBytes(UTF_8),
         ("\ufeff" + FILE.replace("\n", "\r\n")).getBytes(UTF_8),
         ("\ufeff" + FILE).getBytes(UTF_16LE),
@@ -66,7 +67,7 @@ class CopyFileOptionsTest {
         arguments("to:\n  password: \"secret\n", "line 3: not YAML"),
         arguments(FILE + "  username: b\n", "line 6: username occurs twice"),
         arguments(FILE + "---\n" + FILE, "line 7: a second document"),
-        arguments("# Zürich\n" + FILE, "save it as UTF-8"),
+        arguments("# Zürich\n" + FILE, "the text is not UTF-8"),
         arguments("to: &self {to: *self}\n", "8 levels"),
         arguments("#".repeat(70_000), "larger than"),
         arguments("into: {id: message_id}\n", "add --into weir"));
