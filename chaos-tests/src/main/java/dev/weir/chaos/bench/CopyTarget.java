@@ -116,7 +116,8 @@ final class CopyTarget implements AutoCloseable {
    * guardrail for a full disk would spare every client of a database without logins.
    */
   void runOutOfSpace() {
-    session().execute("ALTER TABLE chat.messages WITH cdc = true");
+    // Prepared statements keep the old options, unless gc_grace_seconds changes too.
+    session().execute("ALTER TABLE chat.messages WITH cdc = true AND gc_grace_seconds = 86400");
     Eventually.await("the target to refuse writes", this::refusesWrites, ticker);
   }
 
