@@ -5,6 +5,8 @@ import dev.weir.chaos.evidence.ReadCounts;
 import dev.weir.messages.Explanation;
 import dev.weir.messages.Explanation.Role;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -21,15 +23,23 @@ final class CoalescingCounter {
 
   private final TreeMap<Long, ReadCounts> byMoment = new TreeMap<>();
 
-  void answered(Explanation how, long askedNanos) {
+  private final Map<Long, Long> lastAnswerNanos = new HashMap<>();
+
+  void answered(Explanation how, long askedNanos, long nowNanos) {
+    lastAnswerNanos.put(askedNanos, nowNanos);
     boolean began = OWN_QUERY.contains(how.steps().getFirst().role());
     boolean asked = how.steps().stream().allMatch(step -> OWN_QUERY.contains(step.role()));
     byMoment.merge(askedNanos, new ReadCounts(1, began ? 1 : 0, asked ? 1 : 0), ReadCounts::and);
   }
 
-  /** The counts of the large groups of simultaneous reads in the period. */
+  /**
+   * The counts of the large groups of simultaneous reads that began and ended in the period. Retries
+   * can carry a group out of it, and apart.
+   */
   ReadCounts in(Period period) {
-    return byMoment.subMap(period.fromNanos(), period.toNanos()).values().stream()
+    return byMoment.subMap(period.fromNanos(), period.toNanos()).entrySet().stream()
+        .filter(group -> lastAnswerNanos.getOrDefault(group.getKey(), 0L) < period.toNanos())
+        .map(Map.Entry::getValue)
         .filter(counts -> counts.asked() >= MANY)
         .reduce(ReadCounts.NONE, ReadCounts::and);
   }

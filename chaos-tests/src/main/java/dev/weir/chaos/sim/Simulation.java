@@ -124,7 +124,7 @@ public final class Simulation {
             events.ticker(),
             (how, askedNanos) -> {
               flightStarts.accept(how, askedNanos);
-              coalescing.answered(how, askedNanos);
+              coalescing.answered(how, askedNanos, events.nanos());
             });
     form();
     this.load = load();

@@ -17,13 +17,14 @@ class CoalescingCounterTest {
   private static final int MANY = 16;
 
   private final CoalescingCounter coalescing = new CoalescingCounter();
+  private long delayNanos;
 
   private void asked(long nanos, Role role, int readers) {
     Explanation.Step step =
         new Explanation.Step(
             new NodeId("node"), Optional.empty(), Optional.empty(), role, 0, 0, "LOCAL_QUORUM");
     for (int i = 0; i < readers; i++) {
-      coalescing.answered(new Explanation(List.of(step)), nanos);
+      coalescing.answered(new Explanation(List.of(step)), nanos, nanos + delayNanos);
     }
   }
 
@@ -39,6 +40,8 @@ class CoalescingCounterTest {
     asked(5, Role.ALONE, MANY - 1);
     asked(6, Role.ALONE, 1);
     asked(8, Role.LED, MANY);
+    delayNanos = 1;
+    asked(7, Role.LED, MANY);
     assertThat(coalescing.in(new Period(0, 8))).isEqualTo(ReadCounts.NONE);
   }
 }
