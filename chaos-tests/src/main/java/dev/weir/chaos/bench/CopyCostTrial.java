@@ -54,7 +54,12 @@ final class CopyCostTrial {
 
   /** Fills the table. Blocks. */
   CopyCostTrial(
-      CqlSetup setup, Endpoint node, CopyTarget target, DsBulk dsBulk, CommandContext context, int rows) {
+      CqlSetup setup,
+      Endpoint node,
+      CopyTarget target,
+      DsBulk dsBulk,
+      CommandContext context,
+      int rows) {
     this.target = target;
     this.dsBulk = dsBulk;
     this.context = context;

@@ -33,8 +33,8 @@ final class CoalescingCounter {
   }
 
   /**
-   * The counts of the large groups of simultaneous reads that began and ended in the period. Retries
-   * can carry a group out of it, and apart.
+   * The counts of the large groups of simultaneous reads that began and ended in the period.
+   * Retries can carry a group out of it, and apart.
    */
   ReadCounts in(Period period) {
     return byMoment.subMap(period.fromNanos(), period.toNanos()).entrySet().stream()

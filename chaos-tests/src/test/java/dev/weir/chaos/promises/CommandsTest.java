@@ -65,8 +65,8 @@ class CommandsTest {
               "0db0a56942b1c61ac0fd76701e31be85405dc5de3f0aaedf83f6a396a6f4e94e"),
           new Seal(
               "2026-12-26, copy",
-              1035,
-              "23328034754aa8be99c62ad3c17054dac346cb928c716282d6b4219cc3dd1d59"));
+              1050,
+              "a45a18be06d0bc0807010dc9fc2211f3792467e421470ee1ec5ce316dd5738d9"));
 
   private final Set<String> lines = new LinkedHashSet<>();
 

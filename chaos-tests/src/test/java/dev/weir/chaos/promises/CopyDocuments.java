@@ -19,7 +19,8 @@ final class CopyDocuments {
   static List<String> fields() {
     var failure = new CopyView.Failure("", "", "", "", "", TEXT);
     var pass =
-        new CopyView.Pass("", true, 0, 0, 0, 0, 0, 0, 0, Optional.of(0L), 0, 0, List.of(failure), TEXTS);
+        new CopyView.Pass(
+            "", true, 0, 0, 0, 0, 0, 0, 0, Optional.of(0L), 0, 0, List.of(failure), TEXTS);
     var copy =
         new CopyView(
             "",
