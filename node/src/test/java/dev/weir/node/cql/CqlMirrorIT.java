@@ -177,6 +177,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
     try (var weir = new TestEndpoint(Map.of())) {
       mirror(weir, SECOND);
       RawDriver driver = weir.connect();
+      driver.query("DELETE v FROM mirrored.t WHERE k = 19");
+      eventually(() -> missed.contains("19"));
       driver.query(insert(20, "first") + " IF NOT EXISTS");
       driver.call(new Query("INSERT INTO mirrored.t (k, none) VALUES (21, 1)"));
       driver.call(new Query("ALTER TABLE mirrored.t DROP none"));
@@ -189,7 +191,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
 
       assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
       assertThat(missed)
-          .containsExactly("20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");
+          .containsExactly("19", "20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");
       assertThat(RawDriver.rows(second.query(select(20)))).isEmpty();
     }
   }

@@ -75,6 +75,10 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
     return slots.build().toArray();
   }
 
+  boolean mayEmptyRow() {
+    return statements.stream().anyMatch(StatementKeys::mayEmptyRow);
+  }
+
   /** Reports the rows for a repair. */
   void reportTo(MirrorPlan.MissedWrites missed, boolean unsettled) {
     if (!understood) {

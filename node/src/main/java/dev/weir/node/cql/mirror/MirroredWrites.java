@@ -161,7 +161,7 @@ public final class MirroredWrites {
           if (repeated.opcode() == Opcode.RESULT) {
             target.recordSuccess();
             mirror.mirrored.increment();
-            if (mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
+            if (write.mayEmptyRow() || mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
               write.reportKnownRowsTo(active.plan().missed());
             }
           } else {

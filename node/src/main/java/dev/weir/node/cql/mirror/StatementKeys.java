@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Binds a statement on a copied table to its values, and tells which rows it reaches. */
@@ -15,6 +16,7 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
   /** The most keys of one statement. Beyond it, the keys stay shorter. */
   private static final int MAX_KEYS = 4_096;
 
+  private static final Set<String> EMPTY_LITERALS = Set.of("null", "[]", "{}");
   private static final ByteBuffer EMPTY_LIST = ByteBuffer.allocate(Integer.BYTES);
 
   /** Returns the partition keys, in views of the request; empty if one is unknown. */
@@ -59,9 +61,22 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
         .allMatch(term -> term == null || isNothing(term));
   }
 
+  /**
+   * Whether the write may leave a row without cells. The databases can then disagree:
+   *
+   * <ol>
+   *   <li>An UPDATE creates the row in the source, without a row marker.
+   *   <li>The copy inserts it with one, because no read tells whether there is one.
+   *   <li>The last cell goes. The source's row is gone, and the target's key stays.
+   * </ol>
+   */
+  boolean mayEmptyRow() {
+    return access.replacements().stream().anyMatch(this::isNothing);
+  }
+
   private boolean isNothing(Term term) {
     return switch (term) {
-      case Term.Literal(String text) -> text.equals("null") || text.equals("[]");
+      case Term.Literal(String text) -> EMPTY_LITERALS.contains(text);
       case Term.Marker marker ->
           marker
               .valueIn(values)

@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param table {@code keyspace.table}
  * @param fixed the columns that are inserted, or restricted by {@code =} or {@code IN}
  * @param assigned the columns that are written or deleted
+ * @param replacements what an UPDATE or DELETE puts in place of cells; null where it removes them
  * @param assignsUnknown whether it may write other columns too, as {@code INSERT JSON} does
  * @param deterministic false if it has a condition, or calls a function not known to be pure
  */
@@ -17,6 +18,7 @@ public record RowAccess(
     String table,
     Map<String, Term> fixed,
     Map<String, Term> assigned,
+    List<Term> replacements,
     boolean assignsUnknown,
     boolean deterministic) {
 

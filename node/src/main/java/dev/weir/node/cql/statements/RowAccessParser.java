@@ -26,6 +26,7 @@ final class RowAccessParser {
   private static final Set<String> BEFORE_TERM = Set.of("{", ",", ":", "+", "-", "*", "/", "%");
 
   private static final Term COMPUTED = new Term.Computed();
+  private static final Term NULL = new Term.Literal("null");
 
   private final String keyspace;
   private final List<Term.Marker> markers = new ArrayList<>();
@@ -122,7 +123,13 @@ final class RowAccessParser {
           default -> Map.of();
         };
     Map<String, Term> fixed = verb.equals("insert") ? assigned : restricted(after(rest, "where"));
-    return Optional.of(new RowAccess(table, fixed, assigned, json, deterministic));
+    List<Term> replacements =
+        switch (verb) {
+          case "update" -> replacements(before(after(rest, "set"), Set.of("where")));
+          case "delete" -> assigned.isEmpty() ? List.of() : List.of(NULL);
+          default -> List.of();
+        };
+    return Optional.of(new RowAccess(table, fixed, assigned, replacements, json, deterministic));
   }
 
   /** Reads {@code (columns) VALUES (terms)}. */
@@ -148,12 +155,25 @@ final class RowAccessParser {
     return columns;
   }
 
+  /** Covers {@code c = term}, {@code c[key] = term}, {@code c = c - term} and {@code c -= term}. */
+  private List<Term> replacements(List<String> assignments) {
+    List<Term> terms = new ArrayList<>();
+    for (List<String> each : split(assignments, ",")) {
+      List<String> right = after(each, "=");
+      boolean subtracts =
+          before(each, Set.of("=")).contains("-")
+              || (right.size() > 2 && right.get(1).equals("-"));
+      terms.add(subtracts ? NULL : term(right));
+    }
+    return terms;
+  }
+
   private static Map<String, Term> deleted(List<String> selectors) {
     Map<String, Term> columns = new HashMap<>();
     for (List<String> each : split(selectors, ",")) {
       columns.merge(
           CqlTokenizer.name(each.getFirst()),
-          each.size() == 1 ? new Term.Literal("null") : COMPUTED,
+          each.size() == 1 ? NULL : COMPUTED,
           (_, _) -> COMPUTED);
     }
     return columns;

@@ -136,6 +136,27 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
     assertThat(String.join(" ", reported)).isEqualTo(keys);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          DELETE v FROM t                     | true
+          DELETE m[1] FROM t                  | true
+          UPDATE t SET v = null               | true
+          UPDATE t SET m = {}                 | true
+          UPDATE t SET m[1] = null            | true
+          UPDATE t SET e = e - ?              | true
+          UPDATE t SET e -= {1}               | true
+          DELETE FROM t                       | false
+          UPDATE t SET v = -1, m[?] = ?       | false
+          UPDATE t SET e = e + {1}            | false
+          """)
+  void removalOfCells_mayEmptyARow(String start, boolean mayEmpty) {
+    assertThat(analyse(start + " WHERE a = 1 AND \"B\" = 2").orElseThrow().mayEmptyRow())
+        .isEqualTo(mayEmpty);
+  }
+
   @Test
   void writesToOtherTables_areNoPartOfTheCopy() {
     assertThat(analyse("DELETE FROM other.t WHERE a = 1")).isEmpty();

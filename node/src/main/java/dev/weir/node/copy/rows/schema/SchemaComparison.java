@@ -91,7 +91,7 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
               + " they get the table's default TTL");
     } else {
       found.add(
-          "rows are copied as if inserted with their oldest cell; one that loses all its cells may"
+          "rows are copied as if inserted with their oldest cell; one whose last cell expires may"
               + " differ until the next comparison");
     }
     return found;
