@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** A second database, and the copies that one node makes to it. Methods block. */
@@ -116,17 +117,22 @@ final class CopyTarget implements AutoCloseable {
    * guardrail for a full disk would spare every client of a database without logins.
    */
   void runOutOfSpace() {
+    Eventually.await("the target to accept writes", () -> tryWrite().isEmpty(), ticker);
     // Prepared statements keep the old options, unless gc_grace_seconds changes too.
     session().execute("ALTER TABLE chat.messages WITH cdc = true AND gc_grace_seconds = 86400");
-    Eventually.await("the target to refuse writes", this::refusesWrites, ticker);
+    Eventually.await(
+        "the target to refuse writes",
+        () -> tryWrite().filter(WriteFailureException.class::isInstance).isPresent(),
+        ticker);
   }
 
-  private boolean refusesWrites() {
+  /** Returns the failure, if any. */
+  private Optional<Throwable> tryWrite() {
     try {
       direct.write(0, 0).toCompletableFuture().join();
-      return false;
+      return Optional.empty();
     } catch (CompletionException e) {
-      return e.getCause() instanceof WriteFailureException;
+      return Optional.ofNullable(e.getCause());
     }
   }
 

@@ -191,7 +191,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
 
       assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
       assertThat(missed)
-          .containsExactly("19", "20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");
+          .containsExactly(
+              "19", "20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");
       assertThat(RawDriver.rows(second.query(select(20)))).isEmpty();
     }
   }

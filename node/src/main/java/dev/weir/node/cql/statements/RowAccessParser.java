@@ -161,8 +161,7 @@ final class RowAccessParser {
     for (List<String> each : split(assignments, ",")) {
       List<String> right = after(each, "=");
       boolean subtracts =
-          before(each, Set.of("=")).contains("-")
-              || (right.size() > 2 && right.get(1).equals("-"));
+          before(each, Set.of("=")).contains("-") || (right.size() > 2 && right.get(1).equals("-"));
       terms.add(subtracts ? NULL : term(right));
     }
     return terms;
