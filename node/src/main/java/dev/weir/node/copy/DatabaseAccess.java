@@ -9,7 +9,7 @@ import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.node.store.DatabaseTls;
-import dev.weir.node.store.NeverRetry;
+import dev.weir.node.store.DriverOptions;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreConnection.Login;
 import dev.weir.node.store.netty.ContactPointResolver;
@@ -32,11 +32,9 @@ record DatabaseAccess(
   /** Above the database's own timeout for ranges, so that its error tells what failed. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(2);
-  private static final Duration DEBOUNCE = Duration.ofMillis(100);
   private static final int REQUESTS_PER_CONNECTION = 8_192;
 
   static DatabaseAccess of(StoreConnection source) {
@@ -71,24 +69,12 @@ record DatabaseAccess(
   }
 
   private static DriverConfigLoader configuration(List<String> keyspaces, int threads) {
-    return DriverConfigLoader.programmaticBuilder()
+    return DriverOptions.forKeyspaces(keyspaces)
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, REQUEST_TIMEOUT)
-        .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
-        .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
-        .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, NeverRetry.class)
         .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT)
         .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
         .withDuration(DefaultDriverOption.RECONNECTION_MAX_DELAY, MAX_RECONNECT_DELAY)
-        .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, DEBOUNCE)
-        .withStringList(DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, keyspaces)
         .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, REQUESTS_PER_CONNECTION)
-        .withInt(DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC, 0)
-        .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
-        .withBoolean(DefaultDriverOption.PREPARED_CACHE_WEAK_VALUES, false)
-        .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
         .withBoolean(DefaultDriverOption.NETTY_DAEMON, true)
         .withInt(DefaultDriverOption.NETTY_IO_SIZE, threads)
         .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)

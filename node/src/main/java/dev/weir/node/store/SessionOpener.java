@@ -35,9 +35,6 @@ final class SessionOpener {
    */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final Duration DEBOUNCE = Duration.ofMillis(100);
   private static final int REQUESTS_PER_CONNECTION = 2_048;
 
   /**
@@ -124,7 +121,7 @@ final class SessionOpener {
   }
 
   private static void change(CqlSession session, String cql) {
-    session.execute(SimpleStatement.newInstance(cql).setTimeout(START_TIMEOUT));
+    session.execute(SimpleStatement.newInstance(cql).setTimeout(DriverOptions.START_TIMEOUT));
   }
 
   private CqlSessionBuilder builder(CqlSessionBuilder sockets, MeterRegistry metrics) {
@@ -153,30 +150,12 @@ final class SessionOpener {
   }
 
   private DriverConfigLoader configuration() {
-    return DriverConfigLoader.programmaticBuilder()
+    return DriverOptions.forKeyspaces(List.of(connection.keyspace()))
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, connection.requestTimeout())
-        .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
-        .withString(DefaultDriverOption.REQUEST_SERIAL_CONSISTENCY, "LOCAL_SERIAL")
-        .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
-        .withClass(DefaultDriverOption.RETRY_POLICY_CLASS, NeverRetry.class)
         .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, HEARTBEAT)
         .withDuration(DefaultDriverOption.HEARTBEAT_TIMEOUT, HEARTBEAT_TIMEOUT)
-        .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.CONNECTION_SET_KEYSPACE_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.CONTROL_CONNECTION_AGREEMENT_TIMEOUT, START_TIMEOUT)
         .withInt(DefaultDriverOption.CONNECTION_MAX_REQUESTS, REQUESTS_PER_CONNECTION)
         .withInt(DefaultDriverOption.CONNECTION_MAX_ORPHAN_REQUESTS, ABANDONED_PER_CONNECTION)
-        // By default the driver warns about more than four sessions.
-        .withInt(DefaultDriverOption.SESSION_LEAK_THRESHOLD, 0)
-        // A session can only re-prepare statements that are still in its cache.
-        .withBoolean(DefaultDriverOption.PREPARED_CACHE_WEAK_VALUES, false)
-        .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
-        .withInt(DefaultDriverOption.LOAD_BALANCING_DC_FAILOVER_MAX_NODES_PER_REMOTE_DC, 0)
-        .withDuration(DefaultDriverOption.METADATA_SCHEMA_REQUEST_TIMEOUT, START_TIMEOUT)
-        .withDuration(DefaultDriverOption.METADATA_SCHEMA_WINDOW, DEBOUNCE)
-        .withStringList(
-            DefaultDriverOption.METADATA_SCHEMA_REFRESHED_KEYSPACES, List.of(connection.keyspace()))
         .withString(DefaultDriverOption.METRICS_FACTORY_CLASS, METRICS_FACTORY)
         .withString(DefaultDriverOption.METRICS_ID_GENERATOR_CLASS, METRIC_NAMES)
         .withString(DefaultDriverOption.METRICS_ID_GENERATOR_PREFIX, METRIC_PREFIX)
