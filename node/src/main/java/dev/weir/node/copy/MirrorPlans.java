@@ -8,6 +8,8 @@ import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.api.core.type.DataTypes;
 import com.datastax.oss.driver.api.core.type.ListType;
+import com.datastax.oss.driver.api.core.type.MapType;
+import com.datastax.oss.driver.api.core.type.SetType;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
 import dev.weir.node.budget.RetryBudget;
@@ -106,7 +108,17 @@ final class MirrorPlans {
         table.getPrimaryKey().stream().map(MirrorPlans::keyColumn).toList(),
         table.getPartitionKey().size(),
         names(table, column -> isUnrepeatable(column.getType())),
+        names(table, column -> isCollection(column.getType())),
         names(table, ColumnMetadata::isStatic));
+  }
+
+  private static boolean isCollection(DataType type) {
+    return switch (type) {
+      case ListType list -> !list.isFrozen();
+      case SetType set -> !set.isFrozen();
+      case MapType map -> !map.isFrozen();
+      default -> false;
+    };
   }
 
   private static boolean isUnrepeatable(DataType type) {

@@ -111,7 +111,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
     Mirror mirror = weir.endpoint.mirror();
     mirror.start(
         new MirrorPlan(
-            Map.of("mirrored.t", new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of())),
+            Map.of(
+                "mirrored.t", new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of(), Set.of())),
             Optional.of(
                 new MirrorPlan.Target(
                     new Database(() -> nodes, Optional.empty(), false, new RetryBudget(10)),
@@ -260,6 +261,11 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       eventually(() -> cell(driver.call(read)).equals("target"));
       driver.query("UPDATE mirrored.t SET v = 'own write' WHERE k = 61 IF EXISTS");
       assertThat(cell(driver.query(select(61)))).isEqualTo("own write");
+
+      second.query(insert(62, "target"));
+      driver.query("DELETE v FROM mirrored.t WHERE k = 62");
+      eventually(() -> mirror.counts().mirrored() == 1 && mirror.counts().queued() == 0);
+      assertThat(RawDriver.rows(driver.query(select(62)))).as("the target's bare key").isEmpty();
 
       target.hold();
       long before = mirror.counts().fallbackReads();

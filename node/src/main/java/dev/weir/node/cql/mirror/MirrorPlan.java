@@ -25,10 +25,15 @@ public record MirrorPlan(
    * @param key the primary key, in order
    * @param partitionColumns how many of these make up the partition key
    * @param unrepeatable the counters and the lists that are not frozen
+   * @param collections the lists, sets and maps that are not frozen
    * @param statics the static columns
    */
   public record Table(
-      List<KeyColumn> key, int partitionColumns, Set<String> unrepeatable, Set<String> statics) {}
+      List<KeyColumn> key,
+      int partitionColumns,
+      Set<String> unrepeatable,
+      Set<String> collections,
+      Set<String> statics) {}
 
   /**
    * A column of a primary key.

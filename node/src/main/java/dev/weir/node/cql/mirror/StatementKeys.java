@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Binds a statement on a copied table to its values, and tells which rows it reaches. */
 record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFrame.Value> values) {
@@ -71,7 +72,25 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
    * </ol>
    */
   boolean mayEmptyRow() {
-    return access.replacements().stream().anyMatch(this::isNothing);
+    return access.replacements().stream().anyMatch(this::mayBeNull)
+        || (!access.replacements().isEmpty()
+            && table.collections().stream()
+                .map(access.assigned()::get)
+                .anyMatch(this::isEmptyCollection));
+  }
+
+  private boolean mayBeNull(Term term) {
+    return term instanceof Term.Marker marker
+        ? marker
+            .findIn(values)
+            .map(value -> !value.isUnset() && !value.bytes().hasRemaining())
+            .orElse(true)
+        : isNothing(term);
+  }
+
+  private boolean isEmptyCollection(@Nullable Term term) {
+    return term instanceof Term.Marker marker
+        && marker.valueIn(values).filter(EMPTY_LIST::equals).isPresent();
   }
 
   private boolean isNothing(Term term) {

@@ -161,9 +161,10 @@ final class TargetLink implements Upstream.Owner {
     failuresInARow = 0;
   }
 
+  /** Only a success resets the count, so one failure after a rest starts the next rest. */
   void recordFailure() {
-    if (++failuresInARow >= FAILURES_BEFORE_REST) {
-      failuresInARow = 0;
+    failuresInARow = Math.min(failuresInARow + 1, FAILURES_BEFORE_REST);
+    if (failuresInARow == FAILURES_BEFORE_REST) {
       restsUntilNanos = ticker.nanos() + REST.toNanos();
     }
   }

@@ -37,7 +37,7 @@ public final class RequestStatements {
       for (int left = reader.readShort(); left > 0; left--) {
         Part part = readPart(reader, reader.readByte() != 0, new ArrayList<>());
         for (int values = reader.readShort(); values > 0; values--) {
-          part.values().add(new StatementFrame.Value("", reader.readValue()));
+          part.values().add(StatementFrame.Value.read("", reader));
         }
       }
       reader.readShort();

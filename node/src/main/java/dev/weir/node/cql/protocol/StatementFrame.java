@@ -23,8 +23,17 @@ public final class StatementFrame {
    * A bound value.
    *
    * @param name empty if the values are positional
+   * @param bytes empty if the value is null or unset
+   * @param isUnset whether the statement leaves the value's column alone
    */
-  public record Value(String name, ByteBuffer bytes) {}
+  public record Value(String name, ByteBuffer bytes, boolean isUnset) {
+    private static final int UNSET_LENGTH = -2;
+
+    static Value read(String name, BodyReader reader) {
+      int length = reader.readInt();
+      return new Value(name, reader.read(Math.max(0, length)), length == UNSET_LENGTH);
+    }
+  }
 
   private final Frame frame;
   private final int consistency;
@@ -119,7 +128,7 @@ public final class StatementFrame {
 
   private void readValues(BodyReader reader, Consumer<Value> consumer) {
     for (int left = has(VALUES) ? reader.readShort() : 0; left > 0; left--) {
-      consumer.accept(new Value(has(NAMED_VALUES) ? reader.readString() : "", reader.readValue()));
+      consumer.accept(Value.read(has(NAMED_VALUES) ? reader.readString() : "", reader));
     }
   }
 

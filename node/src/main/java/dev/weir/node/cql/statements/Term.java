@@ -20,16 +20,17 @@ public sealed interface Term {
    */
   record Marker(int index, String name, boolean ambiguous) implements Term {
     /** Finds the marker's value, by name if the values have names. */
-    public Optional<ByteBuffer> valueIn(List<StatementFrame.Value> values) {
+    public Optional<StatementFrame.Value> findIn(List<StatementFrame.Value> values) {
       if (!values.isEmpty() && !values.getFirst().name().isEmpty()) {
-        return values.stream()
-            .filter(value -> value.name().equals(name))
-            .findFirst()
-            .map(StatementFrame.Value::bytes);
+        return values.stream().filter(value -> value.name().equals(name)).findFirst();
       }
       return index < values.size() && !ambiguous
-          ? Optional.of(values.get(index).bytes())
+          ? Optional.of(values.get(index))
           : Optional.empty();
+    }
+
+    public Optional<ByteBuffer> valueIn(List<StatementFrame.Value> values) {
+      return findIn(values).map(StatementFrame.Value::bytes);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.mirror;
 
+import static com.datastax.oss.protocol.internal.ProtocolConstants.UNSET_VALUE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +41,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                   Stream.of("a", "B", "c", "d").map(CopiedWriteTest::column).toList(),
                   2,
                   Set.of("l"),
+                  Set.of("l", "m", "e"),
                   Set.of("s"))),
           Optional.of(
               new MirrorPlan.Target(
@@ -155,6 +158,22 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   void removalOfCells_mayEmptyARow(String start, boolean mayEmpty) {
     assertThat(analyse(start + " WHERE a = 1 AND \"B\" = 2").orElseThrow().mayEmptyRow())
         .isEqualTo(mayEmpty);
+  }
+
+  @Test
+  void boundValue_mayEmptyARow_onlyIfItRemovesCells() {
+    ByteBuffer zero = ByteBuffer.allocate(Integer.BYTES);
+
+    assertThat(mayEmptyRow("v = ?", (ByteBuffer) null)).isTrue();
+    assertThat(mayEmptyRow("m = ?", zero)).as("an empty map").isTrue();
+    assertThat(mayEmptyRow("v = :x, w = :x, u = :y", zero, zero)).as("an unknown value").isTrue();
+    assertThat(mayEmptyRow("v = ?, m['k'] = ?", zero, zero)).isFalse();
+    assertThat(mayEmptyRow("v = ?, m = ?", UNSET_VALUE, UNSET_VALUE)).isFalse();
+  }
+
+  private boolean mayEmptyRow(String assignments, @Nullable ByteBuffer... values) {
+    String text = "UPDATE t SET " + assignments + " WHERE a = 1 AND \"B\" = 2";
+    return analyse(text, Arrays.asList(values), Map.of()).orElseThrow().mayEmptyRow();
   }
 
   @Test
