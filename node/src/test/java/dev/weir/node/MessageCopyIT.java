@@ -204,13 +204,14 @@ class MessageCopyIT {
   void plantedDifferences_areFoundAndRepaired_butWeirsOwnMessagesStay() {
     Key pinned = table.insert(channel, OLD, 0);
     Key deleted = table.insert(channel, OLD, 1);
-    Key inDeletedChannel = table.insert(channel + 1, NEW, 0);
+    Key inOtherChannel = table.insert(channel + 1, NEW, 0);
+    table.insert(channel + 1, NEW, 1);
     Key own = table.key(channel, OLD, 2);
     copy();
     table.ask(new Append(new ChannelId(channel), own.id(), 1, Body.of("Weir's own")));
     table.set(pinned, "pinned = true");
     table.delete(deleted);
-    table.delete(inDeletedChannel);
+    table.delete(inOtherChannel);
     Key missing = table.insert(channel, NEW, 0);
 
     assertThat(table.differences(copier))
@@ -218,7 +219,7 @@ class MessageCopyIT {
         .containsExactlyInAnyOrder(
             "message_id = " + pinned.id() + ": it differs in payload",
             "message_id = " + deleted.id() + ": only Weir has it",
-            "message_id = " + inDeletedChannel.id() + ": only Weir has it",
+            "message_id = " + inOtherChannel.id() + ": only Weir has it",
             "message_id = " + missing.id() + ": it is missing in Weir, or was deleted there");
     assertThat(table.repairsNeeded).hasSize(4).allMatch(key -> copier.repair(key, table));
     repair(own);
@@ -226,6 +227,23 @@ class MessageCopyIT {
 
     assertThat(table.differences(copier)).isEmpty();
     assertThat(table.stored(own)).isPresent();
+  }
+
+  @Test
+  void anEmptiedSource_deletesNothing_untilADeletionIsRepeated() {
+    Key first = table.insert(channel, NEW, 0);
+    Key second = table.insert(channel + 1, OLD, 0);
+    table.insert(channel, OLD, 0);
+    copy();
+    table.run("TRUNCATE chat");
+    repair(table.insert(channel, NEW, 1));
+
+    assertThat(table.differences(copier)).hasSize(3).allMatch(text -> text.contains("it is kept"));
+    assertThat(table.repairsNeeded).isEmpty();
+
+    assertThat(copier.repair(second.partition(), table)).isTrue();
+    assertThat(table.stored(second)).isEmpty();
+    assertThat(table.stored(first)).isPresent();
   }
 
   @Test

@@ -98,7 +98,7 @@ final class CopyPrinter {
                     : "Not proven: %,d of %,d ranges are equal; %,d rows were compared."
                         .formatted(pass.rangesDone(), pass.ranges(), pass.rows())));
     if (view.comparison().filter(pass -> pass.differingRows() > 0).isPresent()) {
-      output.line("The nodes repair the rows that differ.");
+      output.line("The nodes repair the rows that differ, unless a line names another remedy.");
     }
     view.comparison()
         .map(Pass::changingRows)

@@ -17,6 +17,10 @@ import java.util.Set;
 /**
  * Judges the suspects of one range. A difference counts if three looks show it, and neither side
  * changes between them. Not thread-safe.
+ *
+ * <p>A deletion in Weir is final, and an emptied source looks like many deletions. So deletions
+ * wait until the whole range is read. If there are too many, they count as differences and are not
+ * repaired.
  */
 final class Differences {
 
@@ -28,14 +32,28 @@ final class Differences {
   /** This many suspects are judged at once, so that they share the pauses. */
   private static final int MAX_SUSPECTS = 10_000;
 
+  /** A range may lose this many messages in one comparison, and at most half of them. */
+  private static final int MAX_DELETIONS = 10_000;
+
+  private static final String KEPT =
+      "; too many of its range lack their rows, so it is kept until the DELETE is repeated through"
+          + " the endpoint";
+
+  /** A key that still differed at the last look. */
+  private record Finding(RowKey key, String difference, boolean hasChanged) {}
+
   private final SuspectFinder finder;
   private final RowKeys keys;
   private final CopyClock clock;
   private final RangeProgress progress;
   private final Set<RowKey> suspects = new LinkedHashSet<>();
   private final List<String> examples = new ArrayList<>();
+  private final List<Finding> deletions = new ArrayList<>();
+  private long excessDeletions;
   private long differing;
   private long changing;
+  private long copiedMessages;
+  private long orphanedMessages;
 
   Differences(SuspectFinder finder, RowKeys keys, CopyClock clock, RangeProgress progress) {
     this.finder = finder;
@@ -52,8 +70,14 @@ final class Differences {
     }
   }
 
+  void suspectDeleted(SuspectFinder.Orphans orphans) {
+    copiedMessages += orphans.among();
+    orphanedMessages += orphans.keys().size();
+    suspect(orphans.keys());
+  }
+
   /** Looks at the open suspects. Only a hash of each look is kept, because messages are large. */
-  void judge() {
+  private void judge() {
     Map<RowKey, Integer> first = new HashMap<>();
     Set<RowKey> changed = new LinkedHashSet<>();
     for (int round = 1; round <= LOOKS && !suspects.isEmpty(); round++) {
@@ -81,17 +105,39 @@ final class Differences {
   }
 
   private void count(Look look, boolean hasChanged) {
-    boolean isUnfit = look.wanted() instanceof Wanted.Unfit;
-    if (hasChanged && !isUnfit) {
+    var finding = new Finding(look.key().detached(), look.difference().orElseThrow(), hasChanged);
+    switch (look.wanted()) {
+      case Wanted.Present _ -> repair(finding);
+      case Wanted.Unfit _ -> report(finding.key(), finding.difference());
+      case Wanted.Absent _ when deletions.size() < MAX_DELETIONS -> deletions.add(finding);
+      case Wanted.Absent _ -> excessDeletions++;
+    }
+  }
+
+  /** Judges what is left. Call this once both sides of the range are read. */
+  void finish() {
+    judge();
+    if (excessDeletions > 0 || 2 * orphanedMessages > copiedMessages) {
+      deletions.forEach(finding -> report(finding.key(), finding.difference() + KEPT));
+      differing += excessDeletions;
+    } else {
+      deletions.forEach(this::repair);
+    }
+  }
+
+  private void repair(Finding finding) {
+    if (finding.hasChanged()) {
       changing++;
     } else {
-      differing++;
-      if (examples.size() < RangeResult.MAX_LISTED) {
-        examples.add(keys.describe(look.key()) + ": " + look.difference().orElseThrow());
-      }
+      report(finding.key(), finding.difference());
     }
-    if (!isUnfit) {
-      progress.onRepairNeeded(look.key().detached().toPrefix());
+    progress.onRepairNeeded(finding.key().toPrefix());
+  }
+
+  private void report(RowKey key, String difference) {
+    differing++;
+    if (examples.size() < RangeResult.MAX_LISTED) {
+      examples.add(keys.describe(key) + ": " + difference);
     }
   }
 

@@ -107,8 +107,8 @@ final class MessageCopier implements TableCopier {
         rows += group.size();
         progress.onRows(group.size());
       }
-      finder.onlyInWeir(range, differences::suspect);
-      differences.judge();
+      finder.onlyInWeir(range, differences::suspectDeleted);
+      differences.finish();
       scan.failures().forEach(failures::add);
     } catch (DatabaseFailure failure) {
       failures.add(failure.leavingOut(range, false));
@@ -126,7 +126,7 @@ final class MessageCopier implements TableCopier {
       return repair.succeeded();
     }
     // Deletions come first, because the scan of a partition fails if it has too many tombstones.
-    finder.onlyInWeir(key, repair::repair);
+    finder.onlyInWeir(key, orphans -> repair.repair(orphans.keys()));
     RowGroups groups = new RowGroups(source.scan(key, onRead), source);
     for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
       repair.repair(finder.among(group));

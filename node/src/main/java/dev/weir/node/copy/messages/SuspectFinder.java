@@ -39,8 +39,15 @@ final class SuspectFinder {
   /** What is left to read of one channel. */
   private record Cursor(ChannelId channel, Slice slice) {}
 
+  /**
+   * The copied messages of one page whose rows the source lacks.
+   *
+   * @param among the number of copied messages in that page
+   */
+  record Orphans(List<RowKey> keys, int among) {}
+
   /** The outcome of one page of a channel. */
-  private record Step(List<RowKey> suspects, Optional<Cursor> rest) {}
+  private record Step(Orphans suspects, Optional<Cursor> rest) {}
 
   private final SourceRows source;
   private final StoredMessages target;
@@ -133,7 +140,7 @@ final class SuspectFinder {
   }
 
   /** Finds the copied messages without a row, in the channels whose own tokens lie in the range. */
-  void onlyInWeir(TokenRange range, Consumer<List<RowKey>> suspects) {
+  void onlyInWeir(TokenRange range, Consumer<Orphans> suspects) {
     Optional<ChannelId> last = Optional.empty();
     while (true) {
       List<ChannelId> channels = target.channels(range, last, CHANNELS_PER_PAGE);
@@ -146,7 +153,7 @@ final class SuspectFinder {
   }
 
   /** Reads the whole channel, because only the application knows which ids a partition holds. */
-  void onlyInWeir(KeyPrefix partition, Consumer<List<RowKey>> suspects) {
+  void onlyInWeir(KeyPrefix partition, Consumer<Orphans> suspects) {
     onlyInWeir(
         List.of(keys.channelOf(partition.values())),
         key -> key.partition().equals(partition.values()),
@@ -155,7 +162,7 @@ final class SuspectFinder {
 
   /** Reads one page each of a few channels at a time. {@code suspects} runs on this thread. */
   private void onlyInWeir(
-      List<ChannelId> channels, Predicate<RowKey> selected, Consumer<List<RowKey>> suspects) {
+      List<ChannelId> channels, Predicate<RowKey> selected, Consumer<Orphans> suspects) {
     var open = new ArrayDeque<Cursor>();
     channels.forEach(channel -> open.add(new Cursor(channel, Slice.newest())));
     while (!open.isEmpty()) {
@@ -176,16 +183,18 @@ final class SuspectFinder {
 
   private Step step(Cursor cursor, Predicate<RowKey> selected) {
     Page page = target.page(cursor.channel, cursor.slice, History.MAX_LIMIT);
-    List<RowKey> suspects =
+    List<RowKey> copied =
         page.messages().stream()
             .flatMap(message -> keys.origin(cursor.channel, message).stream())
             .filter(selected)
-            .collect(groupingBy(RowKey::partition))
-            .values()
-            .stream()
+            .toList();
+    List<RowKey> missing =
+        copied.stream().collect(groupingBy(RowKey::partition)).values().stream()
             .flatMap(partition -> partition.stream().gather(windowFixed(SourceRows.MAX_IDS)))
             .flatMap(some -> source.missing(some).stream())
             .toList();
-    return new Step(suspects, page.older().map(older -> new Cursor(cursor.channel, older)));
+    return new Step(
+        new Orphans(missing, copied.size()),
+        page.older().map(older -> new Cursor(cursor.channel, older)));
   }
 }
