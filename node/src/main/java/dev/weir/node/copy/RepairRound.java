@@ -5,6 +5,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +20,9 @@ final class RepairRound {
 
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final int MAX_DOUBLINGS = 6;
+
+  /** After this many errors in a row, a round starts no further repair of that table. */
+  static final int MAX_ERRORS_IN_A_ROW = 8;
 
   /** The rows under a key prefix. */
   record Rows(String table, List<ByteBuffer> values) {}
@@ -42,6 +47,8 @@ final class RepairRound {
   private final Map<Rows, MissedKey> failed = new LinkedHashMap<>();
   private final Map<Rows, Repair> untried = new LinkedHashMap<>();
   private final List<List<Repair>> due = new ArrayList<>();
+  private final Map<String, Integer> errorsInARow = new HashMap<>();
+  private boolean hasRepaired;
 
   /** Groups {@code keys}, which were read at {@code nowMillis}. */
   RepairRound(List<MissedKey> keys, ToIntFunction<String> partitionColumns, long nowMillis) {
@@ -82,11 +89,40 @@ final class RepairRound {
     return due;
   }
 
-  synchronized void succeeded(Repair repair) {
-    untried.remove(repair.rows());
+  /** Like {@link #due}, in an order that keeps a new key from waiting behind old ones that fail. */
+  List<List<Repair>> dueNewestFirst() {
+    Comparator<List<Repair>> byAge =
+        Comparator.comparingLong(each -> each.getFirst().oldestMillis());
+    return due.stream().sorted(byAge.reversed()).toList();
   }
 
-  /** Records a repair that a database failed, or that left a difference. */
+  /** False while the repair's table is given up, so that a full target costs the source little. */
+  synchronized boolean mayStart(Repair repair) {
+    return errorsInARow.getOrDefault(repair.rows().table(), 0) < MAX_ERRORS_IN_A_ROW;
+  }
+
+  /** Whether errors have ended the repairs of a table. */
+  synchronized boolean hasGivenUp() {
+    return errorsInARow.values().stream().anyMatch(errors -> errors >= MAX_ERRORS_IN_A_ROW);
+  }
+
+  synchronized boolean hasRepaired() {
+    return hasRepaired;
+  }
+
+  synchronized void succeeded(Repair repair) {
+    untried.remove(repair.rows());
+    errorsInARow.remove(repair.rows().table());
+    hasRepaired = true;
+  }
+
+  /** Records a repair that ended with a database's error. */
+  synchronized void failedWithError(Repair repair, long nowMillis) {
+    errorsInARow.merge(repair.rows().table(), 1, Integer::sum);
+    failed(repair, nowMillis);
+  }
+
+  /** Records a repair that left a difference. */
   synchronized void failed(Repair repair, long nowMillis) {
     Rows rows = repair.rows();
     long next = nowMillis + (FIRST_RETRY.toMillis() << Math.min(repair.tries(), MAX_DOUBLINGS));

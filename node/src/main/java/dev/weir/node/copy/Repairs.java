@@ -5,6 +5,7 @@ import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.MissedKey;
+import dev.weir.node.copy.state.MissedKeyTable;
 import dev.weir.node.copy.state.Participant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Works through all nodes' logs of missed keys, while this node is the repairer. One thread calls
@@ -30,11 +30,13 @@ final class Repairs {
   private static final int MAX_ROUND_KEYS = 10_000;
   private static final long MAX_ROUND_BYTES = 8 << 20;
 
+  /** A round that is unlikely to repair anything stops reading the logs after this many keys. */
+  private static final int SMALL_ROUND_KEYS = 100;
+
   /** No repair starts later in a round, so that the lag is measured this often. */
   private static final Duration ROUND = Duration.ofSeconds(3);
 
   private static final int PARALLEL_PARTITIONS = 8;
-  private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration HELD = Duration.ofSeconds(2);
 
   /** Ended participants stay for their counts, up to this number. */
@@ -50,14 +52,13 @@ final class Repairs {
 
   private final RunParts run;
   private final CopyHost host;
-  private final LongAdder succeeded;
+  private final RepairBackoff backoff = new RepairBackoff();
   private volatile long repairedUpToMillis;
   private volatile Optional<String> problem = Optional.empty();
 
   Repairs(RunParts run) {
     this.run = run;
     this.host = run.host();
-    this.succeeded = run.metrics().repaired;
   }
 
   /** Every key missed before this time is repaired; 0 until this node has been the repairer. */
@@ -74,21 +75,21 @@ final class Repairs {
   Duration step() {
     if (!hasTurn(run.lease().record())) {
       problem = Optional.empty();
-      return IDLE;
+      return RepairBackoff.IDLE;
     }
     Runnable guard = run.lease().guard(record -> hasTurn(record) && mayRepair(record));
     run.missed().flush();
     long began = host.millis();
     Roster roster = run.roster();
-    Batch batch = read(roster);
-    if (!mayRepair(run.lease().record()) || run.copiers().problem().isPresent()) {
+    boolean isHeld = !mayRepair(run.lease().record()) || run.copiers().problem().isPresent();
+    Batch batch = read(roster, isHeld || backoff.isFailing());
+    if (isHeld) {
       publish(batch, batch.keys(), began);
       return HELD;
     }
     var round =
         new RepairRound(
             batch.keys(), table -> run.copiers().of(table).partitionColumns(), host.millis());
-    long before = succeeded.sum();
     if (!round.due().isEmpty() || !batch.complete()) {
       repairAll(round, guard);
       run.missed().append(round.left());
@@ -96,7 +97,7 @@ final class Repairs {
     }
     publish(batch, round.left(), began);
     forgetEnded(roster);
-    return succeeded.sum() > before ? Duration.ZERO : IDLE;
+    return backoff.pauseAfter(round);
   }
 
   /** Before the history ends, one of its pages could bring back a row that a repair has deleted. */
@@ -109,7 +110,9 @@ final class Repairs {
     return record.state() == CopyRecord.State.RUNNING;
   }
 
-  private Batch read(Roster roster) {
+  private Batch read(Roster roster, boolean isSmall) {
+    int maxKeys = isSmall ? SMALL_ROUND_KEYS : MAX_ROUND_KEYS;
+    MissedKeyTable logs = run.tables().missedKeys();
     List<Participant> owners =
         new ArrayList<>(roster.all().stream().filter(each -> each.backlog() > 0).toList());
     // In a random order, a long log starves no other.
@@ -120,10 +123,13 @@ final class Repairs {
     for (Participant owner : owners) {
       long position = owner.repaired();
       while (position < owner.listed()) {
-        if (keys.size() >= MAX_ROUND_KEYS || bytes >= MAX_ROUND_BYTES) {
+        if (keys.size() >= maxKeys || bytes >= MAX_ROUND_BYTES) {
           return new Batch(keys, ends, false);
         }
-        List<MissedKey> more = run.tables().missedKeys().read(owner.incarnation(), position);
+        List<MissedKey> more =
+            isSmall
+                ? logs.readRow(owner.incarnation(), position)
+                : logs.read(owner.incarnation(), position);
         if (more.isEmpty()) {
           skipIfLost(owner, position);
           return new Batch(keys, ends, false);
@@ -159,10 +165,10 @@ final class Repairs {
     try (ExecutorService threads =
         Executors.newFixedThreadPool(
             PARALLEL_PARTITIONS, Thread.ofVirtual().name("weir-copy-repair").factory())) {
-      for (List<Repair> partition : round.due()) {
+      for (List<Repair> partition : backoff.isFailing() ? round.dueNewestFirst() : round.due()) {
         threads.execute(() ->
             partition.stream()
-                .takeWhile(_ -> host.nanos() - deadlineNanos < 0)
+                .takeWhile(repair -> host.nanos() - deadlineNanos < 0 && round.mayStart(repair))
                 .forEach(repair -> repair(repair, round, guard)));
       }
     }
@@ -176,7 +182,7 @@ final class Repairs {
       KeyPrefix key = new KeyPrefix(repair.rows().values());
       if (run.copiers().of(table).rows().repair(key, progress(table, guard))) {
         round.succeeded(repair);
-        succeeded.increment();
+        run.metrics().repaired.increment();
       } else {
         round.failed(repair, host.millis());
         if (repair.tries() > 1) {
@@ -186,7 +192,7 @@ final class Repairs {
     } catch (CancellationException _) {
       // The key stays untried.
     } catch (RuntimeException e) {
-      round.failed(repair, host.millis());
+      round.failedWithError(repair, host.millis());
       report(table, Problems.describe(e));
     }
   }

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CopyControlIT {
 
   private static final int ROWS = 200;
+  private static final int REFUSED_ROWS = 150;
   private static final String KEYSPACE = "copy_control_it";
   private static final String TABLE = "copy_control_app.notes";
 
@@ -90,6 +91,7 @@ class CopyControlIT {
     history_pauses_andOutlivesADeadNode();
     comparison_findsADifference_andResumes();
     turnedReads_surviveACleanRestart_butNoGap(database.contactPoints().getFirst());
+    refusedRepairs_spareTheSource_andGoOnLater();
     stop_endsTheWork();
   }
 
@@ -170,6 +172,44 @@ class CopyControlIT {
     startNode("b");
     assertThat(status().reads().held().orElseThrow()).contains("b ended without a clean stop");
     await().until(() -> textOf(5).equals("note 5"));
+  }
+
+  /** An index makes the target refuse long texts, while it still answers reads. */
+  private void refusedRepairs_spareTheSource_andGoOnLater() {
+    target.execute("CREATE INDEX by_text ON " + TABLE + " (text) USING 'legacy_local_table'");
+    post("/copy/pause");
+    for (int id = ROWS; id < ROWS + REFUSED_ROWS; id++) {
+      application.execute(
+          "INSERT INTO " + TABLE + " (id, text) VALUES (?, ?)", id, "x".repeat(1 << 16));
+    }
+    awaitStatus(view -> view.writes().missedKeys() >= REFUSED_ROWS);
+    long reads = sourceReads();
+    long passed = passedKeys();
+
+    post("/copy/start");
+    await().until(() -> passedKeys() >= passed + REFUSED_ROWS);
+    assertThat(sourceReads() - reads).isBetween(1L, REFUSED_ROWS - 1L);
+    awaitStatus(view -> view.problems().toString().contains("cannot repair a key"));
+
+    target.execute("DROP INDEX copy_control_app.by_text");
+    awaitStatus(view -> view.writes().missedKeys() == 0 && view.problems().isEmpty());
+    assertThat(target.execute("SELECT id FROM " + TABLE).all())
+        .filteredOn(row -> row.getInt(0) >= ROWS)
+        .hasSize(REFUSED_ROWS);
+  }
+
+  private long sourceReads() {
+    String cql =
+        "SELECT count FROM system_views.local_read_latency"
+            + " WHERE keyspace_name = 'copy_control_app' AND table_name = 'notes'";
+    return source.execute(cql).all().getFirst().getLong(0);
+  }
+
+  /** The keys that rounds of repairs have taken from the logs. */
+  private long passedKeys() {
+    return tables.participants().read(record().id()).stream()
+        .mapToLong(Participant::repaired)
+        .sum();
   }
 
   private CopyRecord record() {

@@ -1,13 +1,18 @@
 package dev.weir.node.copy;
 
+import static dev.weir.node.copy.RepairRound.MAX_ERRORS_IN_A_ROW;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.type.DataTypes;
+import dev.weir.node.copy.RepairRound.Repair;
 import dev.weir.node.copy.state.MissedKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -80,5 +85,53 @@ class MissedKeysTest {
     RepairRound next = round(left.getLast());
     assertThat(next.due()).isEmpty();
     assertThat(next.left()).containsExactly(left.getLast());
+  }
+
+  @Test
+  void errorsInARow_endTheRepairsOfTheirTable_andLoseNoKey() {
+    List<MissedKey> keys = new ArrayList<>();
+    for (int i = 0; i < 2 * MAX_ERRORS_IN_A_ROW + 1; i++) {
+      keys.add(missed("p" + i, 1));
+    }
+    keys.add(MissedKey.of("k.other", key("a"), 1));
+    RepairRound round = new RepairRound(keys, _ -> 1, NOW);
+    Iterator<Repair> due = round.due().stream().map(List::getFirst).iterator();
+
+    for (int i = 1; i < MAX_ERRORS_IN_A_ROW; i++) {
+      round.failedWithError(due.next(), NOW);
+    }
+    round.succeeded(due.next());
+    for (int i = 0; i < MAX_ERRORS_IN_A_ROW; i++) {
+      assertThat(round.hasGivenUp()).isFalse();
+      round.failedWithError(due.next(), NOW);
+    }
+
+    assertThat(round.hasGivenUp()).isTrue();
+    assertThat(round.mayStart(due.next())).isFalse();
+    assertThat(round.mayStart(due.next())).as("another table").isTrue();
+    assertThat(round.left()).hasSize(keys.size() - 1);
+  }
+
+  @Test
+  void failedRounds_becomeRare_untilARepairSucceeds() {
+    MissedKey[] keys =
+        IntStream.range(0, MAX_ERRORS_IN_A_ROW)
+            .mapToObj(i -> missed("p" + i, i))
+            .toArray(MissedKey[]::new);
+    RepairRound failed = round(keys);
+    failed.due().forEach(partition -> failed.failedWithError(partition.getFirst(), NOW));
+    RepairBackoff backoff = new RepairBackoff();
+
+    assertThat(Stream.generate(() -> backoff.pauseAfter(failed).toSeconds()).limit(5))
+        .containsExactly(1L, 2L, 4L, 8L, 8L);
+    assertThat(backoff.pauseAfter(round())).isEqualTo(RepairBackoff.IDLE);
+    assertThat(backoff.isFailing()).isTrue();
+
+    RepairRound mended = round(keys);
+    Repair newest = mended.dueNewestFirst().getFirst().getFirst();
+    assertThat(newest.oldestMillis()).isEqualTo(keys.length - 1);
+    mended.succeeded(newest);
+    assertThat(backoff.pauseAfter(mended)).isZero();
+    assertThat(backoff.isFailing()).isFalse();
   }
 }

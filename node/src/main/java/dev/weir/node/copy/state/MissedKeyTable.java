@@ -60,11 +60,20 @@ public final class MissedKeyTable {
 
   /** Returns some whole rows' keys from {@code position} on; none at the log's end. */
   public List<MissedKey> read(UUID incarnation, long position) {
+    return read(incarnation, position, ROWS_PER_READ);
+  }
+
+  /** Like {@link #read}, but returns one row's keys. */
+  public List<MissedKey> readRow(UUID incarnation, long position) {
+    return read(incarnation, position, 1);
+  }
+
+  private List<MissedKey> read(UUID incarnation, long position, int maxRows) {
     List<MissedKey> keys = new ArrayList<>();
     String cql =
         "SELECT position, keys FROM copy_missed_keys"
             + " WHERE incarnation = ? AND block = ? AND position >= ? LIMIT ?";
-    for (Row row : keyspace.run(cql, incarnation, position / BLOCK, position, ROWS_PER_READ)) {
+    for (Row row : keyspace.run(cql, incarnation, position / BLOCK, position, maxRows)) {
       if (row.getLong("position") != position + keys.size()) {
         // Replicas answer at different times, so a later row can show before an earlier one.
         break;
