@@ -45,12 +45,17 @@ final class Migration {
   private final Operator weir;
 
   Migration(TwoDatabases databases, ChatHistory history, SplittableRandom random) {
+    this(databases, history, random, databases.adminAddresses());
+  }
+
+  private Migration(
+      TwoDatabases databases, ChatHistory history, SplittableRandom random, String adminAddresses) {
     this.databases = databases;
     this.history = history;
     this.random = random;
     // Three minutes, and one more for every 200,000 rows.
     Duration waitLimit = Duration.ofMinutes(3 + history.channels() / 2_000);
-    this.weir = new Operator(databases.adminAddresses(), waitLimit);
+    this.weir = new Operator(adminAddresses, waitLimit);
   }
 
   void fill() {
@@ -65,7 +70,11 @@ final class Migration {
 
   /** The target gets its tables from the statements that the first plan prints. */
   void plan(Path directory) {
-    String file = writeFile(directory.resolve("to.yaml"));
+    String file =
+        writeFile(
+            directory.resolve("to.yaml"),
+            databases.targetAddress(),
+            TwoDatabases.TARGET_DATA_CENTER);
     ChatHistory.createKeyspace(databases.target(), TwoDatabases.TARGET_DATA_CENTER);
     Result refused = weir.run("plan", file, "-o", "json");
     assertThat(refused.status()).as(refused::toString).isEqualTo(ExitStatus.FAILED);
@@ -75,7 +84,18 @@ final class Migration {
     weir.must("plan", file);
   }
 
-  private String writeFile(Path path) {
+  /** Starts the copy that keeps the old source current, on the node in front of the target. */
+  Migration reverse(Path directory) {
+    var back = new Migration(databases, history, random.split(), databases.adminAddressOnTarget());
+    Path file = directory.resolve("back.yaml");
+    back.weir.must(
+        "plan", writeFile(file, databases.sourceAddress(), TwoDatabases.SOURCE_DATA_CENTER));
+    back.weir.must("start");
+    back.weir.awaitStatus("the node mirrors", view -> view.history().isPresent());
+    return back;
+  }
+
+  private static String writeFile(Path path, String address, String dataCenter) {
     String text =
         """
         tables: [chat.messages, chat.views]
@@ -83,7 +103,7 @@ final class Migration {
           contact-points: ["%s"]
           local-datacenter: %s
         """
-            .formatted(databases.targetAddress(), TwoDatabases.TARGET_DATA_CENTER);
+            .formatted(address, dataCenter);
     try {
       return Files.writeString(path, text).toString();
     } catch (IOException e) {
@@ -100,6 +120,10 @@ final class Migration {
       awaitShare(CopyView::history, points.next());
       inject(fault, load);
     }
+    awaitHistory();
+  }
+
+  void awaitHistory() {
     weir.awaitStatus(
         "the history is copied", view -> view.history().filter(Pass::succeeded).isPresent());
     weir.run("status");

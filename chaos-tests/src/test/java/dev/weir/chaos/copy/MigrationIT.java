@@ -6,12 +6,14 @@ import static dev.weir.chaos.copy.Migration.Fault.TARGET_FROZEN;
 import static dev.weir.chaos.copy.Migration.Fault.TARGET_KILLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.datastax.oss.driver.api.core.CqlSession;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.node.embedded.DatabaseTuning;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -32,6 +34,7 @@ class MigrationIT {
   private static final long LARGE = 1_000_000;
 
   private final long seed = Long.getLong("weir.copy.seed", System.nanoTime());
+  private final SplittableRandom random = new SplittableRandom(seed);
   private final long begun = System.nanoTime();
   private long phaseBegun = begun;
 
@@ -40,11 +43,8 @@ class MigrationIT {
 
   @Test
   void killedNodeAndFrozenTarget_leaveEqualRows() {
-    DatabaseTuning database =
-        patient(DatabaseTuning.DEFAULT.disposable(384))
-            .withYaml("tombstone_failure_threshold", "1000");
     migrate(
-        new ClusterTuning(database, ClusterTuning.SMALL.nodeJvm()),
+        tiny(),
         new ChatHistory(200, 2_000),
         (migration, load) -> {
           phase("copy", () -> migration.copy(load, List.of(NODE_KILLED, TARGET_FROZEN)));
@@ -74,23 +74,67 @@ class MigrationIT {
         });
   }
 
+  /** The application has left the source, which still holds its old rows and tombstones. */
+  @Test
+  @Tag("longest")
+  void copyInTheOtherDirection_keepsTheOldSourceCurrent() {
+    ChatHistory history = new ChatHistory(200, 2_000);
+    try (TwoDatabases databases = start(tiny(), history)) {
+      Migration forth = fillAndPlan(databases, history);
+      checkAfter(
+          forth,
+          new ApplicationLoad(databases.application(), history, random.split()),
+          load -> {
+            phase("copy", () -> forth.copy(load, List.of()));
+            phase("compare", () -> forth.compare(load, List.of()));
+          });
+
+      CqlSession moved = databases.serveTarget();
+      Migration back = forth.reverse(directory);
+      checkAfter(
+          back,
+          new ApplicationLoad(moved, history, random.split()),
+          load -> {
+            phase("copy back", back::awaitHistory);
+            phase("compare", () -> back.compare(load, List.of()));
+          });
+    }
+  }
+
   private void migrate(
       ClusterTuning tuning, ChatHistory history, BiConsumer<Migration, ApplicationLoad> underLoad) {
-    System.out.printf("seed %d, %s, logs in %s%n", seed, history, directory);
-    SplittableRandom random = new SplittableRandom(seed);
-    try (TwoDatabases databases = new TwoDatabases(tuning, directory)) {
-      endPhase("start");
-      Migration migration = new Migration(databases, history, random.split());
-      phase("fill the source", migration::fill);
-      phase("plan", () -> migration.plan(directory));
-      ApplicationLoad load = new ApplicationLoad(databases.application(), history, random.split());
-      try (load) {
-        underLoad.accept(migration, load);
-      }
-      System.out.println(load.summary());
-      assertThat(load.failures()).as("calls that failed or got wrong rows").isEmpty();
-      phase("check all rows", migration::checkRowsAndStop);
+    try (TwoDatabases databases = start(tuning, history)) {
+      Migration migration = fillAndPlan(databases, history);
+      checkAfter(
+          migration,
+          new ApplicationLoad(databases.application(), history, random.split()),
+          load -> underLoad.accept(migration, load));
     }
+  }
+
+  private TwoDatabases start(ClusterTuning tuning, ChatHistory history) {
+    System.out.printf("seed %d, %s, logs in %s%n", seed, history, directory);
+    TwoDatabases databases = new TwoDatabases(tuning, directory);
+    endPhase("start");
+    return databases;
+  }
+
+  private Migration fillAndPlan(TwoDatabases databases, ChatHistory history) {
+    Migration migration = new Migration(databases, history, random.split());
+    phase("fill the source", migration::fill);
+    phase("plan", () -> migration.plan(directory));
+    return migration;
+  }
+
+  /** Runs the steps, ends the load, and checks its calls and all rows. */
+  private void checkAfter(
+      Migration migration, ApplicationLoad load, Consumer<ApplicationLoad> steps) {
+    try (load) {
+      steps.accept(load);
+    }
+    System.out.println(load.summary());
+    assertThat(load.failures()).as("calls that failed or got wrong rows").isEmpty();
+    phase("check all rows", migration::checkRowsAndStop);
   }
 
   private void phase(String name, Runnable steps) {
@@ -103,6 +147,13 @@ class MigrationIT {
     System.out.printf(
         "== %s: %.0f s (%.0f s in all)%n", name, (now - phaseBegun) / 1e9, (now - begun) / 1e9);
     phaseBegun = now;
+  }
+
+  private static ClusterTuning tiny() {
+    DatabaseTuning database =
+        patient(DatabaseTuning.DEFAULT.disposable(384))
+            .withYaml("tombstone_failure_threshold", "1000");
+    return new ClusterTuning(database, ClusterTuning.SMALL.nodeJvm());
   }
 
   private static ClusterTuning small() {

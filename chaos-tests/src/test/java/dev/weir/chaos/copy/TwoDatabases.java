@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The processes of a migration: two databases, and two nodes with CQL endpoints on the first. */
@@ -38,6 +39,8 @@ final class TwoDatabases implements AutoCloseable {
       new CassandraMember("target", NETWORK + 102, TARGET_DATA_CENTER, "r1");
   private static final RegionPlan REGION =
       new RegionPlan(new Region(SOURCE_DATA_CENTER), 0, NETWORK + 101, List.of(node(1), node(2)));
+
+  private static final NodePlan NODE_ON_TARGET = node(3);
 
   private final Deque<Runnable> closers = new ArrayDeque<>();
   private final EmbeddedCassandra targetDatabase;
@@ -112,6 +115,23 @@ final class TwoDatabases implements AutoCloseable {
 
   String targetAddress() {
     return TARGET.address() + ":" + TARGET.cqlPort();
+  }
+
+  String sourceAddress() {
+    return REGION.databaseAddress() + ":" + CassandraMember.CQL_PORT;
+  }
+
+  /** Starts a third node in front of the target, and returns a session through its endpoint. */
+  CqlSession serveTarget() {
+    RegionPlan region =
+        new RegionPlan(new Region(TARGET_DATA_CENTER), 0, TARGET.address(), List.of(NODE_ON_TARGET))
+            .with(Map.of("database.create-replication", TARGET_DATA_CENTER + "=1"));
+    cluster.start(region, NODE_ON_TARGET);
+    return connect(NETWORK + 3, ENDPOINT_PORT, TARGET_DATA_CENTER);
+  }
+
+  String adminAddressOnTarget() {
+    return NODE_ON_TARGET.admin().toString();
   }
 
   /** Returns the value of {@code --admin} that names both nodes. */
