@@ -10,6 +10,8 @@ import dev.weir.chaos.bench.load.Contender;
 import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RoundPlan;
+import dev.weir.chaos.bench.load.RoundResult;
+import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.bench.rival.DsBulk;
@@ -32,8 +34,10 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class CopyScenario implements BenchScenario {
 
-  private static final RoundPlan FROZEN = new RoundPlan(16, Duration.ofSeconds(1), 12);
-  private static final RoundPlan FULL = new RoundPlan(16, Duration.ofSeconds(1), 4);
+  /** Six requests decide a round's p99, so telling 10 % apart takes many rounds. */
+  private static final RoundPlan FROZEN = new RoundPlan(150, Duration.ofSeconds(1), 40);
+
+  private static final RoundPlan FULL = new RoundPlan(150, Duration.ofSeconds(1), 20);
   private static final double RATE = 600;
   private static final int CHANNELS = 500;
   private static final String NO_COPY = "no copy";
@@ -128,12 +132,22 @@ final class CopyScenario implements BenchScenario {
       String label = "%.0f requests/s, target %s".formatted(rate, fault);
       List<Contender> sides = List.of(plain.sending(this::send), mirrored.sending(this::send));
       CopyView.Writes before = target.status().writes();
+      Map<String, List<RoundResult>> results = rounds.run(label, new OpenLoopLoad(rate), sides);
       report
-          .add(label, rounds.run(label, new OpenLoopLoad(rate), sides))
+          .add(label, results)
           .divide(COPY, NO_COPY)
           .judgePercentile(fault + "_p99", 99, atMost(1.1));
+      judgeSourceReads(fault, label, results);
       report.warn(rounds.warnings());
       countWrites(fault, before, target.status().writes());
+    }
+
+    /** The repairs' reads slow both sides alike, so the ratio of latencies would hide them. */
+    private void judgeSourceReads(
+        String fault, String label, Map<String, List<RoundResult>> results) {
+      RoundResult all = RoundResult.total(results.values().stream().flatMap(List::stream).toList());
+      String meaning = label + ": the source's reads ÷ the application's";
+      report.add(MeasuredRatio.single(fault + "_reads", meaning, 2 * all.queriesPerAnswer(), 1.1));
     }
 
     /** Every second request is a write. */
