@@ -89,11 +89,12 @@ final class RepairRound {
     return due;
   }
 
-  /** Like {@link #due}, in an order that keeps a new key from waiting behind old ones that fail. */
-  List<List<Repair>> dueNewestFirst() {
-    Comparator<List<Repair>> byAge =
-        Comparator.comparingLong(each -> each.getFirst().oldestMillis());
-    return due.stream().sorted(byAge.reversed()).toList();
+  /** Like {@link #due}, in an order in which no key waits for ever behind others that fail. */
+  List<List<Repair>> dueLeastTriedFirst() {
+    Comparator<Repair> order =
+        Comparator.comparingInt(Repair::tries)
+            .thenComparing(Repair::oldestMillis, Comparator.reverseOrder());
+    return due.stream().sorted(Comparator.comparing(List::getFirst, order)).toList();
   }
 
   /** False while the repair's table is given up, so that a full target costs the source little. */

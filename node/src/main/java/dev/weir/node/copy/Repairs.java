@@ -165,7 +165,8 @@ final class Repairs {
     try (ExecutorService threads =
         Executors.newFixedThreadPool(
             PARALLEL_PARTITIONS, Thread.ofVirtual().name("weir-copy-repair").factory())) {
-      for (List<Repair> partition : backoff.isFailing() ? round.dueNewestFirst() : round.due()) {
+      for (List<Repair> partition :
+          backoff.isFailing() ? round.dueLeastTriedFirst() : round.due()) {
         threads.execute(() ->
             partition.stream()
                 .takeWhile(repair -> host.nanos() - deadlineNanos < 0 && round.mayStart(repair))

@@ -128,10 +128,18 @@ class MissedKeysTest {
     assertThat(backoff.isFailing()).isTrue();
 
     RepairRound mended = round(keys);
-    Repair newest = mended.dueNewestFirst().getFirst().getFirst();
-    assertThat(newest.oldestMillis()).isEqualTo(keys.length - 1);
-    mended.succeeded(newest);
+    mended.succeeded(mended.due().getFirst().getFirst());
     assertThat(backoff.pauseAfter(mended)).isZero();
     assertThat(backoff.isFailing()).isFalse();
+  }
+
+  @Test
+  void afterFailedRounds_theLeastTriedKeyComesFirst_andAmongThoseTheNewest() {
+    RepairRound round =
+        round(new MissedKey("k.t", key("tried"), 9, NOW, 1), missed("old", 1), missed("new", 2));
+
+    assertThat(round.dueLeastTriedFirst())
+        .map(repairs -> repairs.getFirst().rows().values())
+        .containsExactly(key("new"), key("old"), key("tried"));
   }
 }

@@ -75,6 +75,11 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
     return slots.build().toArray();
   }
 
+  /** Returns the slots of the rows that {@link #reportKnownRowsTo} reports. */
+  int[] knownSlots() {
+    return IntStream.of(slots()).filter(slot -> slot != UnfinishedWrites.ANY_PARTITION).toArray();
+  }
+
   boolean mayEmptyRow() {
     return statements.stream().anyMatch(StatementKeys::mayEmptyRow);
   }

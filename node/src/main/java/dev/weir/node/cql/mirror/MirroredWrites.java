@@ -162,7 +162,7 @@ public final class MirroredWrites {
             target.recordSuccess();
             mirror.mirrored.increment();
             if (write.mayEmptyRow() || mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
-              mirror.unfinished.miss(slots);
+              mirror.unfinished.miss(write.knownSlots());
               write.reportKnownRowsTo(active.plan().missed());
             }
           } else {

@@ -171,6 +171,15 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
     assertThat(mayEmptyRow("v = ?, m = ?", UNSET_VALUE, UNSET_VALUE)).isFalse();
   }
 
+  @Test
+  void mirroredWriteWithAnUnknownKey_holdsBackNoRead() {
+    CopiedWrite write =
+        analyse("UPDATE t SET v = :x, w = :x WHERE a = :a AND \"B\" = 2").orElseThrow();
+
+    assertThat(write.slots()).containsExactly(UnfinishedWrites.ANY_PARTITION);
+    assertThat(write.knownSlots()).isEmpty();
+  }
+
   private boolean mayEmptyRow(String assignments, @Nullable ByteBuffer... values) {
     String text = "UPDATE t SET " + assignments + " WHERE a = 1 AND \"B\" = 2";
     return analyse(text, Arrays.asList(values), Map.of()).orElseThrow().mayEmptyRow();
