@@ -35,9 +35,9 @@ import java.util.concurrent.atomic.AtomicLong;
 final class CopyScenario implements BenchScenario {
 
   /** Six requests decide a round's p99, so telling 10 % apart takes many rounds. */
-  private static final RoundPlan FROZEN = new RoundPlan(150, Duration.ofSeconds(1), 40);
+  private static final RoundPlan FULL = new RoundPlan(150, Duration.ofSeconds(1), 40);
 
-  private static final RoundPlan FULL = new RoundPlan(150, Duration.ofSeconds(1), 20);
+  private static final RoundPlan FROZEN = new RoundPlan(150, Duration.ofSeconds(1), 20);
   private static final double RATE = 600;
   private static final int CHANNELS = 500;
   private static final String NO_COPY = "no copy";
@@ -111,11 +111,11 @@ final class CopyScenario implements BenchScenario {
       setup.fill(CHANNELS);
       target.plan("chat.messages");
       target.copyHistory();
+      target.runOutOfSpace();
+      compare("full", FULL, plain);
       try (var _ = setup.freeze(target.pid())) {
         compare("frozen", FROZEN, plain);
       }
-      target.runOutOfSpace();
-      compare("full", FULL, plain);
       report.add(new ResultTable("writes", List.of("target", "mirrored", "dropped"), writes));
     }
 

@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** A second database, and the copies that one node makes to it. Methods block. */
@@ -117,22 +116,17 @@ final class CopyTarget implements AutoCloseable {
    * guardrail for a full disk would spare every client of a database without logins.
    */
   void runOutOfSpace() {
-    Eventually.await("the target to accept writes", () -> tryWrite().isEmpty(), ticker);
     // Prepared statements keep the old options, unless gc_grace_seconds changes too.
     session().execute("ALTER TABLE chat.messages WITH cdc = true AND gc_grace_seconds = 86400");
-    Eventually.await(
-        "the target to refuse writes",
-        () -> tryWrite().filter(WriteFailureException.class::isInstance).isPresent(),
-        ticker);
+    Eventually.await("the target to refuse writes", this::refusesWrites, ticker);
   }
 
-  /** Returns the failure, if any. */
-  private Optional<Throwable> tryWrite() {
+  private boolean refusesWrites() {
     try {
       direct.write(0, 0).toCompletableFuture().join();
-      return Optional.empty();
+      return false;
     } catch (CompletionException e) {
-      return Optional.ofNullable(e.getCause());
+      return e.getCause() instanceof WriteFailureException;
     }
   }
 
