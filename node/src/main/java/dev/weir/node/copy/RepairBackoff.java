@@ -3,12 +3,14 @@ package dev.weir.node.copy;
 import java.time.Duration;
 
 /**
- * Sets the pause between rounds of repairs. Each repair reads the source, which also serves the
- * application, so rounds are rare while a database fails them. Not thread-safe.
+ * Sets the pace of repairs. Each repair reads the source, which also serves the application. So
+ * while a database fails them, a rare round probes it with one repair. Not thread-safe.
  */
 final class RepairBackoff {
 
   static final Duration IDLE = Duration.ofMillis(500);
+
+  private static final int PARALLEL_PARTITIONS = 8;
 
   /** Each failed round doubles the pause, up to 8 s. */
   private static final int MAX_DOUBLINGS = 4;
@@ -18,6 +20,11 @@ final class RepairBackoff {
   /** Whether errors have ended a round since the last successful repair. */
   boolean isFailing() {
     return doublings > 0;
+  }
+
+  /** The repairs that run at a time. As many errors in a row end a table's round. */
+  int parallelism() {
+    return isFailing() ? 1 : PARALLEL_PARTITIONS;
   }
 
   Duration pauseAfter(RepairRound round) {

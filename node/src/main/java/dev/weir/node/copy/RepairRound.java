@@ -21,9 +21,6 @@ final class RepairRound {
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final int MAX_DOUBLINGS = 6;
 
-  /** After this many errors in a row, a round starts no further repair of that table. */
-  static final int MAX_ERRORS_IN_A_ROW = 8;
-
   /** The rows under a key prefix. */
   record Rows(String table, List<ByteBuffer> values) {}
 
@@ -48,10 +45,20 @@ final class RepairRound {
   private final Map<Rows, Repair> untried = new LinkedHashMap<>();
   private final List<List<Repair>> due = new ArrayList<>();
   private final Map<String, Integer> errorsInARow = new HashMap<>();
+  private final int maxErrorsInARow;
   private boolean hasRepaired;
 
-  /** Groups {@code keys}, which were read at {@code nowMillis}. */
-  RepairRound(List<MissedKey> keys, ToIntFunction<String> partitionColumns, long nowMillis) {
+  /**
+   * Groups {@code keys}, which were read at {@code nowMillis}.
+   *
+   * @param maxErrorsInARow after this many, the round starts no further repair of that table
+   */
+  RepairRound(
+      List<MissedKey> keys,
+      ToIntFunction<String> partitionColumns,
+      int maxErrorsInARow,
+      long nowMillis) {
+    this.maxErrorsInARow = maxErrorsInARow;
     Map<Rows, Map<Rows, Repair>> partitions = new LinkedHashMap<>();
     for (MissedKey key : keys) {
       if (key.sinceMillis() > nowMillis) {
@@ -99,12 +106,12 @@ final class RepairRound {
 
   /** False while the repair's table is given up, so that a full target costs the source little. */
   synchronized boolean mayStart(Repair repair) {
-    return errorsInARow.getOrDefault(repair.rows().table(), 0) < MAX_ERRORS_IN_A_ROW;
+    return errorsInARow.getOrDefault(repair.rows().table(), 0) < maxErrorsInARow;
   }
 
   /** Whether errors have ended the repairs of a table. */
   synchronized boolean hasGivenUp() {
-    return errorsInARow.values().stream().anyMatch(errors -> errors >= MAX_ERRORS_IN_A_ROW);
+    return errorsInARow.values().stream().anyMatch(errors -> errors >= maxErrorsInARow);
   }
 
   synchronized boolean hasRepaired() {

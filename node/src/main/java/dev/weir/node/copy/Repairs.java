@@ -36,7 +36,6 @@ final class Repairs {
   /** No repair starts later in a round, so that the lag is measured this often. */
   private static final Duration ROUND = Duration.ofSeconds(3);
 
-  private static final int PARALLEL_PARTITIONS = 8;
   private static final Duration HELD = Duration.ofSeconds(2);
 
   /** Ended participants stay for their counts, up to this number. */
@@ -89,7 +88,10 @@ final class Repairs {
     }
     var round =
         new RepairRound(
-            batch.keys(), table -> run.copiers().of(table).partitionColumns(), host.millis());
+            batch.keys(),
+            table -> run.copiers().of(table).partitionColumns(),
+            backoff.parallelism(),
+            host.millis());
     if (!round.due().isEmpty() || !batch.complete()) {
       repairAll(round, guard);
       run.missed().append(round.left());
@@ -164,7 +166,7 @@ final class Repairs {
     long deadlineNanos = host.nanos() + ROUND.toNanos();
     try (ExecutorService threads =
         Executors.newFixedThreadPool(
-            PARALLEL_PARTITIONS, Thread.ofVirtual().name("weir-copy-repair").factory())) {
+            backoff.parallelism(), Thread.ofVirtual().name("weir-copy-repair").factory())) {
       for (List<Repair> partition :
           backoff.isFailing() ? round.dueLeastTriedFirst() : round.due()) {
         threads.execute(() ->

@@ -1,6 +1,5 @@
 package dev.weir.node.copy;
 
-import static dev.weir.node.copy.RepairRound.MAX_ERRORS_IN_A_ROW;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class MissedKeysTest {
 
   private static final long NOW = 1_000;
+  private static final int MAX_ERRORS_IN_A_ROW = 3;
 
   private static List<ByteBuffer> key(String path) {
     return Stream.of(path.split("/")).map(UTF_8::encode).toList();
@@ -30,7 +30,7 @@ class MissedKeysTest {
   }
 
   private static RepairRound round(MissedKey... keys) {
-    return new RepairRound(List.of(keys), _ -> 1, NOW);
+    return new RepairRound(List.of(keys), _ -> 1, MAX_ERRORS_IN_A_ROW, NOW);
   }
 
   @Test
@@ -94,7 +94,7 @@ class MissedKeysTest {
       keys.add(missed("p" + i, 1));
     }
     keys.add(MissedKey.of("k.other", key("a"), 1));
-    RepairRound round = new RepairRound(keys, _ -> 1, NOW);
+    RepairRound round = new RepairRound(keys, _ -> 1, MAX_ERRORS_IN_A_ROW, NOW);
     Iterator<Repair> due = round.due().stream().map(List::getFirst).iterator();
 
     for (int i = 1; i < MAX_ERRORS_IN_A_ROW; i++) {
@@ -125,7 +125,7 @@ class MissedKeysTest {
     assertThat(Stream.generate(() -> backoff.pauseAfter(failed).toSeconds()).limit(5))
         .containsExactly(1L, 2L, 4L, 8L, 8L);
     assertThat(backoff.pauseAfter(round())).isEqualTo(RepairBackoff.IDLE);
-    assertThat(backoff.isFailing()).isTrue();
+    assertThat(backoff.parallelism()).isOne();
 
     RepairRound mended = round(keys);
     mended.succeeded(mended.due().getFirst().getFirst());
