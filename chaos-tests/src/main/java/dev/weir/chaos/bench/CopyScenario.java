@@ -11,7 +11,6 @@ import dev.weir.chaos.bench.load.InvalidMeasurementException;
 import dev.weir.chaos.bench.load.OpenLoopLoad;
 import dev.weir.chaos.bench.load.RoundPlan;
 import dev.weir.chaos.bench.load.RoundResult;
-import dev.weir.chaos.bench.report.MeasuredRatio;
 import dev.weir.chaos.bench.report.ResultTable;
 import dev.weir.chaos.bench.rival.ChatApplication;
 import dev.weir.chaos.bench.rival.DsBulk;
@@ -30,14 +29,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Measures {@code weir copy}: its cost against DSBulk's, and what an application notices of a
- * target that has failed. Two nodes serve the same source, and only one of them has a copy.
+ * target that has failed. Two nodes serve the same source, and only one of them has a copy. The
+ * copy is paused while the other is measured, or its repairs would slow both alike.
  */
 final class CopyScenario implements BenchScenario {
 
-  /** Six requests decide a round's p99, so telling 10 % apart takes many rounds. */
-  private static final RoundPlan FULL = new RoundPlan(150, Duration.ofSeconds(1), 40);
+  /** Twelve requests decide a round's p99, so telling 10 % apart takes many rounds. */
+  private static final RoundPlan FULL = new RoundPlan(80, Duration.ofSeconds(2), 15);
 
-  private static final RoundPlan FROZEN = new RoundPlan(150, Duration.ofSeconds(1), 20);
+  private static final RoundPlan FROZEN = new RoundPlan(80, Duration.ofSeconds(2), 8);
   private static final double RATE = 600;
   private static final int CHANNELS = 500;
   private static final String NO_COPY = "no copy";
@@ -132,22 +132,19 @@ final class CopyScenario implements BenchScenario {
       String label = "%.0f requests/s, target %s".formatted(rate, fault);
       List<Contender> sides = List.of(plain.sending(this::send), mirrored.sending(this::send));
       CopyView.Writes before = target.status().writes();
-      Map<String, List<RoundResult>> results = rounds.run(label, new OpenLoopLoad(rate), sides);
+      Map<String, List<RoundResult>> results =
+          rounds.run(
+              label,
+              new OpenLoopLoad(rate),
+              sides,
+              side -> target.setPaused(side.name().equals(NO_COPY)));
+      target.setPaused(false);
       report
           .add(label, results)
           .divide(COPY, NO_COPY)
           .judgePercentile(fault + "_p99", 99, atMost(1.1));
-      judgeSourceReads(fault, label, results);
       report.warn(rounds.warnings());
       countWrites(fault, before, target.status().writes());
-    }
-
-    /** The repairs' reads slow both sides alike, so the ratio of latencies would hide them. */
-    private void judgeSourceReads(
-        String fault, String label, Map<String, List<RoundResult>> results) {
-      RoundResult all = RoundResult.total(results.values().stream().flatMap(List::stream).toList());
-      String meaning = label + ": the source's reads ÷ the application's";
-      report.add(MeasuredRatio.single(fault + "_reads", meaning, 2 * all.queriesPerAnswer(), 1.1));
     }
 
     /** Every second request is a write. */

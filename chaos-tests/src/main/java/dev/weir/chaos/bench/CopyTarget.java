@@ -33,6 +33,9 @@ final class CopyTarget implements AutoCloseable {
   private static final Duration HISTORY_LIMIT = Duration.ofMinutes(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+  /** A node polls the copy's state every second. */
+  private static final Duration NOTICED_WITHIN = Duration.ofMillis(1_200);
+
   /** The log of changes has less space than one of its segments needs. */
   private static final DatabaseTuning TUNING =
       ClusterTuning.FAST
@@ -45,6 +48,7 @@ final class CopyTarget implements AutoCloseable {
   private final Ticker ticker;
   private final EmbeddedCassandra database;
   private final ChatApplication direct;
+  private boolean isPaused;
 
   /**
    * Starts the database, with the table of {@link ChatApplication}.
@@ -105,6 +109,15 @@ final class CopyTarget implements AutoCloseable {
 
   CopyView status() {
     return admin.get(node, "/copy", CopyView.class);
+  }
+
+  /** Pauses or resumes the copy, and waits until the node has noticed. */
+  void setPaused(boolean paused) {
+    if (paused != isPaused) {
+      isPaused = paused;
+      admin.post(node, paused ? "/copy/pause" : "/copy/start", CopyView.class);
+      Eventually.sleep(NOTICED_WITHIN, ticker);
+    }
   }
 
   void stopCopy() {

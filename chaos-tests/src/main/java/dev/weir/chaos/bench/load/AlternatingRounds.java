@@ -57,12 +57,19 @@ public final class AlternatingRounds {
    */
   public Map<String, List<RoundResult>> run(
       String what, LoadGenerator load, List<Contender> contenders) {
+    return run(what, load, contenders, _ -> {});
+  }
+
+  /** Also runs {@code beforeTurn}, unmeasured, before each of a contender's rounds. */
+  public Map<String, List<RoundResult>> run(
+      String what, LoadGenerator load, List<Contender> contenders, Consumer<Contender> beforeTurn) {
     warmUp(what, load, contenders);
     Map<String, List<RoundResult>> results = new LinkedHashMap<>();
     contenders.forEach(contender -> results.put(contender.name(), new ArrayList<>()));
     for (int round = 0; round < plan.rounds(); round++) {
       List<String> words = new ArrayList<>();
       for (Contender contender : SideOrder.of(contenders, round)) {
+        beforeTurn.accept(contender);
         RoundResult result = sample(what, load.inRound(round), contender);
         Objects.requireNonNull(results.get(contender.name())).add(result);
         words.add(
