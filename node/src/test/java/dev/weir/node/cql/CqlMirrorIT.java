@@ -246,6 +246,33 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Test
+  void refusingTarget_getsOneWriteAtATime_untilOneSucceeds() throws IOException {
+    direct("ALTER TABLE mirrored.t ADD only_source int");
+    try (var weir = new TestEndpoint(Map.of());
+        var target = new DatabaseRelay(SECOND)) {
+      Mirror mirror = mirror(weir, target.address());
+      RawDriver driver = weir.connect();
+      for (int i = 0; i < 16; i++) {
+        driver.query("UPDATE mirrored.t SET only_source = 1 WHERE k = 55");
+      }
+      eventually(() -> missed.size() == 16 && mirror.counts().queued() == 0);
+
+      target.hold();
+      driver.query(insert(55, "during the rest"));
+      assertThat(mirror.counts().queued()).isZero();
+      weir.nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+      driver.query(insert(55, "probe"));
+      driver.query(insert(55, "missed"));
+      assertThat(mirror.counts().queued()).isOne();
+
+      target.release();
+      eventually(() -> mirror.counts().mirrored() == 1);
+      driver.query(insert(55, "mirrored"));
+      eventually(() -> mirror.counts().mirrored() == 2);
+    }
+  }
+
+  @Test
   void turnedReads_comeFromTheTarget_unlessItLagsOrIsSlow() throws IOException {
     try (var weir = new TestEndpoint(Map.of());
         var target = new DatabaseRelay(SECOND)) {

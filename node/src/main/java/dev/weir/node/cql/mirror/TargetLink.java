@@ -27,13 +27,17 @@ import java.util.function.Consumer;
 
 /**
  * Runs drivers' frames on the target, under the copy's login. It prepares their statements there,
- * because the two databases may give them different ids. A failing target is left alone for a
- * moment. Runs on one event loop.
+ * because the two databases may give them different ids. A failing target gets one request after
+ * each rest, until one succeeds. Runs on one event loop.
  */
 final class TargetLink implements Upstream.Owner {
   private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration REST = Duration.ofSeconds(1);
   private static final int FAILURES_BEFORE_REST = 16;
+
+  /** Each probe doubles the rest, up to 4 s. */
+  private static final int MAX_DOUBLINGS = 2;
+
   private static final int MAX_IDS = 4_096;
 
   private final DatabaseConnector connector;
@@ -47,6 +51,7 @@ final class TargetLink implements Upstream.Owner {
 
   private Upstream upstream;
   private int failuresInARow;
+  private int doublings;
   private long restsUntilNanos;
   private boolean closed;
 
@@ -81,6 +86,10 @@ final class TargetLink implements Upstream.Owner {
       RequestKind kind,
       PreparedStatements texts,
       Consumer<Frame> callback) {
+    if (isFailing()) {
+      doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
+      rest();
+    }
     attempt(
         request,
         kind,
@@ -158,15 +167,25 @@ final class TargetLink implements Upstream.Owner {
   }
 
   void recordSuccess() {
+    if (isFailing()) {
+      restsUntilNanos = ticker.nanos();
+    }
     failuresInARow = 0;
+    doublings = 0;
   }
 
-  /** Only a success resets the count, so one failure after a rest starts the next rest. */
   void recordFailure() {
-    failuresInARow = Math.min(failuresInARow + 1, FAILURES_BEFORE_REST);
-    if (failuresInARow == FAILURES_BEFORE_REST) {
-      restsUntilNanos = ticker.nanos() + REST.toNanos();
+    if (!isFailing() && ++failuresInARow == FAILURES_BEFORE_REST) {
+      rest();
     }
+  }
+
+  private boolean isFailing() {
+    return failuresInARow == FAILURES_BEFORE_REST;
+  }
+
+  private void rest() {
+    restsUntilNanos = ticker.nanos() + (REST.toNanos() << doublings);
   }
 
   void close() {
@@ -184,7 +203,7 @@ final class TargetLink implements Upstream.Owner {
 
   @Override
   public void onDatabaseUnreachable() {
-    restsUntilNanos = ticker.nanos() + REST.toNanos();
+    rest();
     if (!closed) {
       upstream = new Upstream(connector, loop, this);
     }
