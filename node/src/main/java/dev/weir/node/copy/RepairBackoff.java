@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Sets the pace of repairs. Each repair reads the source, which also serves the application. So
- * while a database fails them, a rare round probes it with one repair. Not thread-safe.
+ * while a database fails them, rounds are rare and have one thread. Not thread-safe.
  */
 final class RepairBackoff {
 

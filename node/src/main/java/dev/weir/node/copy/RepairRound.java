@@ -96,7 +96,7 @@ final class RepairRound {
     return due;
   }
 
-  /** Like {@link #due}, in an order in which no key waits for ever behind others that fail. */
+  /** Like {@link #due}, but keys that keep failing come after the others. */
   List<List<Repair>> dueLeastTriedFirst() {
     Comparator<Repair> order =
         Comparator.comparingInt(Repair::tries)

@@ -130,6 +130,7 @@ public final class TurnedReads {
             mirror.targetReads.increment();
             respond.accept(answer);
           } else if (answer.opcode() == Opcode.RESULT) {
+            link.recordSuccess();
             // The source could not continue at the target's paging state.
             source.accept(respond);
           } else {
