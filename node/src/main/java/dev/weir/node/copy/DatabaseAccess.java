@@ -13,6 +13,7 @@ import dev.weir.node.store.DriverOptions;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.node.store.StoreConnection.Login;
 import dev.weir.node.store.netty.ContactPointResolver;
+import dev.weir.node.store.netty.StreamZeroGuard;
 import dev.weir.topology.NodeAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +55,7 @@ record DatabaseAccess(
       throw new WeirException(ErrorCode.DATABASE_UNREACHABLE, "cannot resolve " + contactPoints);
     }
     CqlSessionBuilder builder =
-        CqlSession.builder()
+        StreamZeroGuard.sessionBuilder()
             .addContactPoints(addresses)
             .withLocalDatacenter(datacenter)
             .withConfigLoader(configuration(keyspaces, threads));

@@ -55,7 +55,7 @@ record SessionNettyOptions(
 
   @Override
   public void afterChannelInitialized(Channel channel) {
-    // No extra handlers.
+    StreamZeroGuard.addTo(channel);
   }
 
   @Override
