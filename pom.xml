@@ -829,10 +829,22 @@
                         </and>
                       </not>
                     </condition>
-                    <fail message="The long trials need what is not here:${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.chromium}${lack.python}${lack.prometheus}">
+                    <condition else="" property="lack.gocql" value="${line.separator}  Go and gocql: install golang-go and golang-github-gocql-gocql-dev">
+                      <not>
+                        <and>
+                          <available file="go" filepath="${env.PATH}"/>
+                          <available file="/usr/share/gocode/src/github.com/gocql/gocql"/>
+                        </and>
+                      </not>
+                    </condition>
+                    <condition else="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.chromium}${lack.prometheus}" property="lack.beyond-core" value="">
+                      <equals arg1="${test.groups}" arg2="core"/>
+                    </condition>
+                    <property name="lack" value="${lack.java17}${lack.npm}${lack.python}${lack.gocql}${lack.beyond-core}"/>
+                    <fail message="The long trials need what is not here:${lack}">
                       <condition>
                         <not>
-                          <equals arg1="" arg2="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.java17}${lack.npm}${lack.chromium}${lack.python}${lack.prometheus}"/>
+                          <equals arg1="" arg2="${lack}"/>
                         </not>
                       </condition>
                     </fail>

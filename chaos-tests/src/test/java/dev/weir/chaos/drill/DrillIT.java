@@ -56,6 +56,7 @@ class DrillIT {
    * processes on two processors may miss the preconditions.
    */
   @Test
+  @Tag("core")
   void databaseLoss_appearsInTheReport() throws Exception {
     DrillReport told = databaseLoss();
     for (int again = 1; again < TRIES && told.outcome() == DrillOutcome.INCONCLUSIVE; again++) {

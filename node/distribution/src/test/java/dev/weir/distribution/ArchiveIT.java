@@ -43,6 +43,7 @@ class ArchiveIT {
   }
 
   @Test
+  @Tag("core")
   void node_servesAndStops() throws Exception {
     try (var node =
         new InstalledNode(weir.with("node", "--config", home.resolve("conf/node.yaml")))) {
@@ -53,6 +54,7 @@ class ArchiveIT {
   }
 
   @Test
+  @Tag("core")
   void sbom_listsExactlyTheJars() throws IOException {
     List<String> listed =
         new JsonMapper()
@@ -70,6 +72,7 @@ class ArchiveIT {
   }
 
   @Test
+  @Tag("core")
   void missingParts_areNamed() {
     assertThat(weir.with("help").run()).contains("bench", "drill", "sim");
     Command.of("rm", "-r", home.resolve("tools")).run();
