@@ -1,77 +1,112 @@
 package dev.weir.node;
 
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
+import dev.weir.messages.WeirException;
+import dev.weir.node.bridge.EndpointReport;
+import dev.weir.node.bridge.RegionBridge;
+import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.cql.CqlEndpoint;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.eventloops.EventLoops;
 import dev.weir.node.ownership.OwnershipStatus;
 import dev.weir.node.store.CqlStore;
-import dev.weir.node.store.DatabaseNode;
 import dev.weir.node.store.StoreConnection;
 import dev.weir.topology.NodeAddress;
-import dev.weir.topology.NodeId;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** Builds a node's CQL endpoint from its store and its view of the region. */
-final class CqlEndpointFactory {
-  private CqlEndpointFactory() {}
+/** Builds a node's CQL endpoint from its store and its view of the regions. */
+record CqlEndpointFactory(
+    NodeConfig config, NodeCore core, CqlStore store, Optional<RegionBridge> bridge) {
 
-  /** Returns an endpoint that is not listening yet; empty if none is configured. */
-  static Optional<CqlEndpoint> create(
-      NodeConfig config,
-      NodeCore core,
-      CqlStore store,
-      EventLoops loops,
-      MeterRegistry registry,
-      Ticker ticker) {
-    NodeId self = config.identity().node();
-    Membership membership = core.membership();
+  /**
+   * Returns an endpoint that is not listening yet; empty if none is configured. Blocks.
+   *
+   * @throws WeirException {@code CONFIG_INVALID} if the endpoint cannot serve this database
+   */
+  Optional<CqlEndpoint> create(EventLoops loops, MeterRegistry registry, Ticker ticker) {
+    return config.cql().map(cql -> create(cql, loops, registry, ticker));
+  }
+
+  private CqlEndpoint create(
+      CqlConfig cql, EventLoops loops, MeterRegistry registry, Ticker ticker) {
+    requireMurmur3(store.partitioner());
     var region =
         new CqlEndpoint.RegionView(
-            self,
+            config.identity().node(),
             config.advertise().map(NodeAddress::host),
-            membership::isDraining,
-            () -> others(membership.status(), self));
+            core.membership()::isDraining,
+            this::others,
+            this::remote);
     StoreConnection connection = config.store().connection();
     Database database =
         new Database(
-            () -> store.nodes().stream().map(node -> databaseNode(node, connection)).toList(),
+            connection.localDatacenter(),
+            this::databaseNodes,
             connection.tls().map(tls -> tls::engine),
             connection.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
             core.budget());
-    return config
-        .cql()
-        .map(cql ->
-            new CqlEndpoint(cql, region, database, core.security(), loops, registry, ticker));
+    return new CqlEndpoint(cql, region, database, core.security(), loops, registry, ticker);
   }
 
-  private static Database.Node databaseNode(DatabaseNode node, StoreConnection connection) {
-    return new Database.Node(
-        node.hostId(),
-        node.address(),
-        node.datacenter().equals(connection.localDatacenter()),
-        node.up());
+  /** Drivers would compute wrong tokens for their range queries. */
+  private static void requireMurmur3(String partitioner) {
+    if (!partitioner.endsWith("Murmur3Partitioner")) {
+      throw new WeirException(
+          ErrorCode.CONFIG_INVALID,
+          "cql.listen: the CQL endpoint shows drivers a Murmur3 ring, but the database uses %s; remove cql.listen"
+              .formatted(partitioner));
+    }
   }
 
-  private static List<CqlMember> others(OwnershipStatus status, NodeId self) {
-    return status.members().stream()
-        .filter(each -> each.cql().isPresent() && !each.member().node().equals(self))
+  private List<Database.Node> databaseNodes() {
+    return store.nodes().stream()
+        .map(node -> new Database.Node(node.hostId(), node.address(), node.datacenter(), node.up()))
+        .toList();
+  }
+
+  private List<CqlMember> others() {
+    return core.membership().status().members().stream()
+        .filter(each ->
+            each.cql().isPresent() && !each.member().node().equals(config.identity().node()))
+        .map(this::member)
+        .toList();
+  }
+
+  private CqlMember member(OwnershipStatus.MemberStatus status) {
+    NodeAddress address = status.cql().orElseThrow();
+    CqlMember.State state =
+        switch (status.phase()) {
+          case SERVING -> stateOf(status.present());
+          case DRAINING, RESTARTING -> CqlMember.State.LEAVING;
+        };
+    return new CqlMember(
+        status.member().node().name(),
+        config.store().connection().localDatacenter(),
+        new InetSocketAddress(address.host(), address.port()),
+        state);
+  }
+
+  /** A silent region keeps the endpoints of its last digest. */
+  private List<CqlMember> remote() {
+    return bridge.stream()
+        .flatMap(joined -> joined.remoteRegions().all().stream())
+        .flatMap(region -> region.digest().stream())
+        .flatMap(digest -> digest.endpoints().stream())
         .map(CqlEndpointFactory::member)
         .toList();
   }
 
-  private static CqlMember member(OwnershipStatus.MemberStatus status) {
-    NodeAddress address = status.cql().orElseThrow();
-    CqlMember.State state =
-        switch (status.phase()) {
-          case SERVING -> status.present() ? CqlMember.State.SERVING : CqlMember.State.ABSENT;
-          case DRAINING, RESTARTING -> CqlMember.State.LEAVING;
-        };
+  private static CqlMember member(EndpointReport report) {
     return new CqlMember(
-        status.member().node(), new InetSocketAddress(address.host(), address.port()), state);
+        report.node().name(), report.datacenter(), report.address(), stateOf(report.present()));
+  }
+
+  private static CqlMember.State stateOf(boolean present) {
+    return present ? CqlMember.State.SERVING : CqlMember.State.ABSENT;
   }
 }

@@ -1,16 +1,19 @@
 package dev.weir.node;
 
 import dev.weir.node.bridge.DatabaseHealth;
+import dev.weir.node.bridge.EndpointReport;
 import dev.weir.node.bridge.HotChannelRate;
 import dev.weir.node.bridge.LocalRegionSource;
 import dev.weir.node.bridge.NodeReport;
 import dev.weir.node.bridge.RegionDigest;
 import dev.weir.node.bridge.RequestRateMeter;
+import dev.weir.node.ownership.MemberPhase;
 import dev.weir.node.ownership.OwnershipStatus.MemberStatus;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.RangeTable;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -24,7 +27,7 @@ import java.util.function.Supplier;
  * @param database the health of the local database, as this node sees it
  */
 record LocalNodeReporter(
-    NodeId self,
+    NodeConfig config,
     NodeAddress address,
     Membership membership,
     HotChannelTracker hotChannels,
@@ -35,6 +38,7 @@ record LocalNodeReporter(
 
   @Override
   public NodeReport report() {
+    NodeId self = config.identity().node();
     int owned = membership.status().member(self).map(MemberStatus::owned).orElse(0);
     return new NodeReport(
         self,
@@ -51,6 +55,24 @@ record LocalNodeReporter(
     return hotChannels.clientReads().top(RegionDigest.MAX_HOT).stream()
         .map(rate -> new HotChannelRate(rate.channel(), rate.perSecond()))
         .toList();
+  }
+
+  @Override
+  public List<EndpointReport> endpoints() {
+    return membership.status().members().stream()
+        .filter(status -> status.cql().isPresent() && status.phase() == MemberPhase.SERVING)
+        .limit(RegionDigest.MAX_NODES)
+        .map(this::endpointOf)
+        .toList();
+  }
+
+  private EndpointReport endpointOf(MemberStatus status) {
+    NodeAddress cql = status.cql().orElseThrow();
+    return new EndpointReport(
+        status.member().node(),
+        config.store().connection().localDatacenter(),
+        new InetSocketAddress(cql.host(), cql.port()),
+        status.present());
   }
 
   @Override

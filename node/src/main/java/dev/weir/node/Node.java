@@ -158,7 +158,8 @@ public final class Node implements AutoCloseable {
     Supplier<List<ReadinessCheck>> checks = () -> NodeReadiness.checks(core, store, server);
     Optional<RegionBridge> bridge = bridge(core, checks);
     Optional<CqlEndpoint> cql =
-        CqlEndpointFactory.create(config, core, store, loops, registry, ground.ticker());
+        new CqlEndpointFactory(config, core, store, bridge)
+            .create(loops, registry, ground.ticker());
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
     NodeCopy copy = new NodeCopy(config, core, store, cql, registry, ground);
@@ -294,7 +295,7 @@ public final class Node implements AutoCloseable {
     }
     LocalNodeReporter reporter =
         new LocalNodeReporter(
-            config.identity().node(),
+            config,
             config.advertise().orElse(address),
             core.membership(),
             core.hotChannels(),

@@ -12,8 +12,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,7 +63,13 @@ final class BridgeCodec {
         });
   }
 
-  static byte[] of(RegionDigest digest) {
+  /** Encodes a digest with its attachment, which is left out if both would be too large. */
+  static byte[] of(RegionDigest digest, byte[] attachment) {
+    byte[] bytes = encode(digest, attachment);
+    return bytes.length <= MAX_BYTES ? bytes : encode(digest, new byte[0]);
+  }
+
+  private static byte[] encode(RegionDigest digest, byte[] attachment) {
     return bytes(
         DIGEST,
         out -> {
@@ -74,35 +82,18 @@ final class BridgeCodec {
           writeAll(out, digest.echoes(), BridgeCodec::write);
           writeAll(out, digest.clocks(), BridgeCodec::write);
           writeAll(out, digest.overrides().all(), BridgeCodec::write);
+          out.writeInt(attachment.length);
+          out.write(attachment);
+          writeAll(out, digest.endpoints(), BridgeCodec::write);
         });
-  }
-
-  /** Appends an attachment to an encoded digest, unless it is empty or too large. */
-  static byte[] attach(byte[] digest, byte[] attachment) {
-    int length = digest.length + Integer.BYTES + attachment.length;
-    if (attachment.length == 0 || length > MAX_BYTES) {
-      return digest;
-    }
-    return ByteBuffer.allocate(length)
-        .put(digest)
-        .putInt(attachment.length)
-        .put(attachment)
-        .array();
   }
 
   /** Decodes a digest's attachment; empty if it has none. */
   static Optional<byte[]> attachment(byte[] bytes) {
-    return read(
-        bytes,
-        DIGEST,
-        in -> {
-          var _ = digest(in);
-          int length = in.readInt();
-          if (length <= 0 || length > in.available()) {
-            throw new IOException("an attachment of %d bytes".formatted(length));
-          }
-          return in.readNBytes(length);
-        });
+    ByteArrayOutputStream attachment = new ByteArrayOutputStream();
+    return read(bytes, DIGEST, in -> digest(in, attachment))
+        .map(_ -> attachment.toByteArray())
+        .filter(found -> found.length > 0);
   }
 
   /** Decodes a report; empty if the bytes are anything else. */
@@ -116,10 +107,11 @@ final class BridgeCodec {
 
   /** Decodes a digest; empty if the bytes are anything else. */
   static Optional<RegionDigest> digest(byte[] bytes) {
-    return read(bytes, DIGEST, BridgeCodec::digest);
+    return read(bytes, DIGEST, in -> digest(in, OutputStream.nullOutputStream()));
   }
 
-  private static RegionDigest digest(DataInputStream in) throws IOException {
+  private static RegionDigest digest(DataInputStream in, OutputStream attachment)
+      throws IOException {
     return new RegionDigest(
         new Region(in.readUTF()),
         in.readUnsignedByte(),
@@ -129,7 +121,19 @@ final class BridgeCodec {
         all(in, RegionDigest.MAX_HOT, BridgeCodec::hot),
         all(in, RegionDigest.MAX_REGIONS, BridgeCodec::echo),
         all(in, RegionDigest.MAX_REGIONS, BridgeCodec::clock),
-        OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order)));
+        OverrideSet.of(all(in, OverrideSet.MAX, BridgeCodec::order)),
+        endpointsAfter(attachment, in));
+  }
+
+  /** An older node's digest ends before the attachment, or before the endpoints. */
+  private static List<EndpointReport> endpointsAfter(OutputStream attachment, DataInputStream in)
+      throws IOException {
+    int length = in.available() == 0 ? 0 : in.readInt();
+    if (length < 0 || length > in.available()) {
+      throw new IOException("an attachment of %d bytes".formatted(length));
+    }
+    attachment.write(in.readNBytes(length));
+    return in.available() == 0 ? List.of() : all(in, RegionDigest.MAX_NODES, BridgeCodec::endpoint);
   }
 
   /** Checks the type byte only. */
@@ -231,6 +235,25 @@ final class BridgeCodec {
         in.readInt(),
         new NodeLoad(in.readLong(), in.readLong(), in.readLong()),
         new DatabaseHealth(in.readBoolean(), in.readUTF()));
+  }
+
+  private static void write(DataOutputStream out, EndpointReport endpoint) throws IOException {
+    out.writeUTF(endpoint.node().name());
+    out.writeUTF(endpoint.datacenter());
+    byte[] ip = endpoint.address().getAddress().getAddress();
+    out.writeByte(ip.length);
+    out.write(ip);
+    out.writeShort(endpoint.address().getPort());
+    out.writeBoolean(endpoint.present());
+  }
+
+  private static EndpointReport endpoint(DataInputStream in) throws IOException {
+    return new EndpointReport(
+        new NodeId(in.readUTF()),
+        in.readUTF(),
+        new InetSocketAddress(
+            InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte())), in.readUnsignedShort()),
+        in.readBoolean());
   }
 
   private static void write(DataOutputStream out, HotChannelRate hot) throws IOException {

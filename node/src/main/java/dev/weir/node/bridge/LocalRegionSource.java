@@ -18,4 +18,7 @@ public interface LocalRegionSource {
 
   /** Returns the range table's epoch; empty before the first table. */
   Optional<Epoch> epoch();
+
+  /** Returns the region's CQL endpoints that are not leaving. */
+  List<EndpointReport> endpoints();
 }

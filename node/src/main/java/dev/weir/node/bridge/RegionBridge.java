@@ -141,8 +141,8 @@ public final class RegionBridge implements AutoCloseable {
 
   private void sendDigest() throws Exception {
     if (channel != null && channel.isSiteMaster()) {
-      byte[] digest = BridgeCodec.of(digest(stamp(), tracker.echoes(ticker.nanos())));
-      channel.sendToAllRegions(BridgeCodec.attach(digest, outgoing.get()));
+      RegionDigest digest = digest(stamp(), tracker.echoes(ticker.nanos()));
+      channel.sendToAllRegions(BridgeCodec.of(digest, outgoing.get()));
     }
   }
 
@@ -191,7 +191,8 @@ public final class RegionBridge implements AutoCloseable {
         reports.hot(nowNanos),
         echoes,
         tracker.clocks(),
-        overrides.known());
+        overrides.known(),
+        source.endpoints());
   }
 
   private long nowMicros() {

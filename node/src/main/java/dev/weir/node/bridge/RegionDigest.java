@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param echoes acknowledge the other regions' latest digests
  * @param clocks the other regions' clock offsets from the site master
  * @param overrides all overrides that the region knows
+ * @param endpoints the CQL endpoints that are not leaving; at most {@value #MAX_NODES}
  */
 public record RegionDigest(
     Region region,
@@ -26,7 +27,8 @@ public record RegionDigest(
     List<HotChannelRate> hot,
     List<ClockEcho> echoes,
     List<ClockOffset> clocks,
-    OverrideSet overrides) {
+    OverrideSet overrides,
+    List<EndpointReport> endpoints) {
 
   /** The most nodes in a digest. */
   public static final int MAX_NODES = 1_000;
@@ -42,6 +44,7 @@ public record RegionDigest(
     hot = List.copyOf(hot);
     echoes = List.copyOf(echoes);
     clocks = List.copyOf(clocks);
+    endpoints = List.copyOf(endpoints);
   }
 
   /** Returns the total load of the region's nodes. */

@@ -85,20 +85,21 @@ final class MirrorPlans {
     // A failed write is repaired, so the target needs no retries.
     var database =
         new Database(
-            () -> nodes(session, access.datacenter()),
+            access.datacenter(),
+            () -> nodes(session),
             access.tls().map(tls -> tls::engine),
             access.tls().flatMap(tls -> tls.tls().expiry()).isPresent(),
             new RetryBudget(0));
     return new MirrorPlan.Target(database, access.saslToken());
   }
 
-  private static List<Database.Node> nodes(CqlSession session, String datacenter) {
+  private static List<Database.Node> nodes(CqlSession session) {
     return session.getMetadata().getNodes().entrySet().stream()
         .map(entry ->
             new Database.Node(
                 entry.getKey(),
                 (InetSocketAddress) entry.getValue().getEndPoint().resolve(),
-                datacenter.equals(entry.getValue().getDatacenter()),
+                String.valueOf(entry.getValue().getDatacenter()),
                 entry.getValue().getState() == NodeState.UP))
         .toList();
   }

@@ -8,6 +8,7 @@ import dev.weir.messages.WeirException;
 import dev.weir.node.auth.ServerSecurity;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.discovery.CqlTopology;
+import dev.weir.node.cql.discovery.OtherDataCenters;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.Database;
@@ -55,13 +56,15 @@ public final class CqlEndpoint implements AutoCloseable {
    * The endpoint's place in its region. The functions are thread-safe and do not block.
    *
    * @param host the host that drivers connect to, if the endpoint listens on a wildcard address
-   * @param others the other nodes that have an endpoint
+   * @param others the region's other nodes that have an endpoint
+   * @param remote the other regions' endpoints that are not leaving
    */
   public record RegionView(
       NodeId self,
       Optional<String> host,
       BooleanSupplier draining,
-      Supplier<List<CqlMember>> others) {}
+      Supplier<List<CqlMember>> others,
+      Supplier<List<CqlMember>> remote) {}
 
   private final RegionView region;
   private final Optional<Tls> tls;
@@ -72,6 +75,7 @@ public final class CqlEndpoint implements AutoCloseable {
   private final Semaphore connectionPermits;
   private final TlsHandshakePool handshakes =
       new TlsHandshakePool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+  private final OtherDataCenters otherDataCenters = new OtherDataCenters();
   private volatile Optional<CqlTopology> topology = Optional.empty();
   private volatile boolean stopping;
   private @Nullable Channel listener;
@@ -181,8 +185,13 @@ public final class CqlEndpoint implements AutoCloseable {
         stopping || region.draining().getAsBoolean()
             ? CqlMember.State.LEAVING
             : CqlMember.State.SERVING;
-    CqlTopology now =
-        CqlTopology.of(new CqlMember(region.self(), address, state), region.others().get());
+    Database database = context.database();
+    CqlMember self = new CqlMember(region.self().name(), database.datacenter(), address, state);
+    List<CqlMember> others = region.others().get();
+    List<CqlMember> elsewhere =
+        otherDataCenters.list(
+            self, others, region.remote().get(), database.nodes().get(), context.ticker().nanos());
+    CqlTopology now = CqlTopology.of(self, others, elsewhere);
     CqlTopology before = topology.orElse(now);
     topology = Optional.of(now);
     if (!now.equals(before)) {

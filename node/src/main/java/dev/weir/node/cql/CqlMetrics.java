@@ -18,7 +18,8 @@ public final class CqlMetrics {
     DRAINING,
     NO_DATABASE,
     UNAUTHENTICATED,
-    MALFORMED
+    MALFORMED,
+    REJECTED
   }
 
   public static final MetricGroup METRICS = new MetricGroup("CQL endpoint");

@@ -10,6 +10,8 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.cql.protocol.TimeoutTerms;
+import dev.weir.node.cql.statements.TimeoutParser;
 import dev.weir.node.cql.upstream.Upstream;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -100,7 +102,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
     upstream = new Upstream(context.connector(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
-    requests = new RequestQueue(context.config().inFlight(), this::route, this::respond);
+    requests = new RequestQueue(context.config(), context.ticker(), this::route, this::respond);
     timer =
         channel
             .eventLoop()
@@ -203,9 +205,14 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
       unusedTicks = 0;
     }
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
-    writer.write(
-        request.stream(),
-        denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer);
+    if (ErrorFrames.isOutcomeUnknown(answer)) {
+      // The driver learns it as it would from the database: its connection ends without an answer.
+      closing = true;
+    } else {
+      writer.write(
+          request.stream(),
+          denial.isPresent() ? ErrorFrames.unauthenticated(request, denial.get()) : answer);
+    }
     updateReading();
     endIfIdle();
   }
@@ -324,8 +331,13 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
-  public void onDatabaseUnreachable() {
-    context.metrics().refused(Refusal.NO_DATABASE);
+  public TimeoutTerms termsOf(Frame request) {
+    return TimeoutParser.termsOf(request, context.prepared());
+  }
+
+  @Override
+  public void onNoDatabaseNode(boolean rejected) {
+    context.metrics().refused(rejected ? Refusal.REJECTED : Refusal.NO_DATABASE);
     closeWhenIdle();
   }
 
@@ -361,6 +373,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     writer.flushSoon();
     closeWhenIdle();
+    upstream.abandon();
   }
 
   @Override

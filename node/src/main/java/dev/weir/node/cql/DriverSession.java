@@ -30,6 +30,10 @@ final class DriverSession {
   private static final int MAX_NAME = 64;
   private static final int MAX_LOGIN_STEPS = 16;
 
+  /** These name no host. ScyllaDB's Go driver recognises its database by them. */
+  private static final List<String> PASSED_EXTENSIONS =
+      List.of("SCYLLA_LWT_ADD_METADATA_MARK", "SCYLLA_RATE_LIMIT_ERROR");
+
   private final String host;
 
   /**
@@ -56,16 +60,17 @@ final class DriverSession {
     }
     Map<String, List<String>> options =
         new TreeMap<>(MessageCodec.decode(answer, Supported.class).options);
-    options.keySet().removeIf(DriverSession::isExtension);
+    options.keySet().removeIf(DriverSession::isHidden);
     // The Python driver needs the key even if the list is empty.
     options.put(COMPRESSION, List.of());
     options.replace("PROTOCOL_VERSIONS", List.of("3/v3", "4/v4"));
     return MessageCodec.encode(answer.version(), new Supported(options));
   }
 
-  /** ScyllaDB's extensions lead drivers past the endpoint, or change the layout of frames. */
-  private static boolean isExtension(String option) {
-    return option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_") || option.startsWith("TABLETS_");
+  /** ScyllaDB's other extensions lead drivers past the endpoint, or change the layout of frames. */
+  private static boolean isHidden(String option) {
+    return !PASSED_EXTENSIONS.contains(option)
+        && (option.toUpperCase(Locale.ROOT).startsWith("SCYLLA_") || option.startsWith("TABLETS_"));
   }
 
   /** Whether the database has accepted the handshake. */
@@ -126,7 +131,7 @@ final class DriverSession {
       throw new MalformedFrameException(
           "the CQL endpoint offers no compression: turn it off in the driver");
     }
-    options.keySet().removeIf(DriverSession::isExtension);
+    options.keySet().removeIf(DriverSession::isHidden);
     driver = DriverKind.of(options.getOrDefault("DRIVER_NAME", ""));
     String name = options.getOrDefault("APPLICATION_NAME", "");
     caller =
@@ -168,14 +173,16 @@ final class DriverSession {
 
   /**
    * Equal credentials mean an equal role, whatever the SASL mechanism. NO_COMPACT changes the
-   * columns of old tables.
+   * columns of old tables, and the extensions change answers too.
    */
   private String loginDigest() {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       login.stream().skip(1).forEach(step -> digest.update(step.request().body()));
-      String noCompact = login.getFirst().request().message().readStringMap().get("NO_COMPACT");
-      return HexFormat.of().formatHex(digest.digest()) + Boolean.parseBoolean(noCompact);
+      Map<String, String> options = login.getFirst().request().message().readStringMap();
+      return HexFormat.of().formatHex(digest.digest())
+          + Boolean.parseBoolean(options.get("NO_COMPACT"))
+          + PASSED_EXTENSIONS.stream().filter(options::containsKey).toList();
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }

@@ -1,6 +1,8 @@
 package dev.weir.node.cql;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import dev.weir.messages.Ticker;
+import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -13,10 +15,13 @@ import java.util.function.Function;
  * answer other drivers from the wrong keyspace.
  */
 final class RequestQueue {
-  private final int limit;
+  private record Waiting(Frame request, long sinceNanos) {}
+
+  private final CqlConfig config;
+  private final Ticker ticker;
   private final Function<Frame, StatementRouter.Route> router;
   private final BiConsumer<Frame, Frame> respond;
-  private final Queue<Frame> waiting = new ArrayDeque<>();
+  private final Queue<Waiting> waiting = new ArrayDeque<>();
   private int running;
 
   /** Nothing starts until all running requests have ended. */
@@ -31,8 +36,12 @@ final class RequestQueue {
    * @param respond gets each request once, with its answer
    */
   RequestQueue(
-      int limit, Function<Frame, StatementRouter.Route> router, BiConsumer<Frame, Frame> respond) {
-    this.limit = limit;
+      CqlConfig config,
+      Ticker ticker,
+      Function<Frame, StatementRouter.Route> router,
+      BiConsumer<Frame, Frame> respond) {
+    this.config = config;
+    this.ticker = ticker;
     this.router = router;
     this.respond = respond;
   }
@@ -42,7 +51,7 @@ final class RequestQueue {
       // A heartbeat waits for nothing.
       start(request, router.apply(request));
     } else {
-      waiting.add(request);
+      waiting.add(new Waiting(request, ticker.nanos()));
       startWaiting();
     }
   }
@@ -58,16 +67,27 @@ final class RequestQueue {
     }
     starting = true;
     try {
-      while (!waiting.isEmpty() && !blocked && running < limit) {
-        StatementRouter.Route route = router.apply(waiting.element());
+      while (!waiting.isEmpty() && !blocked && running < config.inFlight()) {
+        StatementRouter.Route route = routeOf(waiting.element());
         blocked = route.kind().isExclusive();
         if (!blocked || running == 0) {
-          start(waiting.remove(), route);
+          start(waiting.remove().request(), route);
         }
       }
     } finally {
       starting = false;
     }
+  }
+
+  /** A write that its driver has long given up could overwrite a newer one. */
+  private StatementRouter.Route routeOf(Waiting next) {
+    StatementRouter.Route route = router.apply(next.request());
+    return route.kind().isRepeatable()
+            || ticker.nanos() - next.sinceNanos() <= config.requestTimeout().toNanos()
+        ? route
+        : StatementRouter.Route.answering(
+            ErrorFrames.notRun(
+                next.request(), "the request waited for its turn longer than cql.request-timeout"));
   }
 
   private void start(Frame request, StatementRouter.Route route) {

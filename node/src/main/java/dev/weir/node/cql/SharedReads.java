@@ -28,7 +28,7 @@ final class SharedReads {
 
   /**
    * These errors are shared if a second query fails too. ScyllaDB's partition rate limit is a
-   * CONFIG_ERROR.
+   * CONFIG_ERROR, or has a code beyond the protocol's if the driver has asked for that.
    */
   private static final Set<Integer> LASTING_ERRORS =
       Set.of(
@@ -68,6 +68,10 @@ final class SharedReads {
     } else {
       coalescer.submit(request.key(), waiter);
     }
+  }
+
+  private static boolean isLasting(int errorCode) {
+    return LASTING_ERRORS.contains(errorCode) || errorCode > ErrorCode.UNPREPARED;
   }
 
   private static void runOn(EventLoop loop, Runnable task) {
@@ -142,7 +146,7 @@ final class SharedReads {
         request.respond().accept(answer);
       } else if (answer.opcode() == Opcode.RESULT
           || SHARED_ERRORS.contains(answer.errorCode())
-          || (resubmitted && LASTING_ERRORS.contains(answer.errorCode()))) {
+          || (resubmitted && isLasting(answer.errorCode()))) {
         countJoined();
         request.respond().accept(answer);
       } else if (resubmitted) {

@@ -3,6 +3,8 @@ package dev.weir.node.store;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
@@ -318,6 +320,17 @@ public final class CqlStore implements Store, AutoCloseable {
   /** Returns a session in Weir's keyspace, for tables that the store does not own. */
   public CqlSession session() {
     return database.session();
+  }
+
+  /** Returns the class name of the database's partitioner. Blocks. */
+  public String partitioner() {
+    try {
+      var query = SimpleStatement.newInstance("SELECT partitioner FROM system.local");
+      Row local = session().execute(query.setTimeout(DriverOptions.START_TIMEOUT)).all().getFirst();
+      return String.valueOf(local.getString(0));
+    } catch (DriverException e) {
+      throw DriverErrors.ofRead(e);
+    }
   }
 
   /** Lists the database's nodes in all data centres. Does not block. */

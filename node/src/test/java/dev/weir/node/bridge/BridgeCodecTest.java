@@ -8,6 +8,8 @@ import dev.weir.topology.ChannelId;
 import dev.weir.topology.Epoch;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,13 +57,22 @@ class BridgeCodecTest {
             .toList(),
         List.of(new ClockEcho(new NodeId("us-1"), 5, 0)),
         List.of(new ClockOffset(new Region("us"), -3_000, 20)),
-        OverrideSet.of(overrides));
+        OverrideSet.of(overrides),
+        List.of(
+            new EndpointReport(
+                new NodeId("eu-0"), "eu", new InetSocketAddress("10.0.0.1", 59_142), true),
+            new EndpointReport(
+                new NodeId("eu-1"), "Öst", new InetSocketAddress("fd00::1", 9_142), false)));
+  }
+
+  private static byte[] encode(RegionDigest digest) {
+    return BridgeCodec.of(digest, new byte[0]);
   }
 
   @Test
   void digest_roundTrips() {
     RegionDigest digest = digest(3);
-    assertThat(BridgeCodec.digest(BridgeCodec.of(digest))).contains(digest);
+    assertThat(BridgeCodec.digest(encode(digest))).contains(digest);
     RegionDigest empty =
         new RegionDigest(
             new Region("eu"),
@@ -72,8 +83,9 @@ class BridgeCodecTest {
             List.of(),
             List.of(),
             List.of(),
-            OverrideSet.NONE);
-    assertThat(BridgeCodec.digest(BridgeCodec.of(empty))).contains(empty);
+            OverrideSet.NONE,
+            List.of());
+    assertThat(BridgeCodec.digest(encode(empty))).contains(empty);
   }
 
   @Test
@@ -87,20 +99,20 @@ class BridgeCodecTest {
     assertThat(BridgeCodec.isReport(bytes)).isTrue();
     assertThat(BridgeCodec.report(bytes)).contains(report);
     assertThat(BridgeCodec.digest(bytes)).isEmpty();
-    assertThat(BridgeCodec.isReport(BridgeCodec.of(digest(1)))).isFalse();
+    assertThat(BridgeCodec.isReport(encode(digest(1)))).isFalse();
   }
 
   @Test
   void largestDigest_fitsWhatIsRead() {
-    byte[] bytes = BridgeCodec.of(digest(RegionDigest.MAX_NODES));
+    byte[] bytes = encode(digest(RegionDigest.MAX_NODES));
     assertThat(bytes.length).isLessThan(BridgeCodec.MAX_BYTES);
     assertThat(BridgeCodec.digest(bytes)).isPresent();
-    assertThat(BridgeCodec.digest(BridgeCodec.of(digest(RegionDigest.MAX_NODES + 1)))).isEmpty();
+    assertThat(BridgeCodec.digest(encode(digest(RegionDigest.MAX_NODES + 1)))).isEmpty();
   }
 
   @Test
   void extraFields_areSkipped_butAnotherVersionIsNot() {
-    byte[] bytes = BridgeCodec.of(digest(2));
+    byte[] bytes = encode(digest(2));
     byte[] longer = Arrays.copyOf(bytes, bytes.length + 9);
     assertThat(BridgeCodec.digest(longer)).contains(digest(2));
     bytes[0] = 2;
@@ -109,13 +121,29 @@ class BridgeCodecTest {
 
   @Test
   void attachment_followsTheDigest_unlessBothWouldBeDropped() {
-    byte[] plain = BridgeCodec.of(digest(2));
-    byte[] bytes = BridgeCodec.attach(plain, new byte[] {7, 8});
+    byte[] plain = encode(digest(2));
+    byte[] bytes = BridgeCodec.of(digest(2), new byte[] {7, 8});
     assertThat(BridgeCodec.digest(bytes)).contains(digest(2));
     assertThat(BridgeCodec.attachment(bytes)).contains(new byte[] {7, 8});
     assertThat(BridgeCodec.attachment(plain)).isEmpty();
     assertThat(BridgeCodec.attachment(Arrays.copyOf(bytes, bytes.length - 1))).isEmpty();
-    assertThat(BridgeCodec.attach(plain, new byte[BridgeCodec.MAX_BYTES])).isEqualTo(plain);
+    assertThat(BridgeCodec.of(digest(2), new byte[BridgeCodec.MAX_BYTES])).isEqualTo(plain);
+  }
+
+  /** A node without endpoints in its digest writes and reads only the fields before them. */
+  @Test
+  void digestOfAnOlderNode_hasNoEndpoints() {
+    byte[] attachment = "attached".getBytes(StandardCharsets.US_ASCII);
+    byte[] bytes = BridgeCodec.of(digest(2), attachment);
+    int start = new String(bytes, StandardCharsets.ISO_8859_1).indexOf("\0\0\0\battached");
+    byte[] attached = Arrays.copyOf(bytes, start + Integer.BYTES + attachment.length);
+
+    assertThat(BridgeCodec.attachment(attached)).contains(attachment);
+    for (byte[] older : List.of(attached, Arrays.copyOf(bytes, start))) {
+      RegionDigest read = BridgeCodec.digest(older).orElseThrow();
+      assertThat(read.overrides()).isEqualTo(digest(2).overrides());
+      assertThat(read.endpoints()).isEmpty();
+    }
   }
 
   /** Flipped bits, truncation and noise never make the decoder throw. */
@@ -129,7 +157,7 @@ class BridgeCodecTest {
                 STAMP,
                 FakeLocalRegionSource.report("eu-1", FakeLocalRegionSource.LOAD),
                 List.of()));
-    byte[] digest = BridgeCodec.attach(BridgeCodec.of(digest(3)), new byte[40]);
+    byte[] digest = BridgeCodec.of(digest(3), new byte[40]);
     List<byte[]> valid = new ArrayList<>(List.of(digest, report));
     int refused = 0;
     for (int i = 0; i < INPUTS; i++) {

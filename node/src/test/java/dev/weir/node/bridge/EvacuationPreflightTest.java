@@ -148,6 +148,7 @@ class EvacuationPreflightTest {
         List.of(),
         List.of(),
         List.of(),
-        OverrideSet.NONE);
+        OverrideSet.NONE,
+        List.of());
   }
 }

@@ -34,6 +34,11 @@ record FakeLocalRegionSource(NodeId node) implements LocalRegionSource {
   }
 
   @Override
+  public List<EndpointReport> endpoints() {
+    return List.of();
+  }
+
+  @Override
   public Optional<Epoch> epoch() {
     return Optional.of(new Epoch(7, node));
   }

@@ -102,7 +102,8 @@ class RemoteRegionTrackerTest {
             List.of(),
             List.of(),
             List.of(found),
-            OverrideSet.NONE);
+            OverrideSet.NONE,
+            List.of());
     watch.accept(own, SECOND, 0);
     assertThat(seen(SECOND).clock()).contains(found);
     assertThat(watch.siteMaster()).contains(new NodeId("eu-2"));
@@ -145,6 +146,7 @@ class RemoteRegionTrackerTest {
         List.of(new HotChannelRate(HOT, 500)),
         Stream.of(echoes).toList(),
         List.of(),
-        OverrideSet.NONE);
+        OverrideSet.NONE,
+        List.of());
   }
 }

@@ -115,7 +115,8 @@ class CqlConnectionIT {
   }
 
   @Test
-  void lostDatabaseNode_repeatsReadsInTheirKeyspace_butNoWrite() throws IOException {
+  void lostDatabaseNode_repeatsReadsInTheirKeyspace_andEndsWithoutAnsweringAWrite()
+      throws IOException {
     try (var weir = new TestEndpoint(Map.of())) {
       RawDriver driver = weir.connect();
       driver.query("USE link");
@@ -126,9 +127,8 @@ class CqlConnectionIT {
       driver.sync();
       weir.relay.close();
 
-      Map<Integer, Frame> answers = driver.receive(2);
-      assertThat(cell(answers.get(1))).isEqualTo("link");
-      assertThat(answers.get(2).errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
+      assertThat(cell(driver.receive())).isEqualTo("link");
+      driver.awaitClosed();
       assertThat(weir.metric("retries")).isOne();
     }
   }

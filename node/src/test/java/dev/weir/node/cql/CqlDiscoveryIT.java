@@ -19,12 +19,12 @@ import com.datastax.oss.protocol.internal.response.result.Rows;
 import dev.weir.node.cql.discovery.CqlMember;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
-import dev.weir.topology.NodeId;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -33,8 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
+@Tag("core")
 class CqlDiscoveryIT {
   private static final ByteBuffer THIRD = ByteBuffer.wrap(new byte[] {127, 0, 0, 3});
 
@@ -43,7 +45,8 @@ class CqlDiscoveryIT {
 
   private static CqlMember member(int number) {
     return new CqlMember(
-        new NodeId("node-" + number),
+        "node-" + number,
+        "eu",
         new InetSocketAddress("127.0.0." + number, 9_142),
         CqlMember.State.SERVING);
   }
@@ -70,7 +73,8 @@ class CqlDiscoveryIT {
       value = {
         "SELECT * FROM system.local | 1",
         "SELECT now(), schema_version FROM system.local WHERE key='local' | 1",
-        "SELECT JSON key, rack FROM system.local | 1",
+        "SELECT JSON key, release_version FROM system.local | 1",
+        "SELECT count(*), now() AS rack FROM system.local | 1",
         "SELECT * FROM system.local WHERE key='other' | 0",
         "SELECT * FROM system.peers | 2",
         "select peer AS p, \"tokens\" from \"system\" . PEERS_V2 limit 1; | 1",
@@ -106,8 +110,44 @@ class CqlDiscoveryIT {
     assertThat(rows(driver.call(driver.prepare(cql, THIRD)))).containsExactly(List.of(THIRD));
     assertThat(first("SELECT count(*) FROM system.peers").getLong()).isEqualTo(2);
     assertThat(first("SELECT rpc_port FROM system.local").getInt()).isEqualTo(weir.address.port());
-    assertThat(RawDriver.text(driver.call(new Query("SELECT toJson(peer) FROM system.peers"))))
-        .contains("support columns");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT JSON * FROM system.local",
+        "SELECT JSON key, rpc_port FROM system.local",
+        "SELECT toJson(rpc_address) AS a FROM system.local",
+        "SELECT max(\"broadcast_address\") FROM system.local",
+        "SELECT CAST(host_id AS text) FROM system.local",
+        "SELECT key FROM system.local WHERE rack = 'weir' ALLOW FILTERING",
+        "SELECT JSON * FROM system.peers",
+        "SELECT JSON count(*) FROM system.peers",
+        "SELECT toJson(peer) FROM system.peers_v2"
+      })
+  void formThatWouldShowTheDatabasesNodes_getsTheOneRefusal(String cql) throws IOException {
+    for (Frame answer : List.of(driver.call(new Query(cql)), driver.call(driver.prepare(cql)))) {
+      assertThat(answer.errorCode()).isEqualTo(ErrorCode.INVALID);
+      assertThat(answer.errorText()).contains("describe Weir's nodes");
+    }
+  }
+
+  @Test
+  void otherDataCenter_hasAPlaceholder_untilDriversKnowItsEndpoint() throws IOException {
+    String cql = "SELECT rpc_address FROM system.peers WHERE data_center = 'us' ALLOW FILTERING";
+    weir.listDatabaseNodeIn("us");
+    assertThat(event()).startsWith("NEW_NODE ff01:");
+    assertThat(rows(driver.query(cql))).hasSize(1);
+
+    var address = new InetSocketAddress("127.0.0.9", 9_142);
+    weir.remote.add(new CqlMember("us-1", "us", address, CqlMember.State.SERVING));
+    assertThat(event()).isEqualTo("NEW_NODE 127.0.0.9");
+    assertThat(rows(driver.query(cql))).hasSize(2);
+
+    weir.nanos.addAndGet(Duration.ofSeconds(6).toNanos());
+    assertThat(event()).startsWith("REMOVED_NODE ff01:");
+    assertThat(rows(driver.query(cql)))
+        .containsExactly(List.of(ByteBuffer.wrap(address.getAddress().getAddress())));
   }
 
   @Test

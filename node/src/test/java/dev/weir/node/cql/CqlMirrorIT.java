@@ -107,7 +107,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
 
   private Mirror mirror(TestEndpoint weir, InetSocketAddress target, Optional<ByteBuffer> login) {
     var key = new MirrorPlan.KeyColumn("k", text -> Optional.of(number(Integer.parseInt(text))));
-    var nodes = List.of(new Database.Node(new UUID(0, 3), target, true, true));
+    var nodes = List.of(new Database.Node(new UUID(0, 3), target, "eu", true));
     Mirror mirror = weir.endpoint.mirror();
     mirror.start(
         new MirrorPlan(
@@ -115,7 +115,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
                 "mirrored.t", new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of(), Set.of())),
             Optional.of(
                 new MirrorPlan.Target(
-                    new Database(() -> nodes, Optional.empty(), false, new RetryBudget(10)),
+                    new Database("eu", () -> nodes, Optional.empty(), false, new RetryBudget(10)),
                     login)),
             this,
             InstantSource.system()));
@@ -190,7 +190,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       weir.relay.awaitHeldAnswer();
       weir.relay.cut();
 
-      assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SERVER_ERROR);
+      driver.awaitClosed();
       assertThat(missed)
           .containsExactly(
               "19", "20", "'alter' ran on mirrored.t, in the source only", "22 unsettled");

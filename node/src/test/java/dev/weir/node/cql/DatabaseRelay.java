@@ -74,6 +74,13 @@ final class DatabaseRelay implements AutoCloseable {
     gate.complete(true);
   }
 
+  /** Sends bytes on each connection, ahead of its held answers. */
+  void inject(byte[] frame) throws IOException {
+    for (Socket socket : accepted) {
+      socket.getOutputStream().write(frame);
+    }
+  }
+
   /** Closes the current connections, and drops their held answers. */
   void cut() throws IOException {
     for (Socket socket : List.copyOf(accepted)) {

@@ -45,6 +45,7 @@ final class TestEndpoint implements AutoCloseable {
   final DatabaseRelay spare;
 
   final List<CqlMember> others = new CopyOnWriteArrayList<>();
+  final List<CqlMember> remote = new CopyOnWriteArrayList<>();
   final AtomicBoolean draining = new AtomicBoolean();
   final AtomicLong nanos = new AtomicLong();
   final RetryBudget retries = new RetryBudget(10);
@@ -65,13 +66,18 @@ final class TestEndpoint implements AutoCloseable {
     Map<String, String> flags = new HashMap<>(settings);
     flags.put("cql.listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.read(Optional.empty(), Map.of(), flags);
-    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), true, true));
+    nodes.add(new Database.Node(new UUID(0, 1), relay.address(), "eu", true));
     endpoint =
         new CqlEndpoint(
             config.cql().orElseThrow(),
             new CqlEndpoint.RegionView(
-                new NodeId("self"), Optional.empty(), draining::get, () -> List.copyOf(others)),
+                new NodeId("self"),
+                Optional.empty(),
+                draining::get,
+                () -> List.copyOf(others),
+                () -> List.copyOf(remote)),
             new Database(
+                "eu",
                 () -> nodes,
                 config.store().connection().tls().map(tls -> tls::engine),
                 settings.containsKey("database.tls.certificate"),
@@ -114,7 +120,17 @@ final class TestEndpoint implements AutoCloseable {
    * Lists the spare as a database node that is down, so that it is used only if the relay fails.
    */
   void listSpare() {
-    nodes.add(new Database.Node(new UUID(0, 2), spare.address(), true, false));
+    nodes.add(new Database.Node(new UUID(0, 2), spare.address(), "eu", false));
+  }
+
+  /** Makes the spare the only database node. Open connections stay on the relay. */
+  void moveToSpare() {
+    nodes.set(0, new Database.Node(new UUID(0, 2), spare.address(), "eu", true));
+  }
+
+  /** Lists a database node of another data centre. */
+  void listDatabaseNodeIn(String datacenter) {
+    nodes.add(new Database.Node(new UUID(1, nodes.size()), spare.address(), datacenter, true));
   }
 
   /** Opens a connection without a handshake. */
@@ -153,6 +169,7 @@ final class TestEndpoint implements AutoCloseable {
         relay;
         spare) {
       relay.release();
+      spare.release();
       for (RawDriver driver : drivers) {
         driver.close();
       }

@@ -1,14 +1,18 @@
 package dev.weir.node.cql.discovery;
 
-import dev.weir.topology.NodeId;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
-/** A Weir node with a CQL endpoint. */
-public record CqlMember(NodeId id, InetSocketAddress address, State state) {
+/**
+ * A node that drivers see: a Weir node with a CQL endpoint, or a placeholder.
+ *
+ * @param name a Weir node's id
+ */
+public record CqlMember(String name, String datacenter, InetSocketAddress address, State state) {
   /** Some drivers need time quadratic in the number of tokens. */
   private static final int RING_TOKENS = 256;
 
@@ -23,9 +27,30 @@ public record CqlMember(NodeId id, InetSocketAddress address, State state) {
     LEAVING
   }
 
+  /**
+   * Stands for a database node in a data centre without an endpoint. Its address is interface-local
+   * IPv6 multicast, from the range for examples. A connection to it fails before any packet is
+   * sent, whereas a loopback address could reach a database on the driver's host.
+   */
+  static CqlMember placeholder(String datacenter, int index, int port) {
+    String name = datacenter + "/" + index;
+    int hash = hostId(name).hashCode();
+    InetAddress address =
+        InetAddress.ofLiteral("ff01::db8:%x:%x".formatted(hash >>> Short.SIZE, hash & 0xffff));
+    return new CqlMember(name, datacenter, new InetSocketAddress(address, port), State.ABSENT);
+  }
+
+  InetAddress ip() {
+    return address.getAddress();
+  }
+
   /** Survives restarts and address changes. */
   UUID hostId() {
-    return UUID.nameUUIDFromBytes(("weir:" + id.name()).getBytes(StandardCharsets.UTF_8));
+    return hostId(name);
+  }
+
+  private static UUID hostId(String name) {
+    return UUID.nameUUIDFromBytes(("weir:" + name).getBytes(StandardCharsets.UTF_8));
   }
 
   /**

@@ -15,14 +15,18 @@ import java.util.Set;
 /**
  * The nodes that drivers should use, as one node sees them.
  *
- * @param listed sorted by id; never empty, because a driver without nodes does not recover
+ * @param listed sorted by name; always has a node of this data centre, because a driver without
+ *     nodes does not recover
  */
 public record CqlTopology(CqlMember self, List<CqlMember> listed) {
   /**
    * Lists the nodes that are not leaving. A leaving {@code self} stays listed while no other node
-   * serves.
+   * of its region serves.
+   *
+   * @param others the region's other nodes
+   * @param elsewhere from {@link OtherDataCenters}
    */
-  public static CqlTopology of(CqlMember self, List<CqlMember> others) {
+  public static CqlTopology of(CqlMember self, List<CqlMember> others, List<CqlMember> elsewhere) {
     // A new node may have taken the address of an absent one.
     Set<InetSocketAddress> addresses = new HashSet<>(Set.of(self.address()));
     List<CqlMember> listed = new ArrayList<>(others);
@@ -30,15 +34,17 @@ public record CqlTopology(CqlMember self, List<CqlMember> listed) {
     listed.removeIf(
         other -> other.state() == CqlMember.State.LEAVING || !addresses.add(other.address()));
     if (serves(self) || listed.stream().noneMatch(CqlTopology::serves)) {
-      listed.add(new CqlMember(self.id(), self.address(), CqlMember.State.SERVING));
+      listed.add(
+          new CqlMember(self.name(), self.datacenter(), self.address(), CqlMember.State.SERVING));
     }
-    listed.sort(Comparator.comparing(CqlMember::id));
+    listed.addAll(elsewhere);
+    listed.sort(Comparator.comparing(CqlMember::name));
     return new CqlTopology(self, List.copyOf(listed));
   }
 
   /** Whether this node sends its drivers to the other nodes. */
   public boolean isLeaving() {
-    return indexOf(self) < 0;
+    return listed.stream().noneMatch(member -> member.name().equals(self.name()));
   }
 
   /**
@@ -51,10 +57,12 @@ public record CqlTopology(CqlMember self, List<CqlMember> listed) {
       if (serves(member) && !before.listed.contains(member)) {
         events.add(new TopologyChangeEvent(TopologyChangeType.NEW_NODE, member.address()));
         events.add(new StatusChangeEvent(StatusChangeType.UP, member.address()));
+      } else if (!before.lists(member.address())) {
+        events.add(new TopologyChangeEvent(TopologyChangeType.NEW_NODE, member.address()));
       }
     }
     for (CqlMember member : before.listed) {
-      if (listed.stream().noneMatch(other -> other.address().equals(member.address()))) {
+      if (!lists(member.address())) {
         events.add(new TopologyChangeEvent(TopologyChangeType.REMOVED_NODE, member.address()));
       }
     }
@@ -62,16 +70,24 @@ public record CqlTopology(CqlMember self, List<CqlMember> listed) {
   }
 
   List<CqlMember> peers() {
-    return listed.stream().filter(member -> !member.id().equals(self.id())).toList();
+    return listed.stream().filter(member -> !member.name().equals(self.name())).toList();
   }
 
-  /** A leaving node gets tokens too, because some drivers reject a row without any. */
+  /**
+   * Each data centre cuts the ring by itself, so a node has the same tokens in every region. A
+   * leaving node gets tokens too, because some drivers reject a row without any.
+   */
   List<Long> tokensOf(CqlMember member) {
-    return member.tokens(Math.max(0, indexOf(member)), listed.size());
+    List<String> names =
+        listed.stream()
+            .filter(other -> other.datacenter().equals(member.datacenter()))
+            .map(CqlMember::name)
+            .toList();
+    return member.tokens(Math.max(0, names.indexOf(member.name())), Math.max(1, names.size()));
   }
 
-  private int indexOf(CqlMember member) {
-    return listed.stream().map(CqlMember::id).toList().indexOf(member.id());
+  private boolean lists(InetSocketAddress address) {
+    return listed.stream().anyMatch(member -> member.address().equals(address));
   }
 
   private static boolean serves(CqlMember member) {

@@ -7,7 +7,9 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,18 +35,24 @@ final class SystemQuery {
   private final List<StatementFrame.Value> values;
   private int markers;
 
+  /** The names in JSON, expressions and conditions; also {@code *} for {@code SELECT JSON *}. */
+  private final Set<String> evaluated = new HashSet<>();
+
   SystemQuery(String text, List<StatementFrame.Value> values) {
     this.values = values;
     List<String> tokens = CqlTokenizer.tokens(text, text.length());
     int from = tokens.indexOf("from");
     clauses = new ArrayDeque<>(tokens.subList(from, tokens.size()));
-    int start = tokens.get(1).equals("distinct") ? 2 : 1;
+    clauses.forEach(token -> evaluated.add(CqlTokenizer.name(token)));
+    boolean json = tokens.get(1).equals("json");
+    int start = json ? 2 : 1;
+    start += tokens.get(start).equals("distinct") ? 1 : 0;
     int depth = 0;
     for (int i = start; i <= from; i++) {
       String token = tokens.get(i);
       depth += "([{".contains(token) ? 1 : ")]}".contains(token) ? -1 : 0;
       if (i == from || (depth == 0 && token.equals(","))) {
-        selectors.add(selector(tokens.subList(start, i)));
+        addSelector(tokens.subList(start, i), json);
         start = i + 1;
       }
     }
@@ -58,6 +66,11 @@ final class SystemQuery {
   /** Whether the query names this selector. */
   boolean selects(String selector) {
     return selectors.contains(selector);
+  }
+
+  /** Whether the database has used one of these columns, other than by returning it as it is. */
+  boolean evaluates(Set<String> columns) {
+    return evaluated.contains("*") || !Collections.disjoint(evaluated, columns);
   }
 
   /** Applies WHERE and LIMIT. Call it once. */
@@ -80,13 +93,19 @@ final class SystemQuery {
     return rows.toList();
   }
 
-  private static String selector(List<String> tokens) {
+  private void addSelector(List<String> tokens, boolean json) {
     boolean aliased = tokens.size() > 2 && tokens.get(tokens.size() - 2).equals("as");
     List<String> term = aliased ? tokens.subList(0, tokens.size() - 2) : tokens;
-    if (term.size() == 1) {
-      return CqlTokenizer.name(term.getFirst());
+    if (Set.of("count(*)", "count(1)").contains(String.join("", term))) {
+      selectors.add(json ? EXPRESSION : COUNT);
+    } else if (term.size() == 1 && !json) {
+      selectors.add(CqlTokenizer.name(term.getFirst()));
+    } else {
+      selectors.add(EXPRESSION);
+      term.stream()
+          .filter(token -> term.size() == 1 || !token.equals("*"))
+          .forEach(token -> evaluated.add(CqlTokenizer.name(token)));
     }
-    return Set.of("count(*)", "count(1)").contains(String.join("", term)) ? COUNT : EXPRESSION;
   }
 
   private List<ByteBuffer> readCondition(String column) {

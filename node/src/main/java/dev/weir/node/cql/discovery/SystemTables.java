@@ -14,7 +14,6 @@ import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.statements.Statement;
 import dev.weir.node.cql.upstream.Database;
 import dev.weir.node.cql.upstream.Upstream;
-import dev.weir.topology.NodeId;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -64,7 +63,8 @@ public final class SystemTables {
    */
   private static final CqlMember RING_OWNER =
       new CqlMember(
-          new NodeId("weir-tokens"),
+          "weir-tokens",
+          "weir-tokens",
           new InetSocketAddress("127.255.255.255", 0),
           CqlMember.State.ABSENT);
 
@@ -113,6 +113,9 @@ public final class SystemTables {
       return readView(version, 0)
           .thenApply(view -> peers(query, rows, view, request.frame(), driver));
     }
+    if (query.evaluates(cellsOf(topology.get().self(), topology.get(), driver).keySet())) {
+      return CompletableFuture.completedFuture(unsupported(request.frame()));
+    }
     if (!query.selects(SCHEMA_VERSION)) {
       return CompletableFuture.completedFuture(local(query, rows, version, true, driver));
     }
@@ -153,14 +156,14 @@ public final class SystemTables {
     for (CqlMember peer : peers) {
       Map<String, ByteBuffer> row = new HashMap<>(view.local());
       row.putAll(cellsOf(peer, current, driver));
+      row.put(DATA_CENTER, Cells.of(peer.datacenter()));
       view.otherSchema().ifPresent(other -> row.put(SCHEMA_VERSION, other));
       rows.add(row);
     }
     try {
       rows = query.filter(rows);
     } catch (SystemQuery.UnsupportedException _) {
-      return ErrorFrames.invalid(
-          request, "queries on the peers tables support columns, count(*), =, IN and LIMIT only");
+      return unsupported(request);
     }
     if (query.selects(SystemQuery.COUNT)) {
       Map<String, ByteBuffer> first = rows.isEmpty() ? new HashMap<>() : rows.getFirst();
@@ -168,6 +171,13 @@ public final class SystemTables {
       rows = List.of(first);
     }
     return encode(request.version(), shape, rows, (row, column) -> row.get(query.sourceOf(column)));
+  }
+
+  private static Frame unsupported(Frame request) {
+    return ErrorFrames.invalid(
+        request,
+        "system.local and the peers tables describe Weir's nodes, and cannot answer this query:"
+            + " select plain columns or count(*), and restrict only the peers, with = or IN");
   }
 
   private static Map<String, ByteBuffer> cellsOf(
@@ -178,11 +188,8 @@ public final class SystemTables {
     cells.put("host_id", Cells.of(member.hostId()));
     cells.put("tokens", Cells.ofTokens(topology.tokensOf(member)));
     cells.put("rack", Cells.of("weir"));
-    cells.put("partitioner", Cells.of("org.apache.cassandra.dht.Murmur3Partitioner"));
     cells.put("native_protocol_version", Cells.of(Integer.toString(Frame.GREATEST_VERSION)));
-    if (member.equals(RING_OWNER)) {
-      cells.put(DATA_CENTER, Cells.of("weir-tokens"));
-    } else if (driver == DriverKind.NODE_JS) {
+    if (driver == DriverKind.NODE_JS && !member.equals(RING_OWNER)) {
       cells.put("tokens", Cells.ofTokens(List.of()));
     }
     return cells;

@@ -11,6 +11,7 @@ import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.cql.protocol.RequestStatements;
+import dev.weir.node.cql.protocol.TimeoutTerms;
 import dev.weir.node.cql.statements.PreparedStatements;
 import dev.weir.node.cql.upstream.DatabaseConnector;
 import dev.weir.node.cql.upstream.Upstream;
@@ -202,7 +203,13 @@ final class TargetLink implements Upstream.Owner {
   }
 
   @Override
-  public void onDatabaseUnreachable() {
+  public TimeoutTerms termsOf(Frame request) {
+    // The copy repairs a late write, so it waits for no statement's own timeout.
+    return TimeoutTerms.PLAIN;
+  }
+
+  @Override
+  public void onNoDatabaseNode(boolean rejected) {
     rest();
     if (!closed) {
       upstream = new Upstream(connector, loop, this);

@@ -2,7 +2,6 @@ package dev.weir.node.cql.protocol;
 
 import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
-import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.WriteType;
 import com.datastax.oss.protocol.internal.response.error.ReadTimeout;
 import com.datastax.oss.protocol.internal.response.error.Unprepared;
@@ -13,6 +12,9 @@ import java.nio.ByteBuffer;
 public final class ErrorFrames {
   private static final String PREFIX = "Weir: ";
   private static final int MAX_TEXT = 1_000;
+
+  /** Outside the range of stream ids, so no frame of a database has it. */
+  private static final int NO_STREAM = Integer.MIN_VALUE;
 
   private ErrorFrames() {}
 
@@ -46,9 +48,18 @@ public final class ErrorFrames {
     return error(request.version(), ErrorCode.IS_BOOTSTRAPPING, PREFIX + reason);
   }
 
-  /** The request may have had an effect. Drivers treat this like a lost connection. */
+  /**
+   * The request may have had an effect. No driver gets this frame, because some repeat any request
+   * after an error. All of them know what a lost connection means.
+   */
   public static Frame outcomeUnknown(Frame request, String reason) {
-    return error(request.version(), ErrorCode.SERVER_ERROR, PREFIX + reason);
+    Frame error = error(request.version(), ErrorCode.SERVER_ERROR, PREFIX + reason);
+    return new Frame(error.versionByte(), 0, NO_STREAM, error.opcode(), error.body());
+  }
+
+  /** Whether an answer comes from {@link #outcomeUnknown}. */
+  public static boolean isOutcomeUnknown(Frame answer) {
+    return answer.stream() == NO_STREAM;
   }
 
   /** Makes the driver prepare the statement and execute it again. */
@@ -62,19 +73,29 @@ public final class ErrorFrames {
   /**
    * A timeout without any replica's reply, which default retry policies pass to the application.
    */
-  public static Frame timeout(Frame request, RequestKind kind) {
+  public static Frame timeout(Frame request, RequestKind kind, TimeoutTerms terms) {
     String text = PREFIX + "the database did not answer within cql.request-timeout";
     int level = consistencyOf(request);
     return MessageCodec.encode(
         request.version(),
         kind.isRepeatable()
             ? new ReadTimeout(text, level, 0, 1, false)
-            : new WriteTimeout(text, level, 0, 1, WriteType.SIMPLE));
+            : new WriteTimeout(
+                text,
+                level,
+                0,
+                1,
+                kind == RequestKind.WRITE ? terms.writeType() : WriteType.SIMPLE));
   }
 
   private static int consistencyOf(Frame request) {
-    boolean statement = request.opcode() == Opcode.QUERY || request.opcode() == Opcode.EXECUTE;
-    return statement ? new StatementFrame(request).consistency() : ConsistencyLevel.ONE;
+    try {
+      return request.hasStatements()
+          ? new RequestStatements(request).consistency()
+          : ConsistencyLevel.ONE;
+    } catch (MalformedFrameException _) {
+      return ConsistencyLevel.ONE;
+    }
   }
 
   private static Frame error(int version, int code, String text) {

@@ -45,6 +45,21 @@ public record Frame(int versionByte, int flags, int stream, int opcode, byte[] b
     return (reader.readInt() & HAS_MORE_PAGES) == 0;
   }
 
+  /** Whether this is a QUERY, EXECUTE or BATCH. */
+  public boolean hasStatements() {
+    return opcode == Opcode.QUERY || opcode == Opcode.EXECUTE || opcode == Opcode.BATCH;
+  }
+
+  /** The message of an error; empty for other frames. */
+  public String errorText() {
+    if (opcode != Opcode.ERROR) {
+      return "";
+    }
+    BodyReader reader = message();
+    reader.readInt();
+    return reader.readString();
+  }
+
   public int errorCode() {
     return opcode == Opcode.ERROR ? message().readInt() : NONE;
   }

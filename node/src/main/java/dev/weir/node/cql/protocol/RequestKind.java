@@ -8,11 +8,11 @@ public enum RequestKind {
   READ,
   /** Changes data. */
   WRITE,
-  /** Works on schema, roles or whole tables, and may take minutes. */
+  /** Any other statement. It works on schema, roles or whole tables, and may take minutes. */
   ADMIN,
   /** Changes the state of its connection: the handshake, REGISTER, USE. */
   SESSION,
-  /** A statement with an unknown first word, which may do any of these. */
+  /** A text that starts with no word, which may do any of these. */
   UNKNOWN;
 
   public boolean isRepeatable() {

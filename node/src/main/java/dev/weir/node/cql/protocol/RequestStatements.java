@@ -68,6 +68,15 @@ public final class RequestStatements {
     return parts;
   }
 
+  /** The type of a BATCH frame. */
+  public int batchType() {
+    return frame.message().readByte();
+  }
+
+  int consistency() {
+    return ByteBuffer.wrap(frame.body()).getChar(flagsAt - Short.BYTES);
+  }
+
   /** False if the database would date the writes by its own clock. */
   public boolean hasTimestamp() {
     return (frame.body()[flagsAt] & StatementFrame.TIMESTAMP) != 0;

@@ -73,10 +73,6 @@ public final class StatementFrame {
     return frame;
   }
 
-  int consistency() {
-    return consistency;
-  }
-
   int flagsAt() {
     return flagsAt;
   }

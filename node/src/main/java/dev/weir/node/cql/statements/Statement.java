@@ -3,6 +3,7 @@ package dev.weir.node.cql.statements;
 import dev.weir.node.cql.protocol.RequestKind;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What the text of a statement tells about it. In doubt, a statement is not shareable.
@@ -16,11 +17,41 @@ public record Statement(
     String text, RequestKind kind, String table, boolean shareable, boolean wildcard) {
   static final int MAX_TEXT = 65_536;
 
+  private static final Set<String> SYSTEM_KEYSPACES =
+      words(
+          """
+          system system_schema system_virtual_schema system_views system_metrics system_traces
+          system_auth system_auth_v2 system_distributed system_distributed_everywhere
+          system_replicated_keys system_cluster_metadata system_accord system_accord_debug
+          """);
+
   /** The keywords and pure functions that may precede a parenthesis in a shareable read. */
   private static final Set<String> PURE =
-      Set.of(
-          "where and in token cast count min max sum avg ttl writetime maxwritetime tojson fromjson todate totimestamp tounixtimestamp to_json from_json to_date to_timestamp to_unix_timestamp"
-              .split(" "));
+      words(
+          """
+          where and in token cast count min max sum avg ttl writetime maxwritetime
+          tojson fromjson todate totimestamp tounixtimestamp dateof unixtimestampof
+          to_json from_json to_date to_timestamp to_unix_timestamp
+          mintimeuuid maxtimeuuid min_timeuuid max_timeuuid abs exp log log10 round
+          map_keys map_values collection_count collection_min collection_max collection_sum
+          collection_avg similarity_cosine similarity_euclidean similarity_dot_product
+          mask_null mask_default mask_replace mask_inner mask_outer mask_hash
+          """);
+
+  /** The conversions between a blob and a native type, which are pure too. */
+  private static final Pattern BLOB_CONVERSION =
+      Pattern.compile(
+          "blob(as|_as_)%1$s|%1$s(as|_as_)blob"
+              .formatted(
+                  "(ascii|bigint|boolean|counter|date|decimal|double|duration|float|inet|int|smallint"
+                      + "|text|time|timestamp|timeuuid|tinyint|uuid|varchar|varint)"));
+
+  /** The functions that read the clock. They count even without parentheses. */
+  private static final Pattern CLOCK = Pattern.compile("current_?(date|time|timestamp|timeuuid)");
+
+  private static Set<String> words(String text) {
+    return Set.of(text.strip().split("\\s+"));
+  }
 
   /**
    * Classifies a statement.
@@ -50,7 +81,7 @@ public record Statement(
 
   /** Whether a table is one of the database's own, which differ between its nodes. */
   public static boolean isSystemTable(String table) {
-    return table.startsWith("system.") || table.startsWith("system_");
+    return SYSTEM_KEYSPACES.contains(table.substring(0, Math.max(0, table.indexOf('.'))));
   }
 
   /** Returns {@code keyspace.table} for tokens that start with a table's name. */
@@ -67,21 +98,26 @@ public record Statement(
     return switch (firstWord) {
       case "select" -> RequestKind.READ;
       case "insert", "update", "delete", "begin" -> RequestKind.WRITE;
-      case "create", "alter", "drop", "truncate", "grant", "revoke", "list", "desc", "describe" ->
-          RequestKind.ADMIN;
       case "use" -> RequestKind.SESSION;
-      default -> RequestKind.UNKNOWN;
+      default ->
+          !firstWord.isEmpty() && Character.isLetter(firstWord.charAt(0))
+              ? RequestKind.ADMIN
+              : RequestKind.UNKNOWN;
     };
   }
 
   /** Rules out {@code now()}, {@code uuid()}, {@code current…} and user functions. */
   private static boolean isPure(List<String> tokens) {
     for (int i = 1; i < tokens.size(); i++) {
-      if (tokens.get(i).startsWith("current") || callsImpure(tokens, i)) {
+      if (readsClock(tokens.get(i)) || callsImpure(tokens, i)) {
         return false;
       }
     }
     return true;
+  }
+
+  private static boolean readsClock(String token) {
+    return token.startsWith("current") && CLOCK.matcher(token).matches();
   }
 
   /** Whether the token at {@code i} calls a function that is not known to be pure. */
@@ -89,6 +125,8 @@ public record Statement(
     String token = tokens.get(i);
     boolean called =
         CqlTokenizer.isName(token) && i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
-    return called && (!PURE.contains(token) || (i > 0 && tokens.get(i - 1).equals(".")));
+    return called
+        && ((i > 0 && tokens.get(i - 1).equals("."))
+            || !(PURE.contains(token) || BLOB_CONVERSION.matcher(token).matches()));
   }
 }

@@ -13,20 +13,18 @@ import javax.net.ssl.SSLEngine;
  * What the endpoint needs to know about the database. The functions are thread-safe and do not
  * block.
  *
+ * @param datacenter the local one
  * @param nodes all known database nodes, in any data centre
  * @param tls creates the engine of a new connection; empty for plaintext
  * @param showsCertificate whether the database sees this node's client certificate
  * @param retries shared with the node's other requests
  */
 public record Database(
+    String datacenter,
     Supplier<List<Node>> nodes,
     Optional<Function<InetSocketAddress, SSLEngine>> tls,
     boolean showsCertificate,
     RetryBudget retries) {
-  /**
-   * A database node.
-   *
-   * @param local whether it is in this region's data centre
-   */
-  public record Node(UUID hostId, InetSocketAddress address, boolean local, boolean up) {}
+  /** A database node. */
+  public record Node(UUID hostId, InetSocketAddress address, String datacenter, boolean up) {}
 }

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.upstream;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Options;
 import dev.weir.messages.Ticker;
@@ -9,6 +10,7 @@ import dev.weir.node.cql.protocol.FrameDecoder;
 import dev.weir.node.cql.protocol.FrameWriter;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.TimeoutTerms;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One socket to one database node. It has its own stream ids, because a driver may use all 32,768.
  * It reads answers even while its driver does not, because other drivers may be waiting for them.
+ *
+ * <p>No request gets stream 0. Databases send errors there that belong to the connection, or to a
+ * request on another stream.
  */
 final class DatabaseConnection extends ChannelInboundHandlerAdapter
     implements FrameDecoder.Listener {
@@ -35,8 +40,8 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   /** Smaller answers need no reservation, because the number of connections bounds them. */
   private static final int LARGE_ANSWER_BYTES = 16 * 1024;
 
-  /** Above the database's own timeout for TRUNCATE. */
-  private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
+  /** The longest wait for a statement with USING TIMEOUT. The database enforces the clause. */
+  private static final Duration CLAUSE_TIMEOUT = Duration.ofDays(1);
 
   /** Requests that see no byte from the database for this long trigger a heartbeat. */
   private static final Duration SUSPICIOUS_SILENCE = Duration.ofMillis(500);
@@ -45,11 +50,18 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   interface Listener {
     void onEvent(Frame event);
 
+    TimeoutTerms termsOf(Frame request);
+
     /** Called once. The listener takes over the unanswered requests. */
     void onClosed(DatabaseConnection connection, List<UpstreamRequest> unanswered, String reason);
   }
 
-  private record Sent(UpstreamRequest request, long deadlineNanos) {}
+  /**
+   * A request that waits for its answer.
+   *
+   * @param extended whether its deadline already allows for USING TIMEOUT
+   */
+  private record Sent(UpstreamRequest request, boolean extended) {}
 
   private final InetSocketAddress address;
   private final DatabaseConnector.Limits limits;
@@ -70,6 +82,9 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   private boolean awaitsHeartbeat;
   private boolean closed;
 
+  /** The latest protocol error on stream 0, which says why the database closes the connection. */
+  private String complaint = "";
+
   DatabaseConnection(
       InetSocketAddress address,
       DatabaseConnector.Limits limits,
@@ -88,24 +103,17 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
   }
 
   void send(UpstreamRequest request) {
-    int stream = usedStreams.nextClearBit(0);
+    int stream = usedStreams.nextClearBit(1);
     if (closed || stream >= STREAMS) {
       close("too many requests are unanswered");
-      request
-          .callback()
-          .accept(ErrorFrames.notRun(request.frame(), "the database connection is closed"));
+      request.refuse("the database connection is closed");
       return;
     }
-    long now = ticker.nanos();
     if (usedStreams.isEmpty()) {
-      silentSinceNanos = now;
+      silentSinceNanos = ticker.nanos();
     }
     usedStreams.set(stream);
-    long timeout =
-        Math.max(
-            limits.requestTimeout().toNanos(),
-            request.kind() == RequestKind.ADMIN ? ADMIN_TIMEOUT.toNanos() : 0);
-    inFlight.put(stream, new Sent(request, now + timeout));
+    inFlight.put(stream, new Sent(request, false));
     if (writer != null) {
       writer.write(stream, request.frame());
     }
@@ -123,6 +131,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
               MessageCodec.encode(version, Options.INSTANCE),
               RequestKind.READ,
               _ -> awaitsHeartbeat = false,
+              silentSinceNanos + limits.timeoutNanos(RequestKind.READ),
               true));
     }
   }
@@ -138,18 +147,32 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     } else if (!inFlight.isEmpty() && now - silentSinceNanos > SUSPICIOUS_SILENCE.toNanos()) {
       heartbeat(version);
     }
+    inFlight.replaceAll((_, sent) -> extendedIfAsked(sent, now));
     List<UpstreamRequest> expired = new ArrayList<>();
     inFlight
         .values()
-        .removeIf(sent -> now - sent.deadlineNanos() > 0 && expired.add(sent.request()));
+        .removeIf(sent -> sent.request().isOverdue(now) && expired.add(sent.request()));
     if (expired.stream().anyMatch(request -> request.kind().isExclusive())) {
       close("its keyspace or login is unknown after a timeout");
     } else if (!expired.isEmpty() && unsentBytes > 0) {
       // A timed-out request must not stay queued, outside every limit.
       close("it reads requests too slowly");
     }
-    expired.forEach(
-        request -> request.callback().accept(ErrorFrames.timeout(request.frame(), request.kind())));
+    for (UpstreamRequest request : expired) {
+      Frame frame = request.frame();
+      request
+          .callback()
+          .accept(ErrorFrames.timeout(frame, request.kind(), listener.termsOf(frame)));
+    }
+  }
+
+  private Sent extendedIfAsked(Sent sent, long now) {
+    UpstreamRequest request = sent.request();
+    return request.isOverdue(now)
+            && !sent.extended()
+            && listener.termsOf(request.frame()).setByStatement()
+        ? new Sent(request.withDeadline(now + CLAUSE_TIMEOUT.toNanos()), true)
+        : sent;
   }
 
   void close(String reason) {
@@ -191,12 +214,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
       return !closed;
     }
     if (length > limits.answerBytes()) {
-      Frame error =
-          ErrorFrames.invalid(
-              header,
-              "the answer has %d bytes, the limit is %d: use a smaller page size, or raise cql.buffer and the heap"
-                  .formatted(length, limits.answerBytes()));
-      finish(header.stream()).ifPresent(request -> request.callback().accept(error));
+      finish(header.stream()).ifPresent(request -> refuseOversized(request, length));
       return false;
     }
     if (!arrivingBytes.tryAcquire((int) length)) {
@@ -208,11 +226,29 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
     return true;
   }
 
+  private void refuseOversized(UpstreamRequest request, long length) {
+    String reason =
+        "the answer has %d bytes, the limit is %d: use a smaller page size, or raise cql.buffer and the heap"
+            .formatted(length, limits.answerBytes());
+    if (request.kind() == RequestKind.WRITE) {
+      // INVALID would claim that the write had no effect.
+      request.fail(reason);
+    } else {
+      request.callback().accept(ErrorFrames.invalid(request.frame(), reason));
+    }
+  }
+
   @Override
   public void onFrame(Frame frame) {
     releaseReservation();
     if (frame.opcode() == Opcode.EVENT) {
       listener.onEvent(frame);
+    } else if (frame.stream() == 0) {
+      // The database may have shed the heartbeat, and is alive in any case.
+      awaitsHeartbeat = false;
+      if (frame.errorCode() == ErrorCode.PROTOCOL_ERROR) {
+        complaint = ": " + frame.errorText();
+      }
     } else {
       finish(frame.stream()).ifPresent(request -> request.callback().accept(frame));
     }
@@ -240,7 +276,7 @@ final class DatabaseConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    close("it closed the connection");
+    close("it closed the connection" + complaint);
   }
 
   @Override

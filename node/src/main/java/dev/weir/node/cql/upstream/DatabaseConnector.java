@@ -2,6 +2,7 @@ package dev.weir.node.cql.upstream;
 
 import dev.weir.messages.Ticker;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.cql.protocol.RequestKind;
 import dev.weir.node.eventloops.Transport;
 import dev.weir.topology.NodeId;
 import io.netty.bootstrap.Bootstrap;
@@ -34,7 +35,15 @@ public final class DatabaseConnector {
    *
    * @param answerBytes the limit for one answer, and for all large answers that are arriving
    */
-  public record Limits(Duration requestTimeout, int answerBytes) {}
+  public record Limits(Duration requestTimeout, int answerBytes) {
+    /** Above the database's own timeout for TRUNCATE. */
+    private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
+
+    long timeoutNanos(RequestKind kind) {
+      return Math.max(
+          requestTimeout.toNanos(), kind == RequestKind.ADMIN ? ADMIN_TIMEOUT.toNanos() : 0);
+    }
+  }
 
   private final Database database;
   private final Limits limits;
@@ -64,10 +73,20 @@ public final class DatabaseConnector {
     return database.retries();
   }
 
+  long nanos() {
+    return ticker.nanos();
+  }
+
+  /** Returns the deadline of a request that arrives now. */
+  long deadlineNanos(RequestKind kind) {
+    return ticker.nanos() + limits.timeoutNanos(kind);
+  }
+
   /** Returns the local nodes that have not been tried. */
   List<Database.Node> candidates(Set<InetSocketAddress> tried) {
     return database.nodes().get().stream()
-        .filter(node -> node.local() && !tried.contains(node.address()))
+        .filter(node ->
+            node.datacenter().equals(database.datacenter()) && !tried.contains(node.address()))
         .toList();
   }
 

@@ -1,19 +1,22 @@
 package dev.weir.node.cql.upstream;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import com.datastax.oss.protocol.internal.request.Options;
-import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestKind;
+import dev.weir.node.cql.protocol.TimeoutTerms;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -21,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +37,15 @@ import org.slf4j.LoggerFactory;
 public final class Upstream {
   private static final Logger log = LoggerFactory.getLogger(Upstream.class);
   private static final int MAX_ATTEMPTS = 3;
+  private static final String ABANDONED = "the driver has disconnected";
 
-  /** The one reason for closing that says nothing about the database node's health. */
-  private static final String REJECTED = "it rejected the connection's version, login or keyspace";
+  /** These errors of a handshake say nothing about the database node's health. */
+  private static final Set<Integer> REJECTIONS =
+      Set.of(
+          ErrorCode.AUTH_ERROR,
+          ErrorCode.UNAUTHORIZED,
+          ErrorCode.INVALID,
+          ErrorCode.PROTOCOL_ERROR);
 
   /** After this time without an answer, the next node is tried. Drivers give up after 5 s. */
   private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(1_500);
@@ -53,8 +63,15 @@ public final class Upstream {
     /** Reports that the connection is being replaced, with the number of repeated reads. */
     void onReconnect(int retries);
 
-    /** Reports that no database node took the connection. The upstream is closed. */
-    void onDatabaseUnreachable();
+    /**
+     * Reports that no database node took the connection. The upstream is closed.
+     *
+     * @param rejected whether a database node answered, and refused the login or the keyspace
+     */
+    void onNoDatabaseNode(boolean rejected);
+
+    /** Reads the statements of an overdue request. */
+    TimeoutTerms termsOf(Frame request);
   }
 
   private final DatabaseConnector connector;
@@ -71,6 +88,11 @@ public final class Upstream {
   private Optional<Frame> supported = Optional.empty();
   private Optional<String> closedBecause = Optional.empty();
 
+  /** What each of the {@code tried} nodes has said against the handshake, if anything. */
+  private final Map<InetSocketAddress, String> rejections = new HashMap<>();
+
+  private boolean abandoned;
+
   /** Creates an upstream, which connects at its first request. */
   public Upstream(DatabaseConnector connector, EventLoop loop, Owner owner) {
     this.connector = connector;
@@ -82,7 +104,7 @@ public final class Upstream {
   public void send(Frame frame, RequestKind kind, Consumer<Frame> callback) {
     version = frame.version();
     connector.retries().deposit();
-    dispatch(new UpstreamRequest(frame, kind, callback, false));
+    dispatch(new UpstreamRequest(frame, kind, callback, connector.deadlineNanos(kind), false));
   }
 
   /** Sends a read. */
@@ -110,9 +132,28 @@ public final class Upstream {
 
   /** Checks timeouts. */
   public void tick() {
+    long now = connector.nanos();
+    refuseQueued(
+        request -> request.isOverdue(now),
+        "no database node took the request within cql.request-timeout");
     if (connection != null) {
       connection.tick(version);
     }
+  }
+
+  /**
+   * Sends no further write, because the driver has disconnected. It may have repeated the write, or
+   * sent a newer one. Reads go on, because other drivers may share them.
+   */
+  public void abandon() {
+    abandoned = true;
+    refuseQueued(request -> !request.kind().isRepeatable(), ABANDONED);
+  }
+
+  private void refuseQueued(Predicate<UpstreamRequest> condition, String reason) {
+    List<UpstreamRequest> refused = new ArrayList<>();
+    queued.removeIf(request -> condition.test(request) && refused.add(request));
+    refused.forEach(request -> request.refuse(reason));
   }
 
   /** Closes the connection and fails its requests. */
@@ -126,7 +167,9 @@ public final class Upstream {
 
   private void dispatch(UpstreamRequest request) {
     if (closedBecause.isPresent()) {
-      request.callback().accept(ErrorFrames.notRun(request.frame(), closedBecause.get()));
+      request.refuse(closedBecause.get());
+    } else if (abandoned && !request.kind().isRepeatable()) {
+      request.refuse(ABANDONED);
     } else if (connection != null && coordinator.isPresent()) {
       connection.send(request);
     } else {
@@ -146,8 +189,7 @@ public final class Upstream {
   private void connect(String lastFailure) {
     List<Database.Node> candidates = connector.candidates(tried);
     if (candidates.isEmpty() || tried.size() == MAX_ATTEMPTS) {
-      close("no database node is reachable: " + lastFailure);
-      owner.onDatabaseUnreachable();
+      giveUp(lastFailure);
       return;
     }
     DatabaseConnection attempt = connector.connect(candidates, loop, new ConnectionListener());
@@ -173,26 +215,48 @@ public final class Upstream {
         });
   }
 
+  private void giveUp(String lastFailure) {
+    Optional<String> rejection =
+        rejections.values().stream()
+            .findAny()
+            .map(text -> "the database rejects this connection's login or keyspace: " + text);
+    rejection.ifPresent(reason -> log.info("closing a CQL connection: {}", reason));
+    close(rejection.orElse("no database node is reachable: " + lastFailure));
+    owner.onNoDatabaseNode(rejection.isPresent());
+  }
+
   private void replay(DatabaseConnection attempt, Iterator<HandshakeStep> steps) {
     if (steps.hasNext()) {
       run(attempt, steps.next(), _ -> replay(attempt, steps));
     } else {
       tried.clear();
+      rejections.clear();
       coordinator = Optional.of(attempt.address());
       dispatchQueued();
     }
   }
 
-  private static void run(DatabaseConnection attempt, HandshakeStep step, Consumer<Frame> next) {
+  private void run(DatabaseConnection attempt, HandshakeStep step, Consumer<Frame> next) {
     Consumer<Frame> callback =
         answer -> {
           if (answer.opcode() == step.answerOpcode()) {
             next.accept(answer);
           } else {
-            attempt.close(REJECTED);
+            onHandshakeFailed(attempt, answer);
           }
         };
-    attempt.send(new UpstreamRequest(step.request(), RequestKind.SESSION, callback, true));
+    long deadline = connector.deadlineNanos(RequestKind.SESSION);
+    attempt.send(
+        new UpstreamRequest(step.request(), RequestKind.SESSION, callback, deadline, true));
+  }
+
+  private void onHandshakeFailed(DatabaseConnection attempt, Frame answer) {
+    if (answer.opcode() != Opcode.ERROR) {
+      rejections.put(attempt.address(), "it asks for another kind of login");
+    } else if (REJECTIONS.contains(answer.errorCode())) {
+      rejections.put(attempt.address(), answer.errorText());
+    }
+    attempt.close("the handshake failed: " + answer.errorText());
   }
 
   private final class ConnectionListener implements DatabaseConnection.Listener {
@@ -202,19 +266,23 @@ public final class Upstream {
     }
 
     @Override
+    public TimeoutTerms termsOf(Frame request) {
+      return owner.termsOf(request);
+    }
+
+    @Override
     public void onClosed(
         DatabaseConnection closed, List<UpstreamRequest> unanswered, String reason) {
       String failure = "database node %s: %s".formatted(closed.address().getHostString(), reason);
       boolean unexpected = closedBecause.isEmpty();
-      connector.release(closed.address(), unexpected && !reason.equals(REJECTED));
+      connector.release(closed.address(), unexpected && !rejections.containsKey(closed.address()));
       List<UpstreamRequest> failed = new ArrayList<>();
       for (UpstreamRequest request : unanswered) {
         if (unexpected
             && request.kind().isRepeatable()
             && !request.retry()
             && connector.retries().tryWithdraw()) {
-          queued.add(
-              new UpstreamRequest(request.frame(), request.kind(), request.callback(), true));
+          queued.add(request.asRetry());
         } else {
           failed.add(request);
         }

@@ -3,7 +3,6 @@ package dev.weir.node.cql.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.node.cql.discovery.CqlMember.State;
-import dev.weir.topology.NodeId;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -14,12 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class CqlTopologyTest {
   private static CqlMember member(int number, State state) {
-    return new CqlMember(
-        new NodeId("node-" + number), new InetSocketAddress("127.0.0.1", number), state);
+    return new CqlMember("node-" + number, "eu", new InetSocketAddress("127.0.0.1", number), state);
   }
 
   private static CqlTopology pair(State self, State other) {
-    return CqlTopology.of(member(1, self), List.of(member(2, other)));
+    return CqlTopology.of(member(1, self), List.of(member(2, other)), List.of());
   }
 
   @Test
@@ -27,6 +25,19 @@ class CqlTopologyTest {
     assertThat(pair(State.LEAVING, State.SERVING).isLeaving()).isTrue();
     assertThat(pair(State.LEAVING, State.LEAVING).isLeaving()).isFalse();
     assertThat(pair(State.LEAVING, State.ABSENT).isLeaving()).isFalse();
+  }
+
+  @Test
+  void anotherRegion_takesNoDriversOver_andMovesNoTokens() {
+    CqlMember self = member(1, State.LEAVING);
+    CqlMember remote =
+        new CqlMember("a", "us", new InetSocketAddress("127.0.0.2", 1), State.SERVING);
+    CqlTopology topology = CqlTopology.of(self, List.of(), List.of(remote));
+
+    assertThat(topology.isLeaving()).isFalse();
+    assertThat(topology.tokensOf(self)).isEqualTo(self.tokens(0, 1));
+    assertThat(topology.tokensOf(remote))
+        .isEqualTo(CqlTopology.of(remote, List.of(), List.of()).tokensOf(remote));
   }
 
   @Test

@@ -45,7 +45,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                   Set.of("s"))),
           Optional.of(
               new MirrorPlan.Target(
-                  new Database(List::of, Optional.empty(), false, new RetryBudget(0)),
+                  new Database("eu", List::of, Optional.empty(), false, new RetryBudget(0)),
                   Optional.empty())),
           this,
           InstantSource.system());

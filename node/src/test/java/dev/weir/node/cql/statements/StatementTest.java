@@ -29,7 +29,15 @@ class StatementTest {
         "UPDATE t SET a = 1 WHERE b = 2 IF EXISTS | WRITE | `` | false",
         "TRUNCATE t | ADMIN | `` | false",
         "USE\"other\" | SESSION | `` | false",
-        "PRUNE MATERIALIZED VIEW v | UNKNOWN | `` | false"
+        "SELECT a FROM t WHERE b > minTimeuuid(?) AND b < max_timeuuid(?) | READ | chat.t | true",
+        "SELECT blobAsText(a), int_as_blob(b) FROM t | READ | chat.t | true",
+        "SELECT blobAsRandom(a) FROM t | READ | chat.t | false",
+        "SELECT current_balance FROM t | READ | chat.t | true",
+        "SELECT a FROM system_of_record.t | READ | system_of_record.t | true",
+        "PRUNE MATERIALIZED VIEW v | ADMIN | `` | false",
+        "ATTACH SERVICE LEVEL s TO r | ADMIN | `` | false",
+        "ADD IDENTITY 'i' TO ROLE r | ADMIN | `` | false",
+        "; USE other | UNKNOWN | `` | false"
       })
   void text_tellsKindTableAndSharing(
       String text, RequestKind kind, String table, boolean shareable) {

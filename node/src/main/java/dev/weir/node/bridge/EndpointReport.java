@@ -1,0 +1,14 @@
+package dev.weir.node.bridge;
+
+import dev.weir.topology.NodeId;
+import java.net.InetSocketAddress;
+
+/**
+ * A node's CQL endpoint, as published on the bridge.
+ *
+ * @param datacenter the database's data centre that the endpoint serves
+ * @param address resolved
+ * @param present false while the node is missing from its region's cluster view
+ */
+public record EndpointReport(
+    NodeId node, String datacenter, InetSocketAddress address, boolean present) {}

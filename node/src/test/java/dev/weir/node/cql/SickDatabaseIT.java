@@ -1,0 +1,222 @@
+package dev.weir.node.cql;
+
+import static dev.weir.node.cql.RawDriver.cell;
+import static dev.weir.node.cql.RawDriver.rows;
+import static dev.weir.node.cql.TestEndpoint.direct;
+import static dev.weir.node.cql.TestEndpoint.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
+import com.datastax.oss.protocol.internal.Message;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
+import com.datastax.oss.protocol.internal.request.Query;
+import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
+import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.store.netty.StreamZeroGuard;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What drivers see while the database sheds requests, is late, or drops their connection. */
+@Tag("long")
+@Tag("core")
+class SickDatabaseIT {
+  private static final Query READ = new Query("SELECT v FROM sick.t WHERE k = 1");
+  private static final Query OTHER_READ = new Query("SELECT v FROM sick.t WHERE k = 2");
+  private static final Duration PAST_THE_TIMEOUT = Duration.ofSeconds(11);
+
+  /** Cassandra 4.1.10 and 5.0.6 send this for a request on any stream. */
+  private static final byte[] SHED =
+      RawDriver.bytes(
+          0,
+          RawDriver.frame(
+              new com.datastax.oss.protocol.internal.response.Error(
+                  ErrorCode.OVERLOADED, "Query timed out before it could start")));
+
+  @BeforeAll
+  static void createTables() throws IOException {
+    direct(TestEndpoint.schema("sick"));
+    direct(
+        "INSERT INTO sick.t (k, v) VALUES (2, 'other')",
+        "CREATE TABLE sick.likes (k int PRIMARY KEY, n counter)");
+  }
+
+  private static Query insert(int key) {
+    return new Query("INSERT INTO sick.t (k, v) VALUES (%d, 'late')".formatted(key));
+  }
+
+  private static boolean isStored(int key) throws IOException {
+    return !rows(direct("SELECT v FROM sick.t WHERE k = " + key)).isEmpty();
+  }
+
+  @Test
+  void errorOnStreamZero_endsNoRequest() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(1, READ);
+      weir.relay.awaitHeldAnswer();
+      weir.relay.inject(SHED);
+      driver.send(2, OTHER_READ);
+      weir.relay.release();
+
+      Map<Integer, Frame> answers = driver.receive(2);
+      assertThat(List.of(cell(answers.get(1)), cell(answers.get(2))))
+          .containsExactly("sick", "other");
+    }
+  }
+
+  @Test
+  void errorOnStreamZero_endsNoRequestOfTheNodesOwnDriver() throws IOException {
+    var options =
+        DriverConfigLoader.programmaticBuilder()
+            .withString(DefaultDriverOption.PROTOCOL_VERSION, "V4")
+            .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
+            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
+            .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
+            .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
+    try (var relay = new DatabaseRelay(SharedCassandra.get().contactPoint());
+        CqlSession session =
+            StreamZeroGuard.sessionBuilder()
+                .withConfigLoader(options.build())
+                .addContactPoint(relay.address())
+                .withLocalDatacenter("eu")
+                .build()) {
+      relay.hold();
+      CompletableFuture<AsyncResultSet> read =
+          session.executeAsync(READ.query).toCompletableFuture();
+      relay.awaitHeldAnswer();
+      relay.inject(SHED);
+      relay.release();
+
+      assertThat(read.join().one().getString(0)).isEqualTo("sick");
+    }
+  }
+
+  @Test
+  void overdueWrite_timesOutUnderItsOwnType() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      Message increment =
+          driver.prepare("UPDATE sick.likes SET n = n + ? WHERE k = 1", ByteBuffer.allocate(8));
+      weir.relay.hold();
+      driver.send(1, increment);
+      driver.send(2, new Query(insert(3).query + " IF NOT EXISTS"));
+      driver.send(3, insert(4));
+      // The endpoint's own heartbeat would time out too, so it starts after the clock has moved.
+      eventually(() -> isStored(3) && isStored(4));
+      weir.nanos.addAndGet(PAST_THE_TIMEOUT.toNanos());
+
+      assertThat(driver.receive(3).values())
+          .extracting(answer -> MessageCodec.decode(answer, WriteTimeout.class).writeType)
+          .containsExactly("COUNTER", "CAS", "SIMPLE");
+    }
+  }
+
+  /** Cassandra knows no such clause. Its syntax error stands for ScyllaDB's late answer. */
+  @Test
+  void statementWithItsOwnTimeout_getsTheDatabasesAnswer() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(1, new Query(READ.query + " USING TIMEOUT 60s"));
+      driver.send(2, insert(5));
+      eventually(() -> isStored(5));
+      weir.nanos.addAndGet(PAST_THE_TIMEOUT.toNanos());
+      assertThat(driver.receive().stream()).isEqualTo(2);
+      weir.relay.release();
+
+      assertThat(driver.receive().errorCode()).isEqualTo(ErrorCode.SYNTAX_ERROR);
+    }
+  }
+
+  /** Leaves the driver's connection with a read to repeat, and a database that does not answer. */
+  private static RawDriver reconnecting(TestEndpoint weir) throws IOException {
+    RawDriver driver = weir.connect();
+    weir.moveToSpare();
+    weir.spare.hold();
+    weir.relay.hold();
+    driver.send(1, READ);
+    weir.relay.awaitHeldAnswer();
+    weir.relay.close();
+    weir.spare.awaitHeldAnswer();
+    return driver;
+  }
+
+  @Test
+  void unsentWrite_isDroppedWithItsDriver() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = reconnecting(weir);
+      driver.send(2, insert(6));
+      driver.disconnect();
+      eventually(() ->
+          weir.metric("buffered.bytes")
+              == RawDriver.frame(READ).body().length + BufferBudget.REQUEST_OVERHEAD);
+      weir.spare.release();
+      eventually(() -> weir.metric("connections") == 0);
+
+      assertThat(isStored(6)).isFalse();
+    }
+  }
+
+  @Test
+  void writeThatWaitsForAConnection_endsAtItsDeadline() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = reconnecting(weir);
+      driver.send(2, insert(8));
+      driver.sync();
+      weir.nanos.addAndGet(PAST_THE_TIMEOUT.toNanos());
+
+      assertThat(driver.receive(2).get(2).errorText()).contains("took the request within");
+    }
+  }
+
+  @Test
+  void writeThatWaitedTooLongForItsTurn_isNotSent() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.relay.hold();
+      driver.send(1, new Query("DESCRIBE KEYSPACES"));
+      driver.send(2, new Query("USE sick"));
+      driver.send(3, insert(7));
+      eventually(() -> weir.metric("requests") == 4);
+      weir.relay.awaitHeldAnswer();
+      weir.nanos.addAndGet(PAST_THE_TIMEOUT.toNanos());
+      weir.relay.release();
+
+      assertThat(driver.receive(3).get(3).errorCode()).isEqualTo(ErrorCode.IS_BOOTSTRAPPING);
+      assertThat(isStored(7)).isFalse();
+    }
+  }
+
+  @Test
+  void droppedKeyspace_isNoUnreachableDatabase() throws IOException {
+    direct(TestEndpoint.schema("sick_dropped")[0]);
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      driver.query("USE sick_dropped");
+      direct("DROP KEYSPACE sick_dropped");
+      weir.relay.hold();
+      driver.send(1, READ);
+      weir.relay.awaitHeldAnswer();
+      weir.relay.cut();
+
+      assertThat(driver.receive().errorText())
+          .contains("rejects this connection's login or keyspace", "sick_dropped");
+      driver.awaitClosed();
+      assertThat(weir.metric("refused", "reason", "rejected")).isOne();
+      assertThat(weir.metric("refused", "reason", "no_database")).isZero();
+    }
+  }
+}
