@@ -179,7 +179,7 @@ final class CursorState {
             fetched.partial() && !cut);
     List<Rescan> next =
         rescans.stream()
-            .map(rescan -> cut ? rescan.dueAt(sent.nanos()) : after(rescan, results, sent))
+            .map(rescan -> cut ? rescan.repeated(position, sent) : after(rescan, results, sent))
             .toList();
     return new NextPage(page, of(channel, reached, delivered, messages, next));
   }
@@ -187,7 +187,7 @@ final class CursorState {
   private Rescan after(Rescan rescan, List<RescanResult> results, SendTime sent) {
     for (RescanResult one : results) {
       if (one.rescan.equals(rescan)) {
-        return rescan.after(one.readTo(), sent);
+        return rescan.after(one.readTo(), position, sent);
       }
     }
     boolean failed = rescan.isDue(position, sent.nanos());
@@ -211,38 +211,56 @@ final class CursorState {
   /**
    * A periodic re-read of ids that a follower has passed, because messages may still arrive there.
    *
+   * <p>A pass over a busy channel takes several reads, one with each of the follower's requests. If
+   * the next pass is due first, it starts over, so that the lower bound keeps up with the time.
+   *
    * @param from the exclusive lower bound
-   * @param dueNanos ticker time of the next read
+   * @param resume the id above which an unfinished pass continues; otherwise {@code from}
+   * @param dueNanos ticker time of the next pass
    */
-  record Rescan(Lookback lookback, long from, long dueNanos) {
+  record Rescan(Lookback lookback, long from, long resume, long dueNanos) {
 
     /** The first rescan of a follower that has just read everything above {@code from}. */
     static Rescan begin(Lookback lookback, long from, SendTime sent) {
-      return new Rescan(
-          lookback, Math.max(from, lookback.settled(sent)), sent.nanos() + lookback.intervalNanos);
+      long lowest = Math.max(from, lookback.settled(sent));
+      return new Rescan(lookback, lowest, lowest, sent.nanos() + lookback.intervalNanos);
     }
 
     boolean isDue(long position, long nowNanos) {
-      return from < position && nowNanos - dueNanos >= 0;
+      return from < position && (resume > from || nowNanos - dueNanos >= 0);
     }
 
-    /**
-     * Advances past a read that covered ids up to {@code readTo}. An incomplete read continues with
-     * the follower's next request.
-     */
-    Rescan after(long readTo, SendTime sent) {
-      long settled = lookback.settled(sent);
-      long next = readTo < settled ? sent.nanos() : sent.nanos() + lookback.intervalNanos;
-      return new Rescan(lookback, Math.max(from, Math.min(settled, readTo)), next);
+    /** The id above which a read at this time starts. */
+    long start(long nowNanos) {
+      return nowNanos - dueNanos >= 0 ? from : resume;
     }
 
+    /** Advances past a read that covered ids up to {@code readTo}. */
+    Rescan after(long readTo, long position, SendTime sent) {
+      long lowest = from;
+      long next = dueNanos;
+      if (start(sent.nanos()) == from) {
+        long settled = lookback.settled(sent);
+        lowest = Math.max(from, Math.min(settled, readTo));
+        next = readTo < settled ? sent.nanos() : sent.nanos() + lookback.intervalNanos;
+      }
+      return new Rescan(
+          lookback, lowest, readTo < position ? Math.max(lowest, readTo) : lowest, next);
+    }
+
+    /** Reads with the next request, because the page had no room for all messages. */
+    Rescan repeated(long position, SendTime sent) {
+      return isDue(position, sent.nanos()) ? this : dueAt(sent.nanos());
+    }
+
+    /** Starts the next pass at this time, and reads nothing until then. */
     Rescan dueAt(long atNanos) {
-      return new Rescan(lookback, from, atNanos);
+      return new Rescan(lookback, from, from, atNanos);
     }
 
     /** Raises the lower bound to at least {@code least}. */
     Rescan above(long least) {
-      return least <= from ? this : new Rescan(lookback, least, dueNanos);
+      return least <= from ? this : new Rescan(lookback, least, Math.max(least, resume), dueNanos);
     }
   }
 }

@@ -100,7 +100,7 @@ final class HistoryReader {
     for (Rescan rescan : due) {
       results =
           results.thenCombine(
-              runRescan(rescan, request.channel(), call, callbacks), HistoryReader::and);
+              runRescan(rescan, now, request.channel(), call, callbacks), HistoryReader::and);
     }
     completeUnwrapped(
         page.thenCombine(
@@ -133,12 +133,13 @@ final class HistoryReader {
 
   /** Completes with an empty result if the read fails. */
   private CompletableFuture<Optional<RescanResult>> runRescan(
-      Rescan rescan, ChannelId channel, Call call, Executor callbacks) {
+      Rescan rescan, long nowNanos, ChannelId channel, Call call, Executor callbacks) {
     Deadline rescanDeadline = Deadline.in(RESCAN_TIMEOUT, ticker);
     Deadline deadline =
         rescanDeadline.atNanos() - call.deadline().atNanos() < 0 ? rescanDeadline : call.deadline();
     History again =
-        new History(channel, new Slice.After(new MessageId(rescan.from())), History.MAX_LIMIT);
+        new History(
+            channel, new Slice.After(new MessageId(rescan.start(nowNanos))), History.MAX_LIMIT);
     return rescans
         .submit(Query.of(again, call.within(deadline)), deadline, callbacks)
         .handle((reply, failure) ->

@@ -19,8 +19,10 @@ import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -249,6 +251,28 @@ class HistoryReaderTest {
     rescans.clear();
     assertNothingMore(page, Duration.ofMinutes(5));
     assertThat(rescans).isEmpty();
+  }
+
+  /** At 50 messages a second, a long rescan takes eight reads. */
+  @Test
+  void lateMessageOfABusyChannel_comesWithin30Seconds() {
+    Page page = readPage(Slice.after(MessageId.MIN), 100);
+    Map<MessageId, Integer> storedAt = new HashMap<>();
+    for (int second = 0; second < 500; second++) {
+      pass(Duration.ofSeconds(1));
+      for (int i = 0; i < 50; i++) {
+        keep(Duration.ofMillis(i));
+      }
+      if (second > 130 && second < 350) {
+        storedAt.put(keep(Duration.ofMillis(10_500 + second % 11 * 10_000)), second);
+      }
+      page = readPage(page.newer().orElseThrow(), 100);
+      for (MessageId id : ids(page)) {
+        assertThat(second - storedAt.getOrDefault(id, second)).as("delay").isLessThanOrEqualTo(31);
+        storedAt.remove(id);
+      }
+    }
+    assertThat(storedAt).isEmpty();
   }
 
   /** More messages in two minutes than one read returns. */
