@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.auth.AuthenticationException;
 import com.datastax.oss.driver.api.core.connection.ClosedConnectionException;
+import com.datastax.oss.driver.api.core.servererrors.CoordinatorException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
 import com.datastax.oss.driver.api.core.servererrors.UnavailableException;
 import dev.weir.messages.ErrorCode;
@@ -36,7 +37,7 @@ final class ConnectErrors {
   /**
    * Translates a driver error.
    *
-   * @return CONFIG_INVALID for wrong settings, UNAVAILABLE for missing replicas,
+   * @return CONFIG_INVALID for wrong settings, UNAVAILABLE if the database answers with an error,
    *     DATABASE_UNREACHABLE for other possibly transient failures
    */
   WeirException of(DriverException error) {
@@ -64,8 +65,10 @@ final class ConnectErrors {
                 .map(cause -> tooFewReplicas((UnavailableException) cause, error)))
         .or(() ->
             first(causes, AuthenticationException.class::isInstance)
-                .map(cause ->
-                    unreachable("it refuses " + user() + ": " + cause.getMessage(), error)))
+                .map(cause -> loginRefused(cause, error)))
+        .or(() ->
+            first(causes, CoordinatorException.class::isInstance)
+                .map(cause -> statementFailed(cause, error)))
         .orElseGet(() -> unreachable(describe(error) + hint(causes), error));
   }
 
@@ -133,6 +136,22 @@ final class ConnectErrors {
                 connection.keyspace(),
                 connection.localDatacenter(),
                 DriverErrors.tooFewReplicas(missing)),
+        error);
+  }
+
+  private WeirException loginRefused(Throwable cause, DriverException error) {
+    return new WeirException(
+        ErrorCode.DATABASE_UNREACHABLE,
+        "the database at %s refuses %s: %s".formatted(addresses(), user(), cause.getMessage()),
+        error);
+  }
+
+  /** Nodes that create a keyspace together can make each other's transactions time out. */
+  private WeirException statementFailed(Throwable cause, DriverException error) {
+    return new WeirException(
+        ErrorCode.UNAVAILABLE,
+        "the database at %s answers, but could not open or create keyspace '%s': %s"
+            .formatted(addresses(), connection.keyspace(), cause.getMessage()),
         error);
   }
 

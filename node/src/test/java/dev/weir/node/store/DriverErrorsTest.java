@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.DriverTimeoutException;
 import com.datastax.oss.driver.api.core.NoNodeAvailableException;
 import com.datastax.oss.driver.api.core.NodeUnavailableException;
@@ -106,6 +107,22 @@ final class DriverErrorsTest {
         .isEqualTo(ErrorCode.UNAVAILABLE);
     assertThat(opening.of(new InvalidQueryException(NODE, "no such data centre")).code())
         .isEqualTo(ErrorCode.CONFIG_INVALID);
+  }
+
+  @Test
+  void databaseThatAnswersWithAnError_isNotCalledSilent() {
+    ConnectErrors opening =
+        new ConnectErrors(
+            StoreConnection.of(List.of(new NodeAddress("127.0.0.1", 9_042)), "eu", "weir"));
+    for (DriverException error :
+        List.of(
+            new WriteTimeoutException(NODE, ConsistencyLevel.SERIAL, 0, 1, WriteType.CAS),
+            all(new OverloadedException(NODE)))) {
+      assertThat(opening.of(error))
+          .hasMessageNotContaining("no database")
+          .hasMessageContaining("keyspace 'weir'")
+          .returns(ErrorCode.UNAVAILABLE, WeirException::code);
+    }
   }
 
   @Test
