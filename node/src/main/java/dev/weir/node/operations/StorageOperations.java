@@ -156,7 +156,7 @@ public final class StorageOperations implements AutoCloseable {
           new FormatChange(
               keyspace,
               wall,
-              settings.clockDrift(),
+              settings.highestDrift(),
               StorageOperations::sleep,
               progress,
               FormatGate.LEASE));

@@ -73,6 +73,11 @@ public record StoreSettings(
         settings.get(DURABILITY));
   }
 
+  /** The drift to expect of other nodes, whose {@code limits.clock-drift} may be the highest. */
+  public Duration highestDrift() {
+    return Duration.ofMillis(Math.max(clockDrift.toMillis(), scale.driftMillis()));
+  }
+
   public StoreSettings with(ReadLimits other) {
     return new StoreSettings(connection, other, writes, clockDrift, scrubAfter, durability, scale);
   }

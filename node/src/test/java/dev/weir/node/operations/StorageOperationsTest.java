@@ -2,6 +2,7 @@ package dev.weir.node.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.weir.node.admin.ReadinessCheck;
 import dev.weir.node.store.StoreConnection;
@@ -10,6 +11,8 @@ import dev.weir.node.store.format.FormatRow;
 import dev.weir.node.store.format.ModelKeyspace;
 import dev.weir.node.telemetry.DeploymentSnapshot;
 import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,5 +40,24 @@ class StorageOperationsTest {
           .hasMessage("nothing was changed, because this node's clock is wrong (300 s behind)");
     }
     assertThat(keyspace.row()).isEqualTo(FormatRow.NONE);
+  }
+
+  /** Another node may have the highest {@code limits.clock-drift}, for its clock and for an id. */
+  @Test
+  void upgrade_startsFormat2AfterEveryIdThatAnyNodeAccepts() {
+    Instant now = Instant.parse("2026-06-06T12:00:00Z");
+    ModelKeyspace keyspace = new ModelKeyspace(() -> false);
+    try (var storage =
+        new StorageOperations(
+            StoreSettings.of(StoreConnection.of(List.of(UNUSED), "eu", "weir")),
+            keyspace,
+            () -> ALONE,
+            InstantSource.fixed(now),
+            () -> new ReadinessCheck("clock", true, ""))) {
+      storage.upgrade(true);
+      await().until(() -> keyspace.row().stage().writesBoth());
+    }
+    assertThat(Instant.ofEpochMilli(keyspace.row().fromMillis()))
+        .isAfter(now.plus(Duration.ofMinutes(20)));
   }
 }
