@@ -18,6 +18,11 @@ record AllRegionsAvailability(Store store, AllRegionsBreaker breaker) implements
   }
 
   @Override
+  public long formatRevision() {
+    return store.formatRevision();
+  }
+
+  @Override
   public void answered(long nanos) {
     breaker.answered(nanos);
   }

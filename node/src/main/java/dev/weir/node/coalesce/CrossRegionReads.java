@@ -76,7 +76,7 @@ public final class CrossRegionReads implements RequestHandler {
     this.next = next;
     this.region = region;
     this.gate = gate;
-    this.progress = new ReplicationProgress(region, channels);
+    this.progress = new ReplicationProgress(region, channels, gate::formatRevision);
     this.limit = limit;
     this.ticker = ticker;
   }
@@ -88,18 +88,27 @@ public final class CrossRegionReads implements RequestHandler {
     if (remoteTokens.isEmpty() || request.routingKey().isEmpty()) {
       return next.handle(request, call);
     }
+    long formatRevision = gate.formatRevision();
     return progress
         .from(request, call.tokens())
-        .map(from -> readLocally(request, call, remoteTokens, from))
+        .map(from -> readLocally(request, call, remoteTokens, from, formatRevision))
         .orElseGet(() -> readAllOrDegrade(request, call, remoteTokens));
   }
 
-  /** Reads local replicas, which have caught up on ids from {@code from} upwards. */
+  /**
+   * Reads local replicas, which have caught up on ids from {@code from} upwards. The read itself
+   * may find that the storage format has changed.
+   */
   private <A extends Answer> CompletionStage<Served<A>> readLocally(
-      Request<A> request, Call call, List<Token> remoteTokens, MessageId from) {
+      Request<A> request,
+      Call call,
+      List<Token> remoteTokens,
+      MessageId from,
+      long formatRevision) {
     return next.handle(request, call.after(call.tokens().within(region)))
         .thenCompose(served ->
-            ReplicationProgress.isWithin(from, served.answer())
+            gate.formatRevision() == formatRevision
+                    && ReplicationProgress.isWithin(from, served.answer())
                 ? CompletableFuture.completedStage(served)
                 : readAllOrDegrade(request, call, remoteTokens));
   }
@@ -207,6 +216,9 @@ public final class CrossRegionReads implements RequestHandler {
 
     /** Whether the circuit breaker is open, so pending reads should stop waiting. */
     boolean isOpen();
+
+    /** Changes whenever reads may have moved to tables that earlier reads have not repaired. */
+    long formatRevision();
 
     /** Reports that all replicas answered. */
     void answered(long nanos);

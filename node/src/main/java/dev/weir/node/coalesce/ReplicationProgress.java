@@ -13,6 +13,7 @@ import dev.weir.topology.ChannelId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,10 +47,12 @@ final class ReplicationProgress {
    *
    * @param number increases in start order
    * @param after remote session tokens that precede its start
+   * @param formatRevision at its start
    */
-  record RepairRead(long number, Tokens after) {}
+  record RepairRead(long number, Tokens after, long formatRevision) {}
 
   private final int region;
+  private final LongSupplier formatRevision;
   private final Map<ChannelId, RepairedRange> ranges;
   private long repairReads;
 
@@ -58,8 +61,10 @@ final class ReplicationProgress {
    *
    * @param region the local region's number
    * @param maxChannels how many channels are remembered
+   * @param formatRevision its change ends all ranges, because a repair holds for one storage format
    */
-  ReplicationProgress(int region, int maxChannels) {
+  ReplicationProgress(int region, int maxChannels, LongSupplier formatRevision) {
+    this.formatRevision = formatRevision;
     this.region = region;
     this.ranges =
         new LinkedHashMap<>(16, LOAD_FACTOR, true) {
@@ -113,7 +118,7 @@ final class ReplicationProgress {
     }
     synchronized (ranges) {
       repairReads++;
-      return new RepairRead(repairReads, after);
+      return new RepairRead(repairReads, after, formatRevision.getAsLong());
     }
   }
 
@@ -150,7 +155,10 @@ final class ReplicationProgress {
   private @Nullable RepairedRange rangeOf(Request<?> request) {
     ChannelId channel = request.routingKey().orElseThrow();
     synchronized (ranges) {
-      return ranges.get(channel);
+      RepairedRange range = ranges.get(channel);
+      return range != null && range.repairRead.formatRevision == formatRevision.getAsLong()
+          ? range
+          : null;
     }
   }
 

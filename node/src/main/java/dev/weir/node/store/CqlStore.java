@@ -67,7 +67,7 @@ public final class CqlStore implements Store, AutoCloseable {
   private final DatabaseAvailability availability;
   private final PreparedStatement selectClock;
 
-  private CqlStore(
+  CqlStore(
       FormatMessages.Tables tables, CqlSession session, Ticker ticker, Optional<FormatRow> fixed) {
     StoreSettings settings = tables.settings;
     InstantSource wall = tables.wall;
@@ -295,6 +295,11 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public boolean spansRegions() {
     return database.spansRegions();
+  }
+
+  @Override
+  public long formatRevision() {
+    return gate.revision();
   }
 
   @Override

@@ -20,6 +20,11 @@ public interface Store extends Messages {
    */
   boolean spansRegions();
 
+  /** Changes whenever reads may have moved to another storage format. Does not block. */
+  default long formatRevision() {
+    return 0;
+  }
+
   /** The CQL name of the consistency level that a read would use. Does not block. */
   String consistency(ReadLevel level);
 

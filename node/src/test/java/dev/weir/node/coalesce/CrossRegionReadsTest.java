@@ -32,6 +32,7 @@ class CrossRegionReadsTest {
   private final CoalescerFixture database = new CoalescerFixture();
   private boolean reachable = true;
   private boolean left;
+  private long formatRevision;
   private final List<String> told = new ArrayList<>();
   private final CrossRegionReads handler =
       new CrossRegionReads(
@@ -51,6 +52,11 @@ class CrossRegionReadsTest {
     @Override
     public boolean isOpen() {
       return left;
+    }
+
+    @Override
+    public long formatRevision() {
+      return formatRevision;
     }
 
     @Override
@@ -113,6 +119,30 @@ class CrossRegionReadsTest {
     assertThat(level(2)).isEqualTo(ReadLevel.STRONG);
     database.complete(database.queries.get(2), pageDownTo(99));
     assertThat(again).isCompleted();
+  }
+
+  @Test
+  void rangeRepairedInAnotherFormat_isReadFromAllRegionsAgain() {
+    read(Tokens.of(SEEN), ReadLevel.SESSION);
+    formatRevision++;
+    database.complete(database.queries.getFirst(), Page.EMPTY);
+    read(Tokens.of(SEEN), ReadLevel.SESSION);
+    assertThat(level(1)).isEqualTo(ReadLevel.STRONG);
+    database.complete(database.queries.get(1), Page.EMPTY);
+    read(Tokens.of(SEEN), ReadLevel.SESSION);
+    assertThat(level(2)).isEqualTo(ReadLevel.SESSION);
+  }
+
+  /** An idle node learns the new stage only with its next request. */
+  @Test
+  void localReadThatFindsAnotherFormat_isRepeatedInAllRegions() {
+    read(Tokens.of(SEEN), ReadLevel.SESSION);
+    database.complete(database.queries.getFirst(), Page.EMPTY);
+    CompletableFuture<Served<Page>> again = read(Tokens.of(SEEN), ReadLevel.SESSION);
+    formatRevision++;
+    database.complete(database.queries.get(1), Page.EMPTY);
+    assertThat(again).isNotDone();
+    assertThat(level(2)).isEqualTo(ReadLevel.STRONG);
   }
 
   private static Page pageDownTo(long id) {

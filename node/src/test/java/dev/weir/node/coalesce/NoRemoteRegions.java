@@ -16,6 +16,11 @@ final class NoRemoteRegions implements AllRegionsGate {
   }
 
   @Override
+  public long formatRevision() {
+    return 0;
+  }
+
+  @Override
   public void answered(long nanos) {
     throw new AssertionError("nobody was asked");
   }

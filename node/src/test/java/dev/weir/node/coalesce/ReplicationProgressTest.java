@@ -23,7 +23,7 @@ class ReplicationProgressTest {
   private static final int HERE = 0;
   private static final int THERE = 1;
 
-  private final ReplicationProgress progress = new ReplicationProgress(HERE, 64);
+  private final ReplicationProgress progress = new ReplicationProgress(HERE, 64, () -> 0);
 
   @Test
   void sessionCoveredByAnAllRegionsRead_readsLocally() {

@@ -74,6 +74,8 @@ final class TwoRegionsIT {
   /** A channel of format 2 that is written while the second region is away. */
   private static StoreFixture cutOff;
 
+  private static DowngradingChannel downgrading;
+
   @BeforeAll
   static void start() {
     String network =
@@ -149,6 +151,7 @@ final class TwoRegionsIT {
     here.get(zombie);
     WALL.advance(Duration.ofDays(2));
 
+    downgrading = new DowngradingChannel(settings(0));
     database.kill("us-1");
     EVENTS.forget();
     assertThat(here.ids(Slice.newest(), 5)).containsExactly(recent);
@@ -230,6 +233,7 @@ final class TwoRegionsIT {
     awaitKnownToBeAway();
     StoreFixture there = new StoreFixture(eu, WALL, System::nanoTime);
     MessageId id = there.append(there.idAgo(Duration.ofMinutes(5), 0));
+    downgrading.replaceTheMessage(settings(0));
     database.restart("us-1");
     StoreFixture here = there.at(us);
     await()
@@ -249,6 +253,12 @@ final class TwoRegionsIT {
                 .containsExactly(id));
     assertThat(here.ids(Slice.newest(), 5)).as("from then on it is here").containsExactly(id);
     assertThat(here.ids(Slice.since(new MessageId(id.value() - 1)), 5)).containsExactly(id);
+  }
+
+  @Test
+  @Order(6)
+  void writesThatAStrongReadHasShown_outlastTheDowngrade() {
+    downgrading.assertThatAStrongReadRepairsBothFormats(settings(1));
   }
 
   /** The second store has no hints, so its page depends on the repaired head row. */

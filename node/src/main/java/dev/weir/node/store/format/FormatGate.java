@@ -6,6 +6,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
+import dev.weir.node.store.layout.SharedStatements;
 import dev.weir.node.store.layout.StorageFormat;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -43,6 +44,9 @@ import java.util.function.Function;
  * <p>So such a read confirms its format afterwards, and a write reaches that format last. Sessions
  * then change formats only with the row, and only to one that has all they have seen.
  *
+ * <p>A STRONG read repairs the local replicas, and sessions then rely on them. So it reads both
+ * formats while both are written.
+ *
  * @param <M> the messages of one format
  */
 public final class FormatGate<M> {
@@ -57,6 +61,12 @@ public final class FormatGate<M> {
    */
   private record Lease<M>(FormatRow row, M highest, long sinceNanos, long sinceMillis) {}
 
+  /** Why requests wait for the row. All channels need that one partition, so they share reads. */
+  private enum Purpose {
+    RENEWAL,
+    CONFIRMATION
+  }
+
   private final Function<Call, CompletionStage<FormatRow>> rows;
   private final Function<StorageFormat, M> formats;
   private final M one;
@@ -64,7 +74,7 @@ public final class FormatGate<M> {
   private final Ticker ticker;
   private final long leaseNanos;
   private final AtomicBoolean renewing = new AtomicBoolean();
-  private final SharedRowReads confirmations;
+  private final SharedStatements<Purpose, Lease<M>> sharedReads;
   private volatile Lease<M> lease;
 
   /**
@@ -86,17 +96,25 @@ public final class FormatGate<M> {
     this.wall = wall;
     this.ticker = ticker;
     this.leaseNanos = leaseTime.toNanos();
-    this.confirmations =
-        new SharedRowReads(() -> open(Call.by(new Deadline(ticker.nanos() + leaseNanos))));
+    this.sharedReads = new SharedStatements<>(this::readRow);
     this.lease = new Lease<>(FormatRow.NONE, one, ticker.nanos() - leaseNanos, 0);
   }
 
   /** Reads the row at a local quorum, as a starting node must. */
   public CompletionStage<FormatRow> open(Call call) {
+    return confirm(call).thenApply(Lease::row);
+  }
+
+  /** The revision of the row by which requests run. */
+  public long revision() {
+    return lease.row.revision();
+  }
+
+  private CompletionStage<Lease<M>> confirm(Call call) {
     long sinceNanos = ticker.nanos();
     long sinceMillis = wall.millis();
     return rows.apply(call.at(ReadLevel.SESSION))
-        .thenApply(row -> hold(row, sinceNanos, sinceMillis).row);
+        .thenApply(row -> hold(row, sinceNanos, sinceMillis));
   }
 
   /** Runs a read in the format that the stage reads. */
@@ -109,11 +127,15 @@ public final class FormatGate<M> {
           if (!stage.writesBoth() || call.level() == ReadLevel.EVENTUAL) {
             return answer;
           }
-          return answer.thenCompose(found ->
-              confirmations
-                  .next()
-                  .thenCompose(row ->
-                      row.stage().readsTwo() == stage.readsTwo() ? answer : read(call, read)));
+          CompletionStage<A> repaired =
+              call.level() == ReadLevel.STRONG
+                  ? answer.thenCombine(
+                      read.apply(stage.readsTwo() ? one : held.highest), (found, _) -> found)
+                  : answer;
+          return repaired
+              .thenCompose(_ -> sharedReads.next(Purpose.CONFIRMATION, call))
+              .thenCompose(fresh ->
+                  fresh.row.stage().readsTwo() == stage.readsTwo() ? answer : read(call, read));
         },
         WeirException::of);
   }
@@ -151,7 +173,7 @@ public final class FormatGate<M> {
     Lease<M> held = lease;
     long ageNanos = ageNanos(held);
     if (ageNanos >= leaseNanos) {
-      return renew(call).thenCompose(fresh -> checked(fresh, call, request, lateFailure));
+      return current(call).thenCompose(fresh -> checked(fresh, call, request, lateFailure));
     }
     if (ageNanos >= leaseNanos / 2 && renewing.compareAndSet(false, true)) {
       var _ =
@@ -185,7 +207,19 @@ public final class FormatGate<M> {
 
   private CompletionStage<Lease<M>> current(Call call) {
     Lease<M> held = lease;
-    return ageNanos(held) < leaseNanos ? CompletableFuture.completedStage(held) : renew(call);
+    return ageNanos(held) < leaseNanos
+        ? CompletableFuture.completedStage(held)
+        : sharedReads.next(Purpose.RENEWAL, call);
+  }
+
+  /** Requests that have waited behind a successful renewal need no further one. */
+  private CompletionStage<Lease<M>> readRow(Purpose purpose, Call call) {
+    Lease<M> held = lease;
+    return switch (purpose) {
+      case RENEWAL ->
+          ageNanos(held) < leaseNanos ? CompletableFuture.completedStage(held) : renew(call);
+      case CONFIRMATION -> confirm(call);
+    };
   }
 
   /**

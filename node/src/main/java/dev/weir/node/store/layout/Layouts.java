@@ -45,6 +45,8 @@ public final class Layouts {
   private final Agreement agreement;
   private final BackgroundWork background;
   private final GrowthMonitor growth;
+  private final SharedStatements<LogRead, Map<Change, Boolean>> logs;
+  private final SharedStatements<Verdict, Boolean> verdicts;
   private final Cache<ChannelId, Known> known =
       Caffeine.newBuilder()
           .executor(Runnable::run)
@@ -63,6 +65,10 @@ public final class Layouts {
    */
   private record Known(ChannelLayout layout, Moment read, long doubtMillis) {}
 
+  private record LogRead(ChannelId channel, ReadLevel level) {}
+
+  private record Verdict(ChannelId channel, Change change) {}
+
   /** Creates an empty cache. It locks {@code random} while drawing from it. */
   public Layouts(
       LayoutTables tables,
@@ -78,6 +84,10 @@ public final class Layouts {
     this.events = events;
     this.agreement = new Agreement(scale, wall, random);
     this.background = new BackgroundWork(ticker);
+    this.logs = new SharedStatements<>((key, call) -> tables.channel(key.channel()).read(call));
+    this.verdicts =
+        new SharedStatements<>(
+            (key, call) -> agreement.resolve(tables.channel(key.channel()), key.change(), call));
     this.growth =
         new GrowthMonitor(
             tables, new WidthPolicy(scale, wall), agreement, background, this::reload, events);
@@ -169,9 +179,7 @@ public final class Layouts {
   private CompletionStage<ChannelLayout> load(
       StorageFormat format, ChannelId channel, long upToId, Call call) {
     Moment read = now();
-    return tables
-        .channel(channel)
-        .read(call)
+    return logs.next(new LogRead(channel, call.level()), call)
         .thenCompose(log -> settle(channel, log, neededMillis(upToId, read.millis()), call))
         .thenApply(settled -> remember(format, channel, settled, read, call));
   }
@@ -199,8 +207,8 @@ public final class Layouts {
 
   private CompletionStage<Map<Change, Boolean>> withVerdict(
       ChannelId channel, Map<Change, Boolean> log, Change change, Call call) {
-    return agreement
-        .resolve(tables.channel(channel), change, call)
+    return verdicts
+        .next(new Verdict(channel, change), call)
         .handle((committed, failure) -> {
           if (failure != null) {
             events.accept(LayoutEvent.CHANGE_IN_DOUBT);

@@ -134,6 +134,44 @@ class FormatGateTest {
     assertThat(late).allSatisfy(each -> assertThat(each).isCompletedWithValue(StorageFormat.ONE));
   }
 
+  @Test
+  void strongReadWhileBothFormatsAreWritten_repairsBoth_orFails() {
+    database = _ -> completedStage(TWO.next(FormatStage.BOTH_READ_TWO));
+    Call strong = CALL.at(ReadLevel.STRONG);
+    List<StorageFormat> asked = new ArrayList<>();
+    assertThat(gate.read(strong, at -> completedStage(asked.add(at)).thenApply(_ -> at)))
+        .isCompletedWithValue(TWO.format());
+    assertThat(asked).containsExactlyInAnyOrder(TWO.format(), StorageFormat.ONE);
+    assertThat(
+            code(gate.read(strong, at -> at.isSwitched() ? completedStage(1) : failedStage(DOWN))))
+        .isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
+  void requestsAfterTheLeaseHasEnded_shareOneRead() {
+    var _ = gate.open(CALL);
+    reads.clear();
+    CompletableFuture<FormatRow> row = new CompletableFuture<>();
+    database = _ -> row;
+    nanos += FormatGate.LEASE.toNanos();
+    List<CompletableFuture<StorageFormat>> waiting = List.of(read(), read(), read(), read());
+    row.complete(TWO);
+    assertThat(waiting).allSatisfy(each -> assertThat(each).isCompletedWithValue(TWO.format()));
+    assertThat(reads).hasSize(1);
+  }
+
+  @Test
+  void failedRenewal_failsNoRequestThatCameDuringIt() {
+    CompletableFuture<FormatRow> row = new CompletableFuture<>();
+    database = _ -> row;
+    CompletableFuture<StorageFormat> early = read();
+    database = _ -> completedStage(TWO);
+    CompletableFuture<StorageFormat> late = read();
+    row.completeExceptionally(DOWN);
+    assertThat(code(early)).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(late).isCompletedWithValue(TWO.format());
+  }
+
   private CompletableFuture<StorageFormat> read() {
     return gate.read(CALL, CompletableFuture::completedStage).toCompletableFuture();
   }

@@ -12,6 +12,7 @@ import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LayoutsTest {
@@ -57,6 +58,15 @@ class LayoutsTest {
       assertThat(eu.cached(FORMAT, CHANNEL, Long.MAX_VALUE)).isNotNull();
     }
     assertThat(world.eu.reads).isEqualTo(11);
+  }
+
+  @Test
+  void requestsForAnUncachedChannel_shareItsReads() {
+    world.eu.answers = new CompletableFuture<>();
+    var waiting = Stream.generate(() -> write(eu, world.idNow())).limit(50).toList();
+    world.eu.answers.complete(true);
+    assertThat(waiting).allMatch(bucket -> bucket.join().isHome());
+    assertThat(world.eu.reads).isEqualTo(2);
   }
 
   @Test

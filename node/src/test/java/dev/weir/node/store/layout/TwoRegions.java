@@ -88,6 +88,9 @@ final class TwoRegions {
     final Map<Change, Boolean> log = new HashMap<>();
     int reads;
 
+    /** Reads are answered once this is complete. */
+    CompletableFuture<Boolean> answers = CompletableFuture.completedFuture(true);
+
     @Override
     public ChangeLog channel(ChannelId channel) {
       return this;
@@ -96,7 +99,8 @@ final class TwoRegions {
     @Override
     public CompletionStage<Map<Change, Boolean>> read(Call call) {
       reads++;
-      return CompletableFuture.completedStage(Map.copyOf(log));
+      Map<Change, Boolean> read = Map.copyOf(log);
+      return answers.thenApply(_ -> read);
     }
 
     @Override
