@@ -130,6 +130,12 @@ final class BucketIndex {
         .thenApply(numbers -> !numbers.isEmpty());
   }
 
+  /** Whether the bucket has an entry. */
+  CompletionStage<Boolean> lists(ChannelId channel, Bucket bucket, Call call) {
+    return numbers(channel, bucket.number(), ScanDirection.DOWN, 1, call)
+        .thenApply(numbers -> numbers.contains(bucket.number()));
+  }
+
   /** Whether a replica in any region lists a bucket from before format 2. */
   CompletionStage<Boolean> hasFormat1OnAnyReplica(ChannelId channel, ChannelLayout layout) {
     events.record(StoreEvent.CONFIRMING_READ);

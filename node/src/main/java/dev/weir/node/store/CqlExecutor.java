@@ -50,8 +50,15 @@ final class CqlExecutor implements AutoCloseable {
   /** Cassandra logs a warning for an unlogged batch over more partitions. */
   static final int MAX_BATCH_PARTITIONS = 10;
 
+  /** Sends a statement to the database. Tests put faults in between. */
+  @FunctionalInterface
+  interface Sender {
+    CompletionStage<AsyncResultSet> send(Statement<?> statement);
+  }
+
   private final CrossRegionLimit crossRegion;
   private final CqlSessions sessions;
+  private final Sender sender;
   private final Ticker ticker;
   private final Duration requestTimeout;
   private final Durability defaultDurability;
@@ -64,6 +71,16 @@ final class CqlExecutor implements AutoCloseable {
    */
   CqlExecutor(
       CqlSessions sessions, Ticker ticker, Duration requestTimeout, Durability defaultDurability) {
+    this(sessions, sessions::execute, ticker, requestTimeout, defaultDurability);
+  }
+
+  CqlExecutor(
+      CqlSessions sessions,
+      Sender sender,
+      Ticker ticker,
+      Duration requestTimeout,
+      Durability defaultDurability) {
+    this.sender = sender;
     this.crossRegion = new CrossRegionLimit(ticker);
     this.sessions = sessions;
     this.ticker = ticker;
@@ -234,6 +251,16 @@ final class CqlExecutor implements AutoCloseable {
         DriverErrors::ofRead);
   }
 
+  /** Reads one local replica, with the default timeout. */
+  <T extends Statement<T>> CompletionStage<AsyncResultSet> readInBackground(T statement) {
+    return run(
+        statement,
+        DefaultConsistencyLevel.LOCAL_ONE,
+        requestTimeout.toNanos(),
+        Caller.STAYS,
+        DriverErrors::ofRead);
+  }
+
   /** Writes to a local quorum, with the default timeout. */
   <T extends Statement<T>> CompletionStage<AsyncResultSet> writeInBackground(T statement) {
     return run(
@@ -306,7 +333,7 @@ final class CqlExecutor implements AutoCloseable {
 
   private CompletionStage<AsyncResultSet> execute(Statement<?> statement) {
     try {
-      return sessions.execute(statement);
+      return sender.send(statement);
     } catch (RuntimeException e) {
       return CompletableFuture.failedStage(e);
     }

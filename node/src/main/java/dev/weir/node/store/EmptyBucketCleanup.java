@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <pre>
  *  1. reader: at time R, finds the bucket empty on all replicas of all regions
- *  2. writer: writes a message and, with it or later, an index entry with timestamp W
+ *  2. writer: writes a message, and an index entry with timestamp W, at most one timeout earlier
  *  3. reader: deletes the index entry with timestamp R - drift
  * </pre>
  *

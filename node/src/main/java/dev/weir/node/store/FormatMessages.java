@@ -99,8 +99,8 @@ final class FormatMessages {
     this.tables = tables;
     this.layouts = tables.layouts;
     this.format = format;
-    this.history = new HistoryReader(tables, format);
     this.appender = new MessageAppender(tables, format);
+    this.history = new HistoryReader(tables, format, appender);
     this.deleter = new MessageDeleter(tables);
   }
 
@@ -118,9 +118,14 @@ final class FormatMessages {
           return tables
               .messages
               .selectOne(channel, bucket, request.id(), call)
-              .thenApply(row -> {
-                row.ifPresent(found -> tables.scans.scrubber().found(channel, bucket, found));
-                return new Found(row.flatMap(StoredRow::message));
+              .thenCompose(row -> {
+                row.ifPresent(stored -> tables.scans.scrubber().found(channel, bucket, stored));
+                Found found = new Found(row.flatMap(StoredRow::message));
+                return found.message().isEmpty()
+                    ? CompletableFuture.completedStage(found)
+                    : appender
+                        .requireEntry(channel, bucket, request.id(), call)
+                        .thenApply(_ -> found);
               });
         });
   }

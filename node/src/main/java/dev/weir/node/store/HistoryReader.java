@@ -30,6 +30,7 @@ final class HistoryReader {
 
   private final BucketScan.Context context;
   private final BucketIndex index;
+  private final MessageAppender appender;
   private final Layouts layouts;
   private final CqlLayoutTables heads;
   private final OlderMessages older;
@@ -67,7 +68,8 @@ final class HistoryReader {
     }
   }
 
-  HistoryReader(FormatMessages.Tables tables, StorageFormat format) {
+  HistoryReader(FormatMessages.Tables tables, StorageFormat format, MessageAppender appender) {
+    this.appender = appender;
     this.context = tables.scans;
     this.index = tables.index;
     this.layouts = tables.layouts;
@@ -78,7 +80,9 @@ final class HistoryReader {
     this.clockDrift = tables.settings.clockDrift();
     // Buckets of an hour leave no room for more: one drift for the clocks, one for the id.
     Duration margin =
-        format.isSwitched() ? clockDrift.multipliedBy(2) : IndexedBucketCache.TRUSTED_AFTER_END;
+        format.isSwitched()
+            ? clockDrift.plus(tables.settings.highestDrift())
+            : IndexedBucketCache.TRUSTED_AFTER_END;
     this.newest = new NewestBucketHints(wall, margin);
   }
 
@@ -302,7 +306,13 @@ final class HistoryReader {
           if (bounds.isWhole() && result.end() == ScanResult.End.FULL) {
             newest.recordScan(bounds, only, scan, budget.limit);
           }
-          return CompletableFuture.completedStage(new IndexedScan(result, true));
+          IndexedScan side = new IndexedScan(result, true);
+          return bounds.isWhole() || result.messages().isEmpty()
+              ? CompletableFuture.completedStage(side)
+              : appender
+                  .requireEntry(
+                      bounds.channel(), only, result.messages().getFirst().id(), bounds.call())
+                  .thenApply(_ -> side);
         });
   }
 
@@ -327,7 +337,7 @@ final class HistoryReader {
       return scan.run(first, ahead.size() > buckets)
           .thenApply(result -> {
             if (!found.isEmpty()) {
-              updateHints(bounds, found, scan, budget.limit, found.size() > buckets);
+              newest.recordIndexed(bounds, found, scan, budget.limit, found.size() > buckets);
             }
             return new IndexedScan(result, !found.isEmpty() || !result.messages().isEmpty());
           });
@@ -337,21 +347,6 @@ final class HistoryReader {
   /** The newest page shows a first message whose index write has failed, so every page must. */
   private List<Bucket> orHome(List<Bucket> found, BucketScan.Bounds bounds) {
     return found.isEmpty() && format.isSwitched() ? List.of(homeOf(bounds.layout())) : found;
-  }
-
-  private void updateHints(
-      BucketScan.Bounds bounds,
-      List<Bucket> found,
-      BucketScan scan,
-      int wanted,
-      boolean indexHasMore) {
-    if (bounds.isWhole()) {
-      newest.recordScan(bounds, found.getFirst(), scan, wanted);
-    } else if (bounds.direction() == ScanDirection.UP && !indexHasMore) {
-      newest.recordNewest(bounds.channel(), found.getLast());
-    } else if (bounds.from() == Long.MAX_VALUE) {
-      newest.recordNewest(bounds.channel(), found.getFirst());
-    }
   }
 
   private BucketScan newScan(BucketScan.Bounds bounds, Budget budget) {

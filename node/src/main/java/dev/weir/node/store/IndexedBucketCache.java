@@ -19,7 +19,7 @@ final class IndexedBucketCache {
   static final Duration TRUSTED_AFTER_END = Duration.ofHours(12);
 
   /** Entries are rewritten at this interval, in case the database has lost one. */
-  private static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
+  static final Duration REFRESHED_AFTER = Duration.ofMinutes(10);
 
   private final LruCache<Partition, Long> writtenAtMillis;
   private final InstantSource wall;

@@ -4,8 +4,11 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import dev.weir.messages.Append;
 import dev.weir.messages.Call;
 import dev.weir.messages.Durability;
+import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.ReadLevel;
+import dev.weir.messages.WeirException;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.topology.ChannelId;
@@ -14,15 +17,16 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Writes messages and their bucket index entries. A write is acknowledged once both are stored,
- * because reads find messages through the index.
+ * Writes messages and their bucket index entries. The entry is stored first, because only some
+ * reads need it: a session could otherwise find a message by its id, and then miss it on a page.
  *
- * <p>An index entry is sent with the bucket's messages or after them, never before: {@link
- * EmptyBucketCleanup} removes older entries of a bucket that is still empty.
+ * <p>{@link EmptyBucketCleanup} removes the entry of a bucket that stays empty for longer than a
+ * statement takes. So a slow write stores its entries again after its messages.
  */
 final class MessageAppender {
 
@@ -34,6 +38,8 @@ final class MessageAppender {
 
   /** What Cassandra counts per row towards that limit, in addition to {@link #ROW_BYTES}. */
   private static final int CELL_METADATA_BYTES = 32;
+
+  private static final long RECHECK_MILLIS = IndexedBucketCache.REFRESHED_AFTER.toMillis();
 
   /** A bucket whose index entry must be written. */
   private record Entry(ChannelId channel, Bucket bucket) {}
@@ -47,6 +53,10 @@ final class MessageAppender {
   /** The buckets known to be indexed in the local region, and those indexed in every region. */
   private final Map<Durability, IndexedBucketCache> known = new EnumMap<>(Durability.class);
 
+  /** When a read last found each entry. Appends ignore it, so that they still renew entries. */
+  private final LruCache<Partition, Long> checkedAtMillis;
+
+  private final long statementMillis;
   private final WriteLimits limits;
   private final InstantSource wall;
   private final StoreEvents events;
@@ -58,6 +68,8 @@ final class MessageAppender {
     this.older = tables.older;
     this.format = format;
     this.limits = tables.settings.writes();
+    this.checkedAtMillis = new LruCache<>(limits.knownBuckets());
+    this.statementMillis = tables.settings.connection().requestTimeout().toMillis();
     this.wall = tables.wall;
     this.events = tables.events;
     for (Durability durability : Durability.values()) {
@@ -67,12 +79,11 @@ final class MessageAppender {
 
   CompletionStage<?> append(Append request, Bucket bucket, Call call) {
     ChannelId channel = request.channel();
-    CompletionStage<?> message =
-        database.write(
-            table.insert(channel, bucket, request.id(), request.author(), request.body()), call);
+    BoundStatement row =
+        table.insert(channel, bucket, request.id(), request.author(), request.body());
     return isKnown(channel, bucket, request.id(), call)
-        ? message
-        : StatementGroup.withIndex(message, index(List.of(new Entry(channel, bucket)), call));
+        ? database.write(row, call)
+        : indexed(List.of(new Entry(channel, bucket)), () -> database.write(row, call), call);
   }
 
   CompletionStage<Void> appendAll(List<PlacedBatch> requests, Call call) {
@@ -90,16 +101,70 @@ final class MessageAppender {
     }
     List<Supplier<CompletionStage<?>>> writes = new ArrayList<>();
     batches.forEach(batch -> writes.add(() -> write(batch, call)));
-    List<Supplier<CompletionStage<?>>> entries = new ArrayList<>();
-    CqlExecutor.chunks(unindexed.stream(), CqlExecutor.MAX_BATCH_PARTITIONS)
-        .forEach(chunk -> entries.add(() -> index(chunk, call)));
+    return indexed(unindexed, () -> StatementGroup.all(writes, limits.concurrency()), call);
+  }
 
-    CompletionStage<Void> stored = StatementGroup.all(writes, limits.concurrency());
-    CompletionStage<Void> indexed =
-        writes.size() <= limits.concurrency()
-            ? StatementGroup.all(entries, limits.concurrency())
-            : stored.thenCompose(done -> StatementGroup.all(entries, limits.concurrency()));
-    return StatementGroup.withIndex(stored, indexed);
+  private CompletionStage<Void> indexed(
+      List<Entry> entries, Supplier<CompletionStage<?>> messages, Call call) {
+    long beganMillis = wall.millis();
+    return indexAll(entries, call)
+        .thenCompose(done -> messages.get())
+        .thenCompose(done ->
+            wall.millis() - beganMillis <= statementMillis
+                ? CompletableFuture.completedStage(null)
+                : indexAll(entries, call).exceptionallyCompose(MessageAppender::notRenewed));
+  }
+
+  private static CompletionStage<Void> notRenewed(Throwable error) {
+    return CompletableFuture.failedStage(
+        DriverErrors.unknown(
+            "the message is stored, but its index entry may be missing",
+            DriverErrors.unwrap(error)));
+  }
+
+  private CompletionStage<Void> indexAll(List<Entry> entries, Call call) {
+    List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
+    CqlExecutor.chunks(entries.stream(), CqlExecutor.MAX_BATCH_PARTITIONS)
+        .forEach(chunk -> statements.add(() -> index(chunk, call)));
+    return StatementGroup.all(statements, limits.concurrency());
+  }
+
+  /**
+   * Completes once pages show a message that a read has found without the index. The entry can be
+   * missing if an older node wrote the message, or if replication has delivered the message first.
+   */
+  CompletionStage<?> requireEntry(ChannelId channel, Bucket bucket, MessageId id, Call call) {
+    Call local = call.kept(Durability.REGION);
+    Partition partition = new Partition(channel, bucket);
+    long nowMillis = wall.millis();
+    if (call.level() == ReadLevel.EVENTUAL
+        || isKnown(channel, bucket, id, local)
+        || checkedAtMillis
+            .get(partition)
+            .filter(at -> nowMillis - at < RECHECK_MILLIS)
+            .isPresent()) {
+      return CompletableFuture.completedStage(true);
+    }
+    return index
+        .lists(channel, bucket, call)
+        .thenCompose(listed ->
+            listed
+                ? CompletableFuture.completedStage(null)
+                : indexAll(List.of(new Entry(channel, bucket)), local)
+                    .exceptionallyCompose(MessageAppender::notRestored))
+        .thenRun(() -> checkedAtMillis.put(partition, nowMillis));
+  }
+
+  /** A read has no unknown outcome. */
+  private static CompletionStage<Void> notRestored(Throwable error) {
+    WeirException failure = WeirException.of(error);
+    return CompletableFuture.failedStage(
+        failure.code() == ErrorCode.OUTCOME_UNKNOWN
+            ? new WeirException(
+                ErrorCode.UNAVAILABLE,
+                "a missing index entry could not be restored: " + failure.getMessage(),
+                failure)
+            : failure);
   }
 
   /** Splits a large partition into batches. A small one joins the previous batch if it fits. */

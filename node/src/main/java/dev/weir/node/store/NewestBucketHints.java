@@ -6,6 +6,7 @@ import dev.weir.node.store.layout.ChannelLayout;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,22 @@ final class NewestBucketHints {
       busyShare += ((busy ? ALL : 0) - busyShare) / MEMORY;
     }
     record(new Seen(bounds.channel(), newest.number(), messages, scan.endedInFormat1()));
+  }
+
+  /** Records what a scan's read of the index says about the newest bucket. */
+  void recordIndexed(
+      BucketScan.Bounds bounds,
+      List<Bucket> found,
+      BucketScan scan,
+      int wanted,
+      boolean indexHasMore) {
+    if (bounds.isWhole()) {
+      recordScan(bounds, found.getFirst(), scan, wanted);
+    } else if (bounds.direction() == ScanDirection.UP && !indexHasMore) {
+      recordNewest(bounds.channel(), found.getLast());
+    } else if (bounds.from() == Long.MAX_VALUE) {
+      recordNewest(bounds.channel(), found.getFirst());
+    }
   }
 
   /** Records the newest bucket according to the index. */

@@ -42,24 +42,6 @@ final class StatementGroup {
     return statementGroup.done;
   }
 
-  /**
-   * Combines the outcomes of messages and their index entries. If only the index fails, the outcome
-   * is unknown: the messages may be visible.
-   */
-  static CompletionStage<Void> withIndex(CompletionStage<?> messages, CompletionStage<?> index) {
-    CompletionStage<CompletionStage<?>> indexDone = index.handle((result, error) -> index);
-    return messages
-        .thenCombine(indexDone, (kept, outcome) -> outcome)
-        .thenCompose(outcome ->
-            outcome
-                .<Void>thenApply(written -> null)
-                .exceptionallyCompose(error ->
-                    CompletableFuture.failedStage(
-                        DriverErrors.unknown(
-                            "the message is stored, but its index entry may be missing",
-                            DriverErrors.unwrap(error)))));
-  }
-
   private void sendNext() {
     Optional<Supplier<CompletionStage<?>>> statement = nextStatement();
     if (statement.isEmpty()) {

@@ -69,7 +69,7 @@ final class Format2StatementsIT {
     assertThat(reader.ids(Slice.after(ids.getLast()), 50)).isEmpty();
     assertThat(reader.ids(Slice.since(ids.get(2)), 50)).hasSize(1);
     assertThat(reader.get(ids.getFirst())).isPresent();
-    assertThat(reads()).isEqualTo(3);
+    assertThat(reads()).as("one each, and one check of the index entry").isEqualTo(4);
   }
 
   @Test
@@ -155,6 +155,29 @@ final class Format2StatementsIT {
             Slice.since(MessageId.MIN),
             Slice.around(id))) {
       assertThat(subject.ids(slice, 50)).as("%s", slice).containsExactly(id);
+    }
+  }
+
+  @Test
+  void messageThatANodeWithMoreDriftPutsIntoTheNextBucket_isRead() {
+    StoreSettings usual = CqlStores.settings();
+    var tolerant =
+        new StoreSettings(
+            usual.connection(),
+            usual.reads(),
+            usual.writes(),
+            Duration.ofMinutes(10),
+            usual.scrubAfter(),
+            usual.durability());
+    try (CqlSessions sessions = CqlStores.sessions(usual);
+        CqlStore writer = CqlStores.open(tolerant, WALL, StoreEvents.NONE, UPGRADED)) {
+      var database =
+          new CqlExecutor(sessions, System::nanoTime, Duration.ofSeconds(10), Durability.REGION);
+      ChangeLog log = new CqlLayoutTables(database, StoreEvents.NONE).channel(subject.channel());
+      var soon = new Change(WALL.millis() + Duration.ofMinutes(5).toMillis(), Width.HOUR, 1);
+      done(log.publish(soon, true, subject.call()));
+      MessageId ahead = subject.at(writer).append(subject.idAgo(Duration.ofMinutes(-9), 0));
+      assertThat(subject.at(created).ids(Slice.newest(), 50)).containsExactly(ahead);
     }
   }
 

@@ -152,11 +152,16 @@ final class PartitionReadsIT {
   }
 
   @Test
-  void oneMessage_costsOneRead() {
+  void oneMessage_costsOneRead_onceItsIndexEntryIsKnown() {
     MessageId id = subject.append(subject.idAgo(Duration.ofDays(30), 0));
     EVENTS.forget();
     assertThat(subject.get(id)).isPresent();
-    assertThat(EVENTS.partitionReads()).isOne();
+    assertThat(EVENTS.partitionReads()).isEqualTo(2);
+    MessageId recent = subject.append(subject.idAgo(Duration.ZERO, 0));
+    EVENTS.forget();
+    assertThat(subject.get(id)).isPresent();
+    assertThat(subject.get(recent)).isPresent();
+    assertThat(EVENTS.count(StoreEvent.ROW_READ)).isEqualTo(EVENTS.partitionReads()).isEqualTo(2);
   }
 
   /** With one region, a quorum read sees every acknowledged write. */

@@ -60,30 +60,6 @@ final class StatementGroupTest {
     assertThat(codeOf(done)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
   }
 
-  @Test
-  void messageWithoutItsIndexEntry_isUnknown() {
-    var kept = CompletableFuture.completedFuture(null);
-    var failed = CompletableFuture.<Void>failedFuture(unavailable());
-    assertThat(codeOf(StatementGroup.withIndex(kept, failed).toCompletableFuture()))
-        .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
-    assertThat(codeOf(StatementGroup.withIndex(failed, kept).toCompletableFuture()))
-        .isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(codeOf(StatementGroup.withIndex(failed, failed).toCompletableFuture()))
-        .isEqualTo(ErrorCode.UNAVAILABLE);
-    assertThat(StatementGroup.withIndex(kept, kept).toCompletableFuture()).isCompleted();
-  }
-
-  @Test
-  void messageAndIndexEntry_areBothAwaited() {
-    var message = new CompletableFuture<Void>();
-    var index = new CompletableFuture<Void>();
-    var both = StatementGroup.withIndex(message, index).toCompletableFuture();
-    message.complete(null);
-    assertThat(both).isNotDone();
-    index.complete(null);
-    assertThat(both).isCompleted();
-  }
-
   private List<Supplier<CompletionStage<?>>> statements(int count) {
     List<Supplier<CompletionStage<?>>> statements = new ArrayList<>();
     for (int i = 0; i < count; i++) {

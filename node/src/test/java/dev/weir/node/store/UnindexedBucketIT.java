@@ -2,15 +2,16 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A range deletion also covers a bucket whose index entry has not arrived yet. */
+/** A bucket whose index entry has not arrived: an older node wrote it, or replication is behind. */
 final class UnindexedBucketIT {
 
   private static final SettableClock WALL = CqlStores.wall();
@@ -57,12 +58,51 @@ final class UnindexedBucketIT {
   @Test
   void messageWhoseEntryArrivesAfterTheDeletion_staysDeleted() {
     MessageId id = subject.append(subject.idAgo(Duration.ofSeconds(2), 0));
+    loseEntry(subject, id);
+    subject.deleteBelow(subject.idAgo(Duration.ofSeconds(1), 0), WALL.micros());
+    assertThat(subject.get(id)).isEmpty();
+  }
+
+  @Test
+  void messageThatAGetOrAPollHasShown_isOnTheNewestPage() {
+    try (CqlStore other = CqlStores.open(CqlStores.settings(), WALL, StoreEvents.NONE)) {
+      List<BiPredicate<StoreFixture, MessageId>> reads =
+          List.of(
+              (node, id) -> node.get(id).isPresent(),
+              (node, id) -> node.ids(Slice.after(new MessageId(id.value() - 1)), 5).contains(id),
+              (node, id) -> node.ids(Slice.since(new MessageId(id.value() - 1)), 5).contains(id));
+      for (BiPredicate<StoreFixture, MessageId> read : reads) {
+        StoreFixture writer = new StoreFixture(other, WALL, System::nanoTime);
+        MessageId old = writer.append(writer.idAgo(Duration.ofDays(20), 0));
+        MessageId id = writer.append(writer.idAgo(Duration.ZERO, 0));
+        loseEntry(writer, id);
+        StoreFixture reader = writer.at(store);
+        assertThat(reader.ids(Slice.newest(), 5)).containsExactly(old);
+
+        assertThat(read.test(reader, id)).isTrue();
+        assertThat(writer.ids(Slice.newest(), 5)).containsExactly(id, old);
+      }
+    }
+  }
+
+  @Test
+  void importedMessageThatAGetHasShown_isOnThePages() {
+    MessageId recent = subject.append(subject.idAgo(Duration.ZERO, 0));
+    MessageId imported = subject.append(subject.idAgo(Duration.ofDays(900), 0));
+    loseEntry(subject, imported);
+    assertThat(subject.get(imported)).isPresent();
+    assertThat(subject.ids(Slice.newest(), 5)).containsExactly(recent, imported);
+  }
+
+  /** The tombstone covers the entry, and no later one. */
+  private static void loseEntry(StoreFixture node, MessageId id) {
     sessions
         .first()
         .execute(
-            SimpleStatement.newInstance(
-                "DELETE FROM channel_buckets WHERE channel_id = ?", subject.channel().value()));
-    subject.deleteBelow(subject.idAgo(Duration.ofSeconds(1), 0), WALL.micros());
-    assertThat(subject.get(id)).isEmpty();
+            "DELETE FROM channel_buckets USING TIMESTAMP ? WHERE channel_id = ? AND bucket = ?",
+            WALL.micros(),
+            node.channel().value(),
+            StoreFixture.tenDaysOf(id).number());
+    WALL.advance(Duration.ofMillis(1));
   }
 }
