@@ -22,13 +22,15 @@ import java.util.concurrent.CompletionStage;
 final class DeletionLog {
 
   private final CqlExecutor database;
+  private final DeletionLogMonitor monitor;
   private final PreparedStatement insert;
   private final PreparedStatement raise;
   private final PreparedStatement selectBelow;
   private final PreparedStatement select;
 
-  DeletionLog(CqlExecutor database) {
+  DeletionLog(CqlExecutor database, DeletionLogMonitor monitor) {
     this.database = database;
+    this.monitor = monitor;
     insert = database.prepare("INSERT INTO deleted_imports (channel_id, message_id) VALUES (?, ?)");
     raise =
         database.prepare(
@@ -49,6 +51,7 @@ final class DeletionLog {
         database.writeBatch(
             ids.stream().map(id -> insert.bind(channel.value(), id.value())).toList(), call);
     return StatementGroup.all(List.of(() -> deletion, () -> record), 2)
+        .thenRun(() -> monitor.recorded(channel, ids))
         .thenCompose(done -> deletion);
   }
 

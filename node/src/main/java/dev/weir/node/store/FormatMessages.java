@@ -62,7 +62,9 @@ final class FormatMessages {
       this.events = events;
       messages = new MessageTable(database, events);
       index = new BucketIndex(database, events);
-      deletions = new DeletionLog(database);
+      deletions =
+          new DeletionLog(
+              database, new DeletionLogMonitor(database, settings.scale(), wall, events));
       older = new OlderMessages(database, index, wall, settings.clockDrift(), events);
       cleanup = new EmptyBucketCleanup(messages, index, wall, settings.clockDrift(), events);
       scans =

@@ -36,7 +36,7 @@ public enum StoreEvent {
   WIDTH_CHANGE_FAILED,
   /** A request failed because the outcome of a change of width was out of reach. */
   WIDTH_IN_DOUBT,
-  /** A sampled append went to a bucket above the size bound. */
+  /** A sampled append or deletion went to a bucket or a deletion log above the size bound. */
   BUCKET_OVERSIZED;
 
   static StoreEvent of(LayoutEvent event) {

@@ -20,6 +20,11 @@ public record LayoutScale(long minuteMillis, long driftMillis, int sampleBytes) 
     return 6 * driftMillis;
   }
 
+  /** The size above which a partition is oversized: 100 MB. */
+  public long boundBytes() {
+    return (long) WidthPolicy.BOUND * sampleBytes;
+  }
+
   /** How far a stored id can be ahead of any node's clock: 20 minutes. */
   long aheadMillis() {
     return 2 * driftMillis;
