@@ -207,6 +207,12 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
     if (ErrorFrames.isOutcomeUnknown(answer)) {
       // The driver learns it as it would from the database: its connection ends without an answer.
+      if (!closing) {
+        log.info(
+            "closing the CQL connection of {}: a write's outcome is unknown ({})",
+            channel.remoteAddress(),
+            answer.errorText());
+      }
       closing = true;
     } else {
       writer.write(
