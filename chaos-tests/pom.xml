@@ -56,6 +56,12 @@
     </dependency>
 
     <dependency>
+      <groupId>dev.weir</groupId>
+      <artifactId>weir-node</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>playwright</artifactId>
       <scope>test</scope>
