@@ -16,6 +16,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Regression seeds: each one has exposed a bug. */
 @Tag("long")
+@Tag("core")
 class CorpusTest {
 
   /**

@@ -3,43 +3,38 @@ package dev.weir.chaos.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.chaos.fault.Fault;
+import dev.weir.node.TestSeeds;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
-/**
- * Runs {@linkplain FreshSeeds fresh seeds}, some of them twice to check determinism. {@code
- * -Dweir.sim.seed=S} sets the first seed.
- */
+/** Runs consecutive seeds from the one that {@link TestSeeds} chooses. */
 class SeedsTest {
 
-  /** Each build runs the first few; the long trials run the others. */
-  private static final int SEEDS = 200;
-
-  private static final int FIRST = 8;
+  private static final int FIXED = 8;
+  private static final int FRESH = 192;
   private static final int TWICE = 2;
   private static final Duration LENGTH = Duration.ofMinutes(5);
 
   @Test
-  void firstSeeds_pass_andAreDeterministic() {
-    long first = FreshSeeds.first();
-    assertSound(scope(first, TWICE, true), scope(first + TWICE, FIRST - TWICE, false));
+  void fixedSeeds_pass_andAreDeterministic(TestInfo test) {
+    long first = TestSeeds.of(test);
+    assertSound(scope(first, TWICE, true), scope(first + TWICE, FIXED - TWICE, false));
   }
 
   @Test
   @Tag("long")
-  void furtherSeeds_breakNothing() {
-    assertSound(scope(FreshSeeds.first() + FIRST, SEEDS - FIRST, false));
+  void freshSeeds_breakNothing(TestInfo test) {
+    assertSound(scope(TestSeeds.of(test), FRESH, false));
   }
 
   private static void assertSound(SeedSweep.Scope... scopes) {
     int seeds = Stream.of(scopes).mapToInt(SeedSweep.Scope::seeds).sum();
     long first = scopes[0].first();
-    System.out.printf(
-        "simulating %d seeds from %d on: -Dweir.sim.seed=%d%n", seeds, first, FreshSeeds.first());
     SweepReport report = new SweepReport();
     long began = System.nanoTime();
     Duration used = processorTime();

@@ -15,6 +15,7 @@ import dev.weir.messages.Served;
 import dev.weir.messages.Slice;
 import dev.weir.messages.Token;
 import dev.weir.messages.WeirException;
+import dev.weir.node.TestSeeds;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.topology.NodeId;
 import java.util.ArrayList;
@@ -28,11 +29,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Many threads join, complete, fail, seal and expire flights. No waiter is left at the end. */
 class FlightsOfManyThreadsTest {
@@ -74,9 +75,8 @@ class FlightsOfManyThreadsTest {
   }
 
   @Test
-  void afterAllReadsEnd_noWaiterRemains() throws Exception {
-    long seed = ThreadLocalRandom.current().nextLong(1L << 48);
-    System.out.println("afterAllReadsEnd_noWaiterRemains: seed " + seed);
+  void afterAllReadsEnd_noWaiterRemains(TestInfo test) throws Exception {
+    long seed = TestSeeds.of(test);
     try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
       List<Future<?>> ends = new ArrayList<>();
       for (int i = 0; i < THREADS; i++) {

@@ -2,15 +2,15 @@ package dev.weir.node.coalesce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.weir.node.store.ModelContract;
+import dev.weir.node.TestSeeds;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,25 +26,17 @@ class SessionGuaranteesPropertyTest {
   private static final int LONG_RUNS = 4_000;
 
   @Test
-  void coalescer_keepsItsGuarantees() {
-    assertPromisesKept(RUNS);
+  void coalescer_keepsItsGuarantees(TestInfo test) {
+    assertPromisesKept(TestSeeds.of(test), RUNS);
   }
 
   @Test
   @Tag("long")
-  void coalescer_keepsItsGuarantees_inManyMoreRuns() {
-    assertPromisesKept(LONG_RUNS);
+  void coalescer_keepsItsGuarantees_inManyMoreRuns(TestInfo test) {
+    assertPromisesKept(TestSeeds.of(test), LONG_RUNS);
   }
 
-  private static void assertPromisesKept(int runs) {
-    long seed =
-        Long.getLong(ModelContract.SEED_PROPERTY, ThreadLocalRandom.current().nextLong(1L << 48));
-    System.out.println(
-        "coalescer_keepsItsGuarantees: -D"
-            + ModelContract.SEED_PROPERTY
-            + "="
-            + seed
-            + ", and following");
+  private static void assertPromisesKept(long seed, int runs) {
     for (long run = seed; run < seed + runs; run++) {
       RandomGenerator dice = new SplittableRandom(run);
       ProductionDesign design = new ProductionDesign(anySettings(dice));

@@ -15,6 +15,7 @@ import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Request;
 import dev.weir.messages.Slice;
+import dev.weir.node.TestSeeds;
 import dev.weir.node.store.layout.Agreement;
 import dev.weir.node.store.layout.ChangeLog;
 import dev.weir.node.store.layout.LayoutScale;
@@ -26,10 +27,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /**
  * Compares two nodes with the in-memory store, over a seeded history that starts in format 1 and
@@ -41,9 +42,8 @@ final class ChangingLayoutIT {
   private static final List<Width> WIDTHS =
       List.of(Width.HOUR, Width.DAY, Width.HOUR, Width.HUNDRED_DAYS, Width.TEN_DAYS, Width.HOUR);
 
-  private final long seed =
-      Long.getLong(ModelContract.SEED_PROPERTY, ThreadLocalRandom.current().nextLong());
-  private final Random random = new Random(seed);
+  private final long seed;
+  private final Random random;
   private final SettableClock wall = CqlStores.wall();
   private final StoreFixture model =
       new StoreFixture(
@@ -60,9 +60,13 @@ final class ChangingLayoutIT {
   /** The latest range deletion's bound. Stores may differ on appends below it. */
   private MessageId floor = MessageId.MIN;
 
+  ChangingLayoutIT(TestInfo test) {
+    seed = TestSeeds.of(test);
+    random = new Random(seed);
+  }
+
   @Test
   void everySlice_equalsThatOfTheInMemoryStore() {
-    System.out.println("ChangingLayoutIT: -D" + ModelContract.SEED_PROPERTY + "=" + seed);
     StoreSettings settings = CqlStores.settings();
     var format = new StorageFormat(wall.millis() + Duration.ofDays(30).toMillis() + 1, false);
     try (CqlStore old = CqlStores.open(settings, wall, StoreEvents.NONE, StorageFormat.ONE);

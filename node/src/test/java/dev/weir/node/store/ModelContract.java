@@ -2,14 +2,12 @@ package dev.weir.node.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.ThreadLocalRandom;
+import dev.weir.node.TestSeeds;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Compares random writes with a simple reference model. */
 public interface ModelContract {
-
-  /** Sets the seed, to reproduce a failure. */
-  String SEED_PROPERTY = "weir.test.seed";
 
   StoreFixture subject();
 
@@ -19,9 +17,8 @@ public interface ModelContract {
   }
 
   @Test
-  default void randomWrites_lookLikeTheModel() {
-    long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextLong());
-    System.out.println("randomWrites_lookLikeTheModel: -D" + SEED_PROPERTY + "=" + seed);
+  default void randomWrites_lookLikeTheModel(TestInfo test) {
+    long seed = TestSeeds.of(test);
     int compared = new RandomWrites(subject(), seed, false).run(modelWrites());
     assertThat(compared).as("comparisons, seed %d", seed).isPositive();
   }

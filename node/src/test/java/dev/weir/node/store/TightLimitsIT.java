@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.MessageId;
 import dev.weir.messages.Slice;
+import dev.weir.node.TestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** Under the tightest limits pages are cut everywhere, and their cursors still lose nothing. */
 @Tag("long")
@@ -40,9 +41,8 @@ final class TightLimitsIT {
   }
 
   @Test
-  void randomWrites_lookLikeTheModel() {
-    long seed = Long.getLong(ModelContract.SEED_PROPERTY, ThreadLocalRandom.current().nextLong());
-    System.out.println("TightLimitsIT: -D" + ModelContract.SEED_PROPERTY + "=" + seed);
+  void randomWrites_lookLikeTheModel(TestInfo test) {
+    long seed = TestSeeds.of(test);
     assertThat(new RandomWrites(subject, seed, true).run(500)).isPositive();
     assertThat(EVENTS.count(StoreEvent.PARTIAL_PAGE)).isPositive();
   }

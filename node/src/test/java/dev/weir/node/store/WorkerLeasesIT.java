@@ -9,6 +9,7 @@ import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
 import dev.weir.messages.WorkerGrant;
 import dev.weir.messages.WorkerLease;
+import dev.weir.node.TestSeeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** On a real database, each worker number has one holder at a time. */
@@ -267,9 +269,8 @@ final class WorkerLeasesIT {
    * more than the lease duration.
    */
   @Test
-  void holdersComeAndGo_noTwoHaveANumberForTheSameTime() throws Exception {
-    long seed = System.nanoTime();
-    System.out.println("WorkerLeasesIT seed " + seed);
+  void holdersComeAndGo_noTwoHaveANumberForTheSameTime(TestInfo test) throws Exception {
+    long seed = TestSeeds.of(test);
     fillAllBut(4);
     InstantSource now = InstantSource.system();
     List<WorkerLeases> nodes = new ArrayList<>();
