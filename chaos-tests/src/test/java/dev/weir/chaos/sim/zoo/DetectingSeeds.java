@@ -5,75 +5,52 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
- * A seed that detects each bug. The table is stored because a search is slow and a replay takes a
- * second.
+ * The seed that last detected each bug. The table only saves time: a stale or missing entry costs a
+ * search.
  */
-record DetectingSeeds(Map<String, Row> rows) {
+record DetectingSeeds(Map<String, Long> byBug) {
 
   private static final String FILE = "first-seeds.txt";
   private static final String HEADING =
       """
-      # Columns: planted bug, detecting seed, simulated seconds, seeds tried, invariants.
-      # Written by: mvn -pl chaos-tests -am test -Dtest=BugZooTest -Dweir.zoo.search=1000
-      # Seed 0 means that no seed detected the bug.
+      # Each planted bug, and the seed that BugZooTest tries first.
+      # BugZooTest writes this file with -Dweir.zoo.write.
       """;
 
-  /**
-   * The entry of one bug.
-   *
-   * @param seed empty if no seed detected it
-   * @param tried the number of seeds searched
-   */
-  record Row(String bug, Optional<Long> seed, Duration length, List<String> broken, long tried) {
-
-    private String line() {
-      return "%-28s %6d %5d %6d  %s"
-          .formatted(bug, seed.orElse(0L), length.toSeconds(), tried, String.join(",", broken))
-          .stripTrailing();
-    }
-
-    private static Row of(String line) {
-      String[] cells = line.strip().split("\\s+");
-      long seed = Long.parseLong(cells[1]);
-      return new Row(
-          cells[0],
-          seed == 0 ? Optional.empty() : Optional.of(seed),
-          Duration.ofSeconds(Long.parseLong(cells[2])),
-          cells.length > 4 ? List.of(cells[4].split(",")) : List.of(),
-          Long.parseLong(cells[3]));
-    }
-  }
-
-  static DetectingSeeds of(List<Row> rows) {
-    Map<String, Row> byBug = new TreeMap<>();
-    rows.forEach(row -> byBug.put(row.bug(), row));
-    return new DetectingSeeds(byBug);
-  }
-
   static DetectingSeeds read() throws IOException {
-    try (InputStream file = DetectingSeeds.class.getResourceAsStream(FILE)) {
-      return file == null
-          ? of(List.of())
-          : parse(new String(file.readAllBytes(), StandardCharsets.UTF_8));
+    try (InputStream file =
+        Objects.requireNonNull(DetectingSeeds.class.getResourceAsStream(FILE))) {
+      return parse(new String(file.readAllBytes(), StandardCharsets.UTF_8));
     }
   }
 
   static DetectingSeeds parse(String text) {
-    return of(
+    return new DetectingSeeds(
         text.lines()
             .filter(line -> !line.isBlank() && !line.startsWith("#"))
-            .map(Row::of)
-            .toList());
+            .map(line -> line.strip().split("\\s+"))
+            .collect(Collectors.toMap(cells -> cells[0], cells -> Long.parseLong(cells[1]))));
+  }
+
+  /**
+   * Finds a seed that detects the bug: the recorded one, or else the first of 1 to {@code last}.
+   */
+  OptionalLong find(String bug, long last, LongPredicate detects) {
+    Long recorded = byBug.get(bug);
+    LongStream first = recorded == null ? LongStream.empty() : LongStream.of(recorded);
+    return LongStream.concat(first, LongStream.rangeClosed(1, last))
+        .distinct()
+        .filter(detects)
+        .findFirst();
   }
 
   /** Writes the table to the test resources in the source tree. */
@@ -81,17 +58,12 @@ record DetectingSeeds(Map<String, Row> rows) {
     Path folder =
         home.resolve("chaos-tests/src/test/resources")
             .resolve(DetectingSeeds.class.getPackageName().replace('.', '/'));
-    Files.createDirectories(folder);
     Files.writeString(folder.resolve(FILE), text());
   }
 
   String text() {
-    List<Row> sorted = new ArrayList<>(rows.values());
-    sorted.sort(Comparator.comparing(Row::bug));
-    return HEADING + sorted.stream().map(Row::line).collect(Collectors.joining("\n")) + "\n";
-  }
-
-  Optional<Row> of(PlantedBug bug) {
-    return Optional.ofNullable(rows.get(bug.name()));
+    StringBuilder text = new StringBuilder(HEADING);
+    new TreeMap<>(byBug).forEach((bug, seed) -> text.append("%-28s %6d\n".formatted(bug, seed)));
+    return text.toString();
   }
 }
