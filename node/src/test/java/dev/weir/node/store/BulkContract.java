@@ -115,7 +115,7 @@ public interface BulkContract {
   default void channels_listsEveryChannelWithMessagesOnce() {
     Set<ChannelId> mine = new HashSet<>();
     for (int i = 0; i < 25; i++) {
-      var channel = new StoreFixture(subject().store(), subject().wall(), System::nanoTime);
+      var channel = subject().otherChannel();
       channel.append(channel.idAgo(Duration.ofDays(i * 30L), 0));
       channel.append(channel.idAgo(Duration.ofDays(i * 60L), 1));
       mine.add(channel.channel());

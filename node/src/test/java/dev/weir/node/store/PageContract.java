@@ -155,7 +155,7 @@ public interface PageContract {
   @Test
   default void channels_doNotMix() {
     MessageId id = subject().append(subject().idAgo(Duration.ofDays(1), 0));
-    var other = new StoreFixture(subject().store(), subject().wall(), System::nanoTime);
+    var other = subject().otherChannel();
     assertThat(other.page(Slice.newest(), 10)).isEqualTo(Page.EMPTY);
     assertThat(other.get(id)).isEmpty();
     other.delete(id);

@@ -68,6 +68,11 @@ public final class StoreFixture {
     return new StoreFixture(other, wall, ticker, channel);
   }
 
+  /** A fresh channel in the same store. */
+  StoreFixture otherChannel() {
+    return new StoreFixture(store, wall, ticker);
+  }
+
   public Messages store() {
     return store;
   }

@@ -14,6 +14,17 @@ final class ChannelRows {
   /** The partition of the channel's change log. No bucket has this number. */
   static final int LOG = Integer.MIN_VALUE;
 
+  /** The partitions of {@link SimDeletionLog}. */
+  static final int DELETED_IDS = LOG + 1;
+
+  static final int DELETED_BELOW = LOG + 2;
+
+  /** The partition of {@link SimChannelNames}. */
+  static final int NAME = LOG + 3;
+
+  /** Lower numbers are reserved for the partitions above. */
+  private static final int FIRST_BUCKET = LOG + 4;
+
   static final ChannelRows NONE = new ChannelRows(new TreeMap<>(), PartitionRows.NONE);
 
   private final NavigableMap<Integer, PartitionRows> partitions;
@@ -28,11 +39,12 @@ final class ChannelRows {
 
   /** The numbers of the buckets that have rows, like the bucket index. */
   NavigableSet<Integer> buckets() {
-    return Collections.unmodifiableNavigableSet(partitions.navigableKeySet().tailSet(LOG, false));
+    return Collections.unmodifiableNavigableSet(
+        partitions.navigableKeySet().tailSet(FIRST_BUCKET, true));
   }
 
   PartitionRows partition(int number) {
-    return partitions.getOrDefault(number, number == LOG ? PartitionRows.NONE : blank);
+    return partitions.getOrDefault(number, number < FIRST_BUCKET ? PartitionRows.NONE : blank);
   }
 
   /** An id's cells from all buckets. */
@@ -62,7 +74,8 @@ final class ChannelRows {
   /** Returns the rows with a range tombstone below {@code bound} in every bucket. */
   ChannelRows without(long bound, long atMicros) {
     NavigableMap<Integer, PartitionRows> changed = new TreeMap<>(partitions);
-    changed.replaceAll((number, rows) -> number == LOG ? rows : rows.without(bound, atMicros));
+    changed.replaceAll(
+        (number, rows) -> number < FIRST_BUCKET ? rows : rows.without(bound, atMicros));
     return new ChannelRows(changed, blank.without(bound, atMicros));
   }
 
@@ -74,7 +87,7 @@ final class ChannelRows {
     return new ChannelRows(changed, blank.purged(beforeMicros));
   }
 
-  /** Returns only the buckets of format 1. */
+  /** Returns the rows without the change log and the buckets of format 2. */
   ChannelRows inFormatOne() {
     return new ChannelRows(new TreeMap<>(partitions.subMap(LOG, false, Bucket.HOME, false)), blank);
   }

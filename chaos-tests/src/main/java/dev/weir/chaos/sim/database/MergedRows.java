@@ -5,6 +5,7 @@ import dev.weir.node.store.InMemoryPaging;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.node.store.layout.ChannelLayout;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -44,6 +45,11 @@ final class MergedRows {
       rows[i] = replicas[i].partition(number);
     }
     return new MergedPartition(channel, number, rows, lacking);
+  }
+
+  /** Whether any replica has a bucket of the channel. */
+  boolean hasBuckets() {
+    return Arrays.stream(replicas).anyMatch(each -> !each.buckets().isEmpty());
   }
 
   /** The messages that a reader with this layout finds. */

@@ -36,12 +36,12 @@ sealed interface Mutation {
     }
   }
 
-  /** A range tombstone for all ids below a bound, in every bucket. */
+  /** A range tombstone for all ids below a bound, in every bucket, and its log entry. */
   record Below(long channel, long bound, long atMicros) implements Mutation {
 
     @Override
     public ChannelRows apply(ChannelRows rows) {
-      return rows.without(bound, atMicros);
+      return SimDeletionLog.deletedBelow(channel, bound).apply(rows.without(bound, atMicros));
     }
   }
 }

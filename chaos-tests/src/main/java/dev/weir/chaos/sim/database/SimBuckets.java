@@ -22,6 +22,7 @@ import dev.weir.node.store.layout.StorageFormat;
 import dev.weir.node.store.layout.Width;
 import dev.weir.topology.ChannelId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -160,14 +161,15 @@ final class SimBuckets {
     return layouts
         .forWrite(format, channel, highest, call)
         .thenCompose(layout -> {
-          List<Mutation.Row> rows =
-              items.stream()
-                  .map(item -> {
-                    long id = idOf.apply(item).value();
-                    int bucket = layout.bucketOf(id).number();
-                    return new Mutation.Row(channel.value(), bucket, id, cellsOf.apply(item));
-                  })
-                  .toList();
+          List<Mutation.Row> rows = new ArrayList<>();
+          for (T item : items) {
+            long id = idOf.apply(item).value();
+            RowCells cells = cellsOf.apply(item);
+            rows.add(new Mutation.Row(channel.value(), layout.bucketOf(id).number(), id, cells));
+            if (cells.deletedAtMicros() != RowCells.NEVER) {
+              rows.add(SimDeletionLog.deleted(channel.value(), id));
+            }
+          }
           return statements
               .write(new Mutation.Several(channel.value(), rows), call)
               .thenApply(_ -> layout);

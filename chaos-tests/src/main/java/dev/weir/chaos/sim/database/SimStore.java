@@ -4,8 +4,10 @@ import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.messages.Acknowledged;
 import dev.weir.messages.Append;
 import dev.weir.messages.AppendAll;
+import dev.weir.messages.AppendBatches;
 import dev.weir.messages.BulkProgress;
 import dev.weir.messages.Call;
+import dev.weir.messages.ChannelNames;
 import dev.weir.messages.ChannelPage;
 import dev.weir.messages.Channels;
 import dev.weir.messages.Deadline;
@@ -13,13 +15,18 @@ import dev.weir.messages.Delete;
 import dev.weir.messages.DeleteBulk;
 import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
+import dev.weir.messages.FindUsedChannels;
 import dev.weir.messages.Found;
 import dev.weir.messages.Get;
+import dev.weir.messages.GetChannelNames;
 import dev.weir.messages.History;
 import dev.weir.messages.ImportChannels;
+import dev.weir.messages.ImportDeletions;
+import dev.weir.messages.ImportInto;
 import dev.weir.messages.ImportProgress;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.NameChannels;
 import dev.weir.messages.Page;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.WeirException;
@@ -30,10 +37,17 @@ import dev.weir.node.store.Store;
 import dev.weir.node.store.StoreSettings;
 import dev.weir.node.store.format.FormatGate;
 import dev.weir.topology.ChannelId;
+import java.time.InstantSource;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +60,7 @@ public final class SimStore implements Store {
 
   private final SimDatabase database;
   private final StatementExecutor statements;
+  private final InstantSource wall;
   private final FutureTimestampCheck timestamps;
   private final FormatGate<SimBuckets> gate;
 
@@ -54,6 +69,7 @@ public final class SimStore implements Store {
       SimDatabase database, SimHost node, int region, StoreSettings settings, StoragePlan storage) {
     this.database = database;
     this.statements = new StatementExecutor(database, node, region, settings);
+    this.wall = node.wall();
     this.timestamps = new FutureTimestampCheck(node.wall(), settings.clockDrift());
     this.gate =
         new FormatGate<>(
@@ -98,6 +114,15 @@ public final class SimStore implements Store {
   }
 
   @Override
+  public CompletionStage<Acknowledged> appendBatches(AppendBatches request, Call call) {
+    return checked(() -> {
+      request.messages().forEach(message -> timestamps.check(message.id()));
+      return all(request.batches(), batch -> append(batch.channel(), batch.messages(), call))
+          .thenApply(_ -> DONE);
+    });
+  }
+
+  @Override
   public CompletionStage<Acknowledged> edit(Edit request, Call call) {
     return checked(() -> {
       timestamps.check(request.atMicros());
@@ -135,14 +160,79 @@ public final class SimStore implements Store {
 
   @Override
   public CompletionStage<Acknowledged> importProgress(ImportProgress request, Call call) {
-    return new SimImportClaims(this).note(request, call);
+    return new SimImportClaims(this).note(request, call.at(ReadLevel.SESSION));
+  }
+
+  @Override
+  public CompletionStage<ImportDeletions> importInto(ImportInto request, Call call) {
+    Call quorum = call.at(ReadLevel.SESSION);
+    return claim(new ImportChannels(request.importId(), List.of(request.channel())), quorum)
+        .thenCompose(_ ->
+            statements.read(
+                request.channel().value(),
+                quorum,
+                rows -> SimDeletionLog.from(rows, request.from())));
   }
 
   @Override
   public CompletionStage<ChannelPage> importChannels(ImportChannels request, Call call) {
-    return new ImportClaimProtocol(new SimImportClaims(this))
-        .claim(request, call)
-        .thenApply(_ -> new ChannelPage(List.of(), Optional.empty()));
+    Call quorum = call.at(ReadLevel.SESSION);
+    return claim(request, quorum)
+        .thenCompose(_ -> matching(request.channels(), quorum, SimDeletionLog::hasEntries));
+  }
+
+  private CompletionStage<Void> claim(ImportChannels request, Call call) {
+    return new ImportClaimProtocol(new SimImportClaims(this)).claim(request, call);
+  }
+
+  @Override
+  public CompletionStage<ChannelPage> findUsedChannels(FindUsedChannels request, Call call) {
+    Call quorum = call.level() == ReadLevel.EVENTUAL ? call.at(ReadLevel.SESSION) : call;
+    return matching(request.channels(), quorum, MergedRows::hasBuckets);
+  }
+
+  @Override
+  public CompletionStage<Acknowledged> nameChannels(NameChannels request, Call call) {
+    long atMicros = TimeUnit.MILLISECONDS.toMicros(wall.millis());
+    // The order of a map's entries may differ between runs.
+    return all(
+            new TreeMap<>(request.names()).entrySet(),
+            name ->
+                statements.write(
+                    SimChannelNames.named(name.getKey().value(), name.getValue(), atMicros), call))
+        .thenApply(_ -> DONE);
+  }
+
+  @Override
+  public CompletionStage<ChannelNames> channelNames(GetChannelNames request, Call call) {
+    return readEach(request.channels(), call, SimChannelNames::name).thenApply(ChannelNames::new);
+  }
+
+  private CompletionStage<ChannelPage> matching(
+      List<ChannelId> channels, Call call, Predicate<MergedRows> test) {
+    return readEach(channels, call, rows -> Optional.of(rows).filter(test))
+        .thenApply(found -> new ChannelPage(List.copyOf(found.keySet()), Optional.empty()));
+  }
+
+  /** Reads the channels concurrently, and omits those without a value. */
+  private <T> CompletionStage<Map<ChannelId, T>> readEach(
+      List<ChannelId> channels, Call call, Function<MergedRows, Optional<T>> value) {
+    Map<ChannelId, T> found = new TreeMap<>();
+    return all(
+            channels,
+            channel ->
+                statements
+                    .read(channel.value(), call, value)
+                    .thenAccept(read -> read.ifPresent(present -> found.put(channel, present))))
+        .thenApply(_ -> found);
+  }
+
+  private static <T> CompletionStage<Void> all(
+      Collection<T> items, Function<T, CompletionStage<?>> work) {
+    return CompletableFuture.allOf(
+        items.stream()
+            .map(item -> work.apply(item).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /** Lists one replica's channels. The operation has no consistency guarantee. */
@@ -152,12 +242,12 @@ public final class SimStore implements Store {
   }
 
   private ChannelPage channels(Channels request) {
-    long after = request.after().map(ChannelId::value).orElse(Long.MIN_VALUE);
     List<ChannelId> found =
-        database.replicas(statements.region()).getFirst().channels().keySet().stream()
-            .filter(channel -> channel > after)
+        database.replicas(statements.region()).getFirst().channels().entrySet().stream()
+            .filter(channel -> !channel.getValue().buckets().isEmpty())
+            .map(channel -> new ChannelId(channel.getKey()))
+            .filter(channel -> request.after().map(id -> channel.compareTo(id) > 0).orElse(true))
             .limit(request.limit() + 1L)
-            .map(ChannelId::new)
             .toList();
     if (found.size() <= request.limit()) {
       return new ChannelPage(found, Optional.empty());

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.chaos.sim.kernel.EventQueue;
 import dev.weir.chaos.sim.kernel.SimHost;
 import dev.weir.chaos.sim.kernel.SimNetwork;
-import dev.weir.chaos.sim.kernel.TraceHash;
 import dev.weir.messages.Append;
 import dev.weir.messages.Body;
 import dev.weir.messages.Call;
 import dev.weir.messages.Deadline;
 import dev.weir.messages.Delete;
-import dev.weir.messages.Durability;
 import dev.weir.messages.Edit;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Get;
@@ -21,19 +19,12 @@ import dev.weir.messages.MessageId;
 import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
 import dev.weir.messages.WeirException;
-import dev.weir.node.store.ReadLimits;
 import dev.weir.node.store.RowCells;
-import dev.weir.node.store.StoreConnection;
-import dev.weir.node.store.StoreSettings;
-import dev.weir.node.store.WriteLimits;
 import dev.weir.node.store.layout.Bucket;
 import dev.weir.topology.ChannelId;
-import dev.weir.topology.NodeAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -43,54 +34,14 @@ class SimStoreTest {
 
   private static final ChannelId CHANNEL = new ChannelId(5);
 
-  private final EventQueue events =
-      new EventQueue(thrown -> {
-        throw new AssertionError(thrown);
-      });
-  private final SimNetwork network =
-      new SimNetwork(
-          events,
-          new SplittableRandom(1),
-          new TraceHash(),
-          new SimNetwork.Latencies(100_000, 10_000_000, 0.1, 0));
-  private final SimDatabase database =
-      new SimDatabase(
-          events,
-          network,
-          new SplittableRandom(2),
-          new SimDatabaseConfig(
-              2,
-              3,
-              Duration.ofMillis(1),
-              16,
-              Duration.ofSeconds(2),
-              Duration.ofSeconds(1),
-              Duration.ofSeconds(1),
-              Duration.ofSeconds(3),
-              0));
+  private final SimDatabaseFixture simulated = new SimDatabaseFixture();
+  private final EventQueue events = simulated.events;
+  private final SimNetwork network = simulated.network;
+  private final SimDatabase database = simulated.database;
   private final SimHost node = network.host("node", 0);
-  private final SimStore eu = new SimStore(database, node, 0, settings(), StoragePlan.FORMAT_1);
-  private final SimStore us =
-      new SimStore(database, network.host("other", 1), 1, settings(), StoragePlan.FORMAT_1);
+  private final SimStore eu = simulated.store(node, 0);
+  private final SimStore us = simulated.store(network.host("other", 1), 1);
   private final MessageId id = MessageId.of(node.wall().millis(), 0, 1, 1);
-
-  private static StoreSettings settings() {
-    return new StoreSettings(
-        new StoreConnection(
-            List.of(new NodeAddress("127.0.0.1", 9042)),
-            "eu",
-            "chat",
-            Map.of(),
-            1,
-            Duration.ofSeconds(1),
-            Optional.empty(),
-            Optional.empty()),
-        ReadLimits.DEFAULT,
-        WriteLimits.DEFAULT,
-        Duration.ofSeconds(60),
-        Duration.ofHours(1),
-        Durability.REGION);
-  }
 
   private Call call() {
     return Call.by(Deadline.in(Duration.ofSeconds(3), node.ticker()));

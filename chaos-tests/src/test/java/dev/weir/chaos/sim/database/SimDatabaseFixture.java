@@ -1,0 +1,69 @@
+package dev.weir.chaos.sim.database;
+
+import dev.weir.chaos.sim.kernel.EventQueue;
+import dev.weir.chaos.sim.kernel.SimHost;
+import dev.weir.chaos.sim.kernel.SimNetwork;
+import dev.weir.chaos.sim.kernel.TraceHash;
+import dev.weir.messages.Durability;
+import dev.weir.node.store.ReadLimits;
+import dev.weir.node.store.StoreConnection;
+import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.WriteLimits;
+import dev.weir.topology.NodeAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/** A healthy simulated database: two regions of three replicas. */
+final class SimDatabaseFixture {
+
+  final EventQueue events =
+      new EventQueue(thrown -> {
+        throw new AssertionError(thrown);
+      });
+  final SimNetwork network =
+      new SimNetwork(
+          events,
+          new SplittableRandom(1),
+          new TraceHash(),
+          new SimNetwork.Latencies(100_000, 10_000_000, 0.1, 0));
+  final SimDatabase database =
+      new SimDatabase(
+          events,
+          network,
+          new SplittableRandom(2),
+          new SimDatabaseConfig(
+              2,
+              3,
+              Duration.ofMillis(1),
+              16,
+              Duration.ofSeconds(2),
+              Duration.ofSeconds(1),
+              Duration.ofSeconds(1),
+              Duration.ofSeconds(3),
+              0));
+
+  SimStore store(SimHost node, int region) {
+    return new SimStore(database, node, region, settings(), StoragePlan.FORMAT_1);
+  }
+
+  private static StoreSettings settings() {
+    return new StoreSettings(
+        new StoreConnection(
+            List.of(new NodeAddress("127.0.0.1", 9042)),
+            "eu",
+            "chat",
+            Map.of(),
+            1,
+            Duration.ofSeconds(1),
+            Optional.empty(),
+            Optional.empty()),
+        ReadLimits.DEFAULT,
+        WriteLimits.DEFAULT,
+        Duration.ofSeconds(60),
+        Duration.ofHours(1),
+        Durability.REGION);
+  }
+}
