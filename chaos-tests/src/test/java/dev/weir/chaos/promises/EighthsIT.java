@@ -36,10 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Eighths of worker numbers on a real database, beside released clients and nodes. */
+/** Eighths of worker numbers on a real database, beside the first release's client and node. */
 @Tag("long")
 class EighthsIT {
 
@@ -55,10 +53,10 @@ class EighthsIT {
     clients.forEach(WeirClient::close);
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void bothReleases_shareTheNumbers_andRollbackLeavesEighthsAlone(
-      OlderRelease release, @TempDir Path directory) throws Exception {
+  @Test
+  void bothReleases_shareTheNumbers_andRollbackLeavesEighthsAlone(@TempDir Path directory)
+      throws Exception {
+    OlderRelease release = OlderRelease.first();
     String database = OlderDatabase.of(release).database();
     Map<String, String> keyspace = Map.of("database.keyspace", "mixed_leases");
     try (OlderNode older = OlderNode.start(release, database, directory.resolve("log"), keyspace);
@@ -137,7 +135,7 @@ class EighthsIT {
   @Test
   @Tag("longest")
   void twoThousandClientsStartedWithinAMinute_allNameTheirOwnMessages() {
-    String database = OlderDatabase.of(OlderRelease.all().getFirst()).database();
+    String database = OlderDatabase.of(OlderRelease.first()).database();
     try (Node node = node(database, "many_leases")) {
       long begun = System.nanoTime();
       for (int i = 0; i < 2_000; i++) {

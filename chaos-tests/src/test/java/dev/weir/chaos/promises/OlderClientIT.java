@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Today's node answers the clients of each release. */
 @Tag("long")
+@Tag("core")
 class OlderClientIT {
 
   private static final int ROUNDS = 5;

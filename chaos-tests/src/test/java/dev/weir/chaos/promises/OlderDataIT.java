@@ -3,12 +3,15 @@ package dev.weir.chaos.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.AdminHttpClient;
 import dev.weir.client.Channel;
 import dev.weir.client.ClientConfig;
 import dev.weir.client.WeirClient;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
 import dev.weir.node.store.LeaseSlots;
+import dev.weir.topology.NodeAddress;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +24,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
-/** Today's node opens the data of each release, {@code data.zip}, and shows {@code data.txt}. */
+/** Today's node opens the data of each release in each format, and shows what was recorded. */
 class OlderDataIT {
 
   private static final String CHANNEL = "channel ";
@@ -34,12 +38,23 @@ class OlderDataIT {
   private static final Duration SOON = Duration.ofSeconds(30);
 
   @ParameterizedTest
-  @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void data_isReadWhole_andWritingContinues(OlderRelease release, @TempDir Path directory)
+  @MethodSource("dev.weir.chaos.promises.OlderData#all")
+  void data_isReadWhole_andWritingContinues(OlderData data, @TempDir Path directory)
       throws Exception {
-    Path expected = release.folder().resolve("data.txt");
+    try (OlderDatabase database = OlderDatabase.openCopy(data, directory.resolve("data"))) {
+      assertThat(
+              AdminHttpClient.PLAIN
+                  .get(List.of(NodeAddress.parse(database.admin())), "/storage", JsonNode.class)
+                  .get("stage")
+                  .asString())
+          .isEqualTo("format-" + data.format());
+      assertShows(data.text(), database, directory);
+    }
+  }
+
+  private static void assertShows(Path expected, OlderDatabase database, Path directory)
+      throws IOException {
     List<String> lines = Files.readAllLines(expected);
-    OlderDatabase database = OlderDatabase.of(release);
     try (WeirClient client = connect(database)) {
       List<String> shown =
           new ArrayList<>(lines.stream().takeWhile(line -> !line.startsWith(CHANNEL)).toList());

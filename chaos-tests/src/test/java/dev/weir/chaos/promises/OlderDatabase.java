@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,18 @@ final class OlderDatabase implements AutoCloseable {
 
   /** Starts node and database on the data in a directory, which may be empty. */
   static OlderDatabase open(Path directory) {
+    NodeConfig config = configure(Map.of());
+    return new OlderDatabase(config, EmbeddedNode.start(config, directory));
+  }
+
+  /** Starts today's node on a copy of released data, which it unpacks into the directory. */
+  static OlderDatabase openCopy(OlderData data, Path directory) throws IOException {
+    unpack(data.archive(), directory);
+    return open(directory);
+  }
+
+  /** The configuration of a node at a fresh address, with more settings. */
+  static NodeConfig configure(Map<String, String> more) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     String host =
         "127.%d.%d.%d"
@@ -53,20 +66,20 @@ final class OlderDatabase implements AutoCloseable {
             "database.contact-points", host + ":9042",
             "database.request-timeout", "10s",
             "warm-up", "0s");
-    NodeConfig config = EmbeddedNode.configure(Optional.empty(), Map.of(), flags);
-    return new OlderDatabase(config, EmbeddedNode.start(config, directory));
+    Map<String, String> all = new HashMap<>(flags);
+    all.putAll(more);
+    return EmbeddedNode.configure(Optional.empty(), Map.of(), all);
   }
 
-  /** Today's node on a copy of a release's data. The first call starts it; it ends with the JVM. */
+  /** Today's node on a release's data in format 1. It starts once, and ends with the JVM. */
   static OlderDatabase of(OlderRelease release) {
-    return OPENED.computeIfAbsent(release, OlderDatabase::openCopy);
+    return OPENED.computeIfAbsent(release, OlderDatabase::openUntilExit);
   }
 
-  private static OlderDatabase openCopy(OlderRelease release) {
+  private static OlderDatabase openUntilExit(OlderRelease release) {
     try {
       Path directory = Files.createTempDirectory("weir-older");
-      unpack(release.folder().resolve("data.zip"), directory);
-      OlderDatabase database = open(directory);
+      OlderDatabase database = openCopy(new OlderData(release, 1), directory);
       Runtime.getRuntime()
           .addShutdownHook(
               new Thread(() -> {

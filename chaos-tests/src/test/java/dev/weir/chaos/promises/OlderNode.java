@@ -18,8 +18,6 @@ import java.util.stream.Stream;
 /** A released node in its own process, in front of a running database. */
 final class OlderNode implements AutoCloseable {
 
-  static final String KEYSPACE = "older_node";
-
   private static final Pattern READY = Pattern.compile("ready: .* serves clients at (\\S+), .*");
 
   private final Process process;
@@ -30,17 +28,12 @@ final class OlderNode implements AutoCloseable {
     this.contact = contact;
   }
 
-  /** Starts a node that is alone in its region. */
-  static OlderNode start(OlderRelease release, String database, Path log) throws IOException {
-    return start(release, database, log, Map.of());
-  }
-
   /**
    * Starts the node, and blocks until it serves.
    *
    * @param database the CQL address
    * @param log receives the node's log
-   * @param settings additional configuration keys
+   * @param settings additional configuration keys, among them the keyspace
    */
   static OlderNode start(
       OlderRelease release, String database, Path log, Map<String, String> settings)
@@ -62,7 +55,6 @@ final class OlderNode implements AutoCloseable {
             "--set=listen=127.0.0.1:0",
             "--set=admin.listen=127.0.0.1:0",
             "--set=database.contact-points=" + database,
-            "--set=database.keyspace=" + KEYSPACE,
             "--set=database.create-replication=eu=1",
             "--set=database.request-timeout=10s",
             "--set=warm-up=0s"));

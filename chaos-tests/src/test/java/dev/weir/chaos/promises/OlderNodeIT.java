@@ -14,23 +14,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The current client works with the nodes of each release.
+ * The current client works with the nodes of each release, in each storage format.
  *
  * <p>A release's folder has the node's jar and the names of its libraries, which {@link
  * OlderLibraries} locates.
  */
 @Tag("long")
+@Tag("core")
 class OlderNodeIT {
+
+  /** The program needs an empty channel, and {@link UpgradeIT} uses the low numbers. */
+  private static final long PROGRAM_CHANNEL = 7_000_001;
 
   private static final long TRACED_CHANNEL = 7_000_007;
 
   @ParameterizedTest
-  @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void todaysClient_isAnsweredRight(OlderRelease release, @TempDir Path directory)
-      throws Exception {
-    String database = OlderDatabase.of(release).database();
-    try (OlderNode node = OlderNode.start(release, database, directory.resolve("node.log"))) {
-      OlderProgram.run(node.contact(), 1);
+  @MethodSource("dev.weir.chaos.promises.OlderData#all")
+  void todaysClient_isAnsweredRight(OlderData data, @TempDir Path directory) throws Exception {
+    String database = OlderDatabase.of(data.release()).database();
+    Path log = directory.resolve("node.log");
+    try (OlderNode node = OlderNode.start(data.release(), database, log, data.emptyKeyspace())) {
+      OlderProgram.run(node.contact(), PROGRAM_CHANNEL);
       assertSkipsTraceContexts(node.contact());
     }
   }

@@ -36,6 +36,11 @@ record OlderRelease(Path folder) {
     }
   }
 
+  /** The only release whose node knows neither format 2 nor eighths of worker numbers. */
+  static OlderRelease first() {
+    return new OlderRelease(resources().resolve("4549845"));
+  }
+
   private static Path resources() {
     try {
       URL readme = Objects.requireNonNull(OlderRelease.class.getResource("older/README.txt"));

@@ -76,12 +76,24 @@ final class OlderReleaseMaker {
   public static void main(String... arguments) throws Exception {
     Path folder = Path.of(arguments[0]);
     copyJars(folder);
+    for (int format = 1; format <= OlderData.FORMATS; format++) {
+      write(new OlderData(new OlderRelease(folder), format));
+    }
+  }
+
+  private static void write(OlderData data) throws Exception {
     Path directory = Files.createTempDirectory("weir-release");
+    if (data.format() == 2) {
+      BusyChannelMaker.write(directory);
+    }
     List<String> lines = new ArrayList<>();
     try (OlderDatabase database = OlderDatabase.open(directory);
         WeirClient client = WeirClient.connect(ClientConfig.of(database.contact()))) {
       OlderReleaseMaker maker = new OlderReleaseMaker(database, client);
       maker.writeMessages();
+      if (data.format() == 2) {
+        maker.changeOldMessages(maker.channel(BusyChannelMaker.CHANNEL.value()));
+      }
       maker.useCommands(directory);
       lines.addAll(maker.deleted);
       lines.add("free workers of region 0: " + maker.lease());
@@ -90,8 +102,8 @@ final class OlderReleaseMaker {
         lines.addAll(OlderDataText.channel(client.channel(channel)));
       }
     }
-    Files.write(folder.resolve("data.txt"), lines);
-    OlderDatabase.pack(directory, folder.resolve("data.zip"));
+    Files.write(data.text(), lines);
+    OlderDatabase.pack(directory, data.archive());
     OlderDatabase.delete(directory);
   }
 
@@ -170,6 +182,12 @@ final class OlderReleaseMaker {
       channel.edit(messages.get(1).id(), "edited long after " + day);
       delete(channel, messages.get(3).id());
     }
+  }
+
+  private void changeOldMessages(Channel channel) {
+    List<Message> newest = channel.latest(5).messages();
+    channel.edit(newest.get(1).id(), "edited in a narrow bucket");
+    delete(channel, newest.get(4).id());
   }
 
   private void writePayloads(Channel channel) {

@@ -23,15 +23,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An operator takes a release's data to format 2 and back, under load and with real waits. */
+/**
+ * An operator takes the first release's data to format 2 and back, under load and with real waits.
+ */
 @Tag("long")
 @Tag("longest")
 class StorageFormatIT {
@@ -47,11 +48,11 @@ class StorageFormatIT {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void releasedData_goesToFormatTwoAndBack(OlderRelease release) throws Exception {
+  @Test
+  void releasedData_goesToFormatTwoAndBack() throws Exception {
+    OlderRelease release = OlderRelease.first();
     Path data = directory.resolve("data");
-    OlderDatabase.unpack(release.folder().resolve("data.zip"), data);
+    OlderDatabase.unpack(new OlderData(release, 1).archive(), data);
     NodeConfig config = EmbeddedNode.configure(Optional.empty(), Map.of(), member(2));
     try (EmbeddedNode _ = EmbeddedNode.start(config, data);
         RecordedLoad load = new RecordedLoad(network + "2:7400")) {
@@ -108,7 +109,7 @@ class StorageFormatIT {
   private static void assertShowsTheReleasedData(OlderRelease release, WeirClient client)
       throws IOException {
     List<String> expected =
-        Files.readAllLines(release.folder().resolve("data.txt")).stream()
+        Files.readAllLines(new OlderData(release, 1).text()).stream()
             .dropWhile(line -> !line.startsWith(CHANNEL))
             .toList();
     assertThat(

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A region is upgraded node by node, and can go back: nodes of both versions are one cluster. */
 @Tag("long")
+@Tag("core")
 class UpgradeIT {
 
   private static final int CHANNELS = 40;
@@ -40,13 +41,14 @@ class UpgradeIT {
               ThreadLocalRandom.current().nextInt(256));
 
   @ParameterizedTest
-  @MethodSource("dev.weir.chaos.promises.OlderRelease#all")
-  void bothVersions_formOneRegion_andRollbackWorks(OlderRelease release, @TempDir Path directory)
+  @MethodSource("dev.weir.chaos.promises.OlderData#all")
+  void bothVersions_formOneRegion_andRollbackWorks(OlderData data, @TempDir Path directory)
       throws Exception {
+    OlderRelease release = data.release();
     String database = OlderDatabase.of(release).database();
     Path log = directory.resolve("node.log");
-    try (Node newer = newer(database)) {
-      try (OlderNode older = OlderNode.start(release, database, log, cluster(1))) {
+    try (Node newer = newer(database, data)) {
+      try (OlderNode older = OlderNode.start(release, database, log, member(1, data))) {
         awaitMembers(newer, 2);
         writeAndRead(older.contact(), newer.address().toString(), "both");
         writeAndRead(newer.address().toString(), older.contact(), "both again");
@@ -56,7 +58,7 @@ class UpgradeIT {
       writeAndRead(newer.address().toString(), newer.address().toString(), "upgraded");
 
       // The newer node has changed the schema by now.
-      try (OlderNode older = OlderNode.start(release, database, log, cluster(1))) {
+      try (OlderNode older = OlderNode.start(release, database, log, member(1, data))) {
         awaitMembers(newer, 2);
         newer.close();
         writeAndRead(older.contact(), older.contact(), "back");
@@ -102,27 +104,23 @@ class UpgradeIT {
             present -> present == count);
   }
 
-  private Node newer(String database) {
-    Map<String, String> flags = new HashMap<>(cluster(2));
+  private Node newer(String database, OlderData data) {
+    Map<String, String> flags = member(2, data);
     flags.put("listen", "127.0.0.1:0");
     flags.put("admin.listen", "127.0.0.1:0");
     flags.put("database.contact-points", database);
-    flags.put("database.keyspace", OlderNode.KEYSPACE);
     flags.put("database.create-replication", "eu=1");
     flags.put("database.request-timeout", "10s");
     flags.put("warm-up", "0s");
     return Node.start(NodeConfig.read(Optional.empty(), Map.of(), flags));
   }
 
-  private Map<String, String> cluster(int number) {
-    return Map.of(
-        "id",
-        "eu-" + number,
-        "cluster.discovery",
-        "static",
-        "cluster.listen",
-        network + number + ":7500",
-        "cluster.members",
-        "%1$s1:7500, %1$s2:7500".formatted(network));
+  private Map<String, String> member(int number, OlderData data) {
+    Map<String, String> flags = new HashMap<>(data.emptyKeyspace());
+    flags.put("id", "eu-" + number);
+    flags.put("cluster.discovery", "static");
+    flags.put("cluster.listen", network + number + ":7500");
+    flags.put("cluster.members", "%1$s1:7500, %1$s2:7500".formatted(network));
+    return flags;
   }
 }
