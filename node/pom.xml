@@ -276,4 +276,91 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- Copies the jars of the versions in OlderCassandra. -->
+      <id>long</id>
+      <properties>
+        <older.jars>${project.build.directory}/older-cassandra</older.jars>
+        <older.phase>pre-integration-test</older.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>drop-older-database-jars</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <phase>${older.phase}</phase>
+                <configuration>
+                  <target>
+                    <delete dir="${older.jars}"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>eu.maveniverse.maven.plugins</groupId>
+            <artifactId>toolbox</artifactId>
+            <executions>
+              <execution>
+                <id>copy-cassandra-4.1.10</id>
+                <goals>
+                  <goal>gav-copy-transitive</goal>
+                </goals>
+                <phase>${older.phase}</phase>
+                <configuration>
+                  <gav>org.apache.cassandra:cassandra-all:4.1.10</gav>
+                  <sinkSpec>flat(${older.jars}/4.1.10)</sinkSpec>
+                </configuration>
+              </execution>
+              <execution>
+                <id>copy-cassandra-5.0.6</id>
+                <goals>
+                  <goal>gav-copy-transitive</goal>
+                </goals>
+                <phase>${older.phase}</phase>
+                <configuration>
+                  <gav>org.apache.cassandra:cassandra-all:5.0.6</gav>
+                  <sinkSpec>flat(${older.jars}/5.0.6)</sinkSpec>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- No test of this group needs an older Cassandra. -->
+      <id>core</id>
+      <activation>
+        <property>
+          <name>test.groups</name>
+          <value>core</value>
+        </property>
+      </activation>
+      <properties>
+        <older.phase>none</older.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the store's contract against the user's database; see docs/operations/databases.md. -->
+      <id>database</id>
+      <activation>
+        <property>
+          <name>weir.database</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>none</test.excluded>
+        <test.groups>database</test.groups>
+        <test.it.sidebyside>false</test.it.sidebyside>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -12,8 +13,9 @@ import java.util.stream.Stream;
  *
  * @param jars the directory with Cassandra and its libraries
  * @param cache shared between processes; may be deleted unless a database is starting
+ * @param java11 the home of a JDK 11 that runs Cassandra; empty for this process's JDK
  */
-public record CassandraInstallation(Path jars, Path cache) {
+public record CassandraInstallation(Path jars, Path cache, Optional<Path> java11) {
   /** The system property that names Weir's home: the checkout or the unpacked archive. */
   public static final String HOME_PROPERTY = "weir.home";
 
@@ -22,6 +24,11 @@ public record CassandraInstallation(Path jars, Path cache) {
   public CassandraInstallation {
     jars = jars.toAbsolutePath().normalize();
     cache = cache.toAbsolutePath().normalize();
+  }
+
+  /** An installation that runs on this process's JDK. */
+  public CassandraInstallation(Path jars, Path cache) {
+    this(jars, cache, Optional.empty());
   }
 
   /**

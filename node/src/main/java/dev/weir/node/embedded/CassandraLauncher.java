@@ -10,17 +10,25 @@ import java.util.Optional;
  *
  * @param jar see {@link LauncherJar}
  * @param startupCache see {@link StartupCache}; the JVM ignores one that does not fit it
+ * @param java11 see {@link CassandraInstallation}
  */
-record CassandraLauncher(Path jar, Optional<Path> startupCache) {
+record CassandraLauncher(Path jar, Optional<Path> startupCache, Optional<Path> java11) {
+  CassandraLauncher(Path jar, Optional<Path> startupCache) {
+    this(jar, startupCache, Optional.empty());
+  }
+
   List<String> command(MemberDirectory directory, DatabaseTuning tuning, List<String> more) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(
+        java11.orElse(Path.of(System.getProperty("java.home"))).resolve("bin/java").toString());
     command.addAll(
         List.of("-Xms64m", "-Xmx" + tuning.heapMegabytes() + "m", "-XX:+UseSerialGC", "-Xss512k"));
     if (!tuning.fullCompiler()) {
       command.add("-XX:TieredStopAtLevel=1");
     }
-    command.add("--sun-misc-unsafe-memory-access=allow");
+    if (java11.isEmpty()) {
+      command.add("--sun-misc-unsafe-memory-access=allow");
+    }
     // An exit is easier to diagnose than a database that half works.
     command.add("-XX:+ExitOnOutOfMemoryError");
     command.add("-XX:ErrorFile=" + directory.logs().resolve("hs_err.log"));

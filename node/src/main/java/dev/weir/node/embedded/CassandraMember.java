@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param rack the rack's name
  * @param namespace the network namespace to run in; empty for this process's. A namespace needs
  *     root, and its ports are assumed to be free.
+ * @param advertised the IP address that drivers are told, such as a proxy's; empty for the member's
  */
 public record CassandraMember(
     String name,
@@ -26,7 +27,8 @@ public record CassandraMember(
     int storagePort,
     String dataCenter,
     String rack,
-    Optional<String> namespace) {
+    Optional<String> namespace,
+    Optional<String> advertised) {
   /** Cassandra's default CQL port. */
   public static final int CQL_PORT = 9042;
 
@@ -41,12 +43,13 @@ public record CassandraMember(
     requirePort("storage", storagePort);
     InetAddress.ofLiteral(address);
     namespace.ifPresent(word -> requireWord("namespace", word));
+    advertised.ifPresent(InetAddress::ofLiteral);
   }
 
   /** A member in this process's network namespace. */
   public CassandraMember(
       String name, String address, int cqlPort, int storagePort, String dataCenter, String rack) {
-    this(name, address, cqlPort, storagePort, dataCenter, rack, Optional.empty());
+    this(name, address, cqlPort, storagePort, dataCenter, rack, Optional.empty(), Optional.empty());
   }
 
   /** A member on the default ports. */
@@ -57,7 +60,13 @@ public record CassandraMember(
   /** Returns a copy that runs in a network namespace, which must have the member's address. */
   public CassandraMember in(String other) {
     return new CassandraMember(
-        name, address, cqlPort, storagePort, dataCenter, rack, Optional.of(other));
+        name, address, cqlPort, storagePort, dataCenter, rack, Optional.of(other), advertised);
+  }
+
+  /** Returns a copy that sends drivers to its CQL port at another IP address. */
+  public CassandraMember advertising(String other) {
+    return new CassandraMember(
+        name, address, cqlPort, storagePort, dataCenter, rack, namespace, Optional.of(other));
   }
 
   /** Wraps a command to run in the member's network namespace. */

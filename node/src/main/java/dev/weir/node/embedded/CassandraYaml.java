@@ -31,6 +31,7 @@ final class CassandraYaml {
     entries.put("seed_provider", seedProvider(spec));
     entries.put("listen_address", member.address());
     entries.put("rpc_address", member.address());
+    member.advertised().ifPresent(address -> entries.put("broadcast_rpc_address", address));
     entries.put("native_transport_port", Integer.toString(member.cqlPort()));
     entries.put("storage_port", Integer.toString(member.storagePort()));
     entries.put("data_file_directories", "[" + quoted(data.resolve("tables").toString()) + "]");

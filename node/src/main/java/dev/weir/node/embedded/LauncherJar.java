@@ -6,8 +6,10 @@ import dev.weir.node.embedded.DatabaseException.Reason;
 import dev.weir.node.embedded.child.DatabaseMain;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.ClassFileFormatVersion;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -46,6 +48,8 @@ record LauncherJar(Path path, String key) {
           + " java.base/jdk.internal.math java.base/jdk.internal.module java.base/sun.nio.ch"
           + " jdk.management/com.sun.management.internal";
 
+  private static final int MAJOR_VERSION_OFFSET = 6;
+
   private static final List<String> CLASSES =
       List.of(
           DatabaseMain.class.getName(),
@@ -63,6 +67,9 @@ record LauncherJar(Path path, String key) {
       // The JVM resolves the class path against the real directory of the jar.
       Manifest manifest = manifest(installation.cache().toRealPath(), jars);
       Map<String, byte[]> classes = classes();
+      if (installation.java11().isPresent()) {
+        classes.values().forEach(LauncherJar::markForJava11);
+      }
       String key = key(jars, manifest, classes);
       Path path = installation.cache().resolve("cassandra-" + key + ".jar");
       if (!Files.exists(path)) {
@@ -135,6 +142,12 @@ record LauncherJar(Path path, String key) {
       }
     }
     return classes;
+  }
+
+  /** The classes need nothing newer than Java 11, but are compiled with the rest of the node. */
+  private static void markForJava11(byte[] classFile) {
+    ByteBuffer.wrap(classFile)
+        .putShort(MAJOR_VERSION_OFFSET, (short) ClassFileFormatVersion.RELEASE_11.major());
   }
 
   private static void write(Path path, Manifest manifest, Map<String, byte[]> classes)

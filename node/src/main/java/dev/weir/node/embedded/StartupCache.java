@@ -53,7 +53,10 @@ final class StartupCache {
               FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
           var _ = channel.lock()) {
         LauncherJar jar = LauncherJar.provide(installation);
-        return new CassandraLauncher(jar.path(), trained(installation.cache(), jar));
+        // Java 11 has no ahead-of-time cache.
+        return installation.java11().isPresent()
+            ? new CassandraLauncher(jar.path(), Optional.empty(), installation.java11())
+            : new CassandraLauncher(jar.path(), trained(installation.cache(), jar));
       }
     } catch (IOException e) {
       throw new DatabaseException(

@@ -2,23 +2,27 @@ package dev.weir.node.store;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the store contract against a real database. */
+@Tag("database")
 final class CqlStoreIT implements StoreContract {
 
   private static final SettableClock WALL = CqlStores.wall();
-  private static CqlStore store;
+  private static ContractKeyspace keyspace;
 
-  private final StoreFixture subject = new StoreFixture(store, WALL, System::nanoTime);
+  private final StoreFixture subject = new StoreFixture(keyspace.store(), WALL, System::nanoTime);
 
   @BeforeAll
   static void open() {
-    store = CqlStores.open(CqlStores.settings(), WALL, StoreEvents.NONE);
+    keyspace = ContractKeyspace.open(ContractKeyspace.chosenDatabase(), WALL, 1);
   }
 
   @AfterAll
   static void close() {
-    store.close();
+    if (keyspace != null) {
+      keyspace.close();
+    }
   }
 
   @Override

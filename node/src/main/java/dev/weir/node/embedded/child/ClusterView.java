@@ -2,7 +2,6 @@ package dev.weir.node.embedded.child;
 
 import java.lang.reflect.Method;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,7 +14,7 @@ import java.util.List;
  * reach only part of the cluster.
  */
 final class ClusterView {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final long POLL_MILLIS = 50;
   private static final List<String> DRIVER_COLUMNS =
       List.of("data_center", "host_id", "native_address", "rack", "schema_version", "tokens");
 
@@ -47,9 +46,10 @@ final class ClusterView {
   }
 
   /** Blocks until every one of these members is alive and fully known here. */
+  @SuppressWarnings("PreferJavaTimeOverload") // Java 11 lacks it.
   void await(String[] members) throws ReflectiveOperationException, InterruptedException {
     while (!sees(List.of(members))) {
-      Thread.sleep(POLL_INTERVAL);
+      Thread.sleep(POLL_MILLIS);
     }
   }
 

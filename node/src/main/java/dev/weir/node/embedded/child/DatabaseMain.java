@@ -11,15 +11,14 @@ import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * The main class of a database process: runs Cassandra's daemon for as long as the parent lives.
  *
  * <p>The parent holds standard input open, so the end of the input means that the parent has died.
- * This process then stops gracefully, or halts after {@link #ORPHAN_LIMIT}. The standard streams
- * also carry this protocol:
+ * This process then stops gracefully, or halts after {@link #ORPHAN_LIMIT_MILLIS}. The standard
+ * streams also carry this protocol:
  *
  * <pre>
  *   child  → parent   started A@7      CQL is served; A@7 is the address and generation
@@ -29,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class DatabaseMain {
   /** How long an orphan may take to flush and close before it halts. */
-  private static final Duration ORPHAN_LIMIT = Duration.ofSeconds(10);
+  private static final long ORPHAN_LIMIT_MILLIS = 10_000;
 
   private static final int HALTED = 75;
   private static final int DIRECTORY_TAKEN = 73;
@@ -107,9 +106,10 @@ public final class DatabaseMain {
     System.exit(0);
   }
 
+  @SuppressWarnings("PreferJavaTimeOverload") // Java 11 lacks it.
   private static void haltAfterLimit() {
     try {
-      Thread.sleep(ORPHAN_LIMIT);
+      Thread.sleep(ORPHAN_LIMIT_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -117,6 +117,8 @@ public final class DatabaseMain {
   }
 
   private static void daemon(String name, Runnable task) {
-    Thread.ofPlatform().daemon().name("weir-" + name).start(task);
+    var thread = new Thread(task, "weir-" + name);
+    thread.setDaemon(true);
+    thread.start();
   }
 }
