@@ -10,6 +10,7 @@
   <name>Weir tools and chaos tests</name>
   <description>The demo, drills, benchmarks and simulator, and the tests that run whole clusters</description>
   <properties>
+    <apache-driver.skip>true</apache-driver.skip>
     <!-- JMH, gRPC and their dependencies: only weir bench has them on its class path. -->
     <bench.libraries>jmh-core,jopt-simple,commons-math3,grpc-api,grpc-context,grpc-core,grpc-netty-shaded,grpc-stub,grpc-util,perfmark-api,gson,guava,failureaccess,listenablefuture,j2objc-annotations,animal-sniffer-annotations,annotations</bench.libraries>
     <compiler.werror>-Xlint:-options</compiler.werror>
@@ -165,6 +166,37 @@
               <includeArtifactIds>${bench.libraries}</includeArtifactIds>
             </configuration>
           </execution>
+          <execution>
+            <!-- For TransparencyIT. Apache's driver has the class names of ScyllaDB's, so it is no dependency. -->
+            <id>apache-driver</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>pre-integration-test</phase>
+            <configuration>
+              <skip>${apache-driver.skip}</skip>
+              <outputDirectory>${project.build.directory}/apache-driver</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.cassandra</groupId>
+                  <artifactId>java-driver-core</artifactId>
+                  <version>${version.apache-driver}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.cassandra</groupId>
+                  <artifactId>java-driver-guava-shaded</artifactId>
+                  <version>${version.apache-driver}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.datastax.oss</groupId>
+                  <artifactId>native-protocol</artifactId>
+                  <version>${version.apache-driver-protocol}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
@@ -172,46 +204,24 @@
   <profiles>
     <profile>
       <id>long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- For TransparencyIT. Apache's driver has the class names of ScyllaDB's, so it is no dependency. -->
-                <id>apache-driver</id>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <phase>pre-integration-test</phase>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/apache-driver</outputDirectory>
-                  <overWriteReleases>true</overWriteReleases>
-                  <stripVersion>true</stripVersion>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>org.apache.cassandra</groupId>
-                      <artifactId>java-driver-core</artifactId>
-                      <version>${version.apache-driver}</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>org.apache.cassandra</groupId>
-                      <artifactId>java-driver-guava-shaded</artifactId>
-                      <version>${version.apache-driver}</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>com.datastax.oss</groupId>
-                      <artifactId>native-protocol</artifactId>
-                      <version>${version.apache-driver-protocol}</version>
-                    </artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <apache-driver.skip>false</apache-driver.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the drivers' corpus against the user's database; see docs/operations/databases.md. -->
+      <id>database</id>
+      <activation>
+        <property>
+          <name>weir.database</name>
+        </property>
+      </activation>
+      <properties>
+        <apache-driver.skip>false</apache-driver.skip>
+        <test.excluded>none</test.excluded>
+        <test.groups>database</test.groups>
+        <test.it.sidebyside>false</test.it.sidebyside>
+      </properties>
     </profile>
   </profiles>
 </project>

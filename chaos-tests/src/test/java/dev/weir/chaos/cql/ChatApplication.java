@@ -26,12 +26,13 @@ final class ChatApplication implements AutoCloseable {
 
   ChatApplication(NodeAddress contact) throws IOException, InterruptedException {
     process =
-        DriverProcess.node(
-            DriverProcess.CHAT_EXAMPLE.resolve("chat.js"),
-            contact.host(),
-            String.valueOf(contact.port()),
-            "eu",
-            "0");
+        new DriverProcess(
+            DriverProcess.node(
+                DriverProcess.CHAT_EXAMPLE.resolve("chat.js"),
+                contact.host(),
+                String.valueOf(contact.port()),
+                "eu",
+                "0"));
     channel = URI.create(process.awaitLine("listening on ") + "/channels/42");
   }
 

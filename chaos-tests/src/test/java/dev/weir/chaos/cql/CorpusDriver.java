@@ -1,12 +1,11 @@
 package dev.weir.chaos.cql;
 
-import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.chaos.cql.CorpusRunner.Transcript;
 import dev.weir.topology.NodeAddress;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,44 +14,49 @@ enum CorpusDriver {
   APACHE_JAVA,
   SCYLLA_JAVA,
   NODE_JS,
-  PYTHON;
-
-  private static final String CLASS_PATH = System.getProperty("java.class.path");
+  PYTHON,
+  GO;
 
   /** Runs the steps in a new process. With version 0, the driver negotiates the protocol. */
-  Transcript run(Path steps, NodeAddress contact, int version)
+  Transcript run(Path steps, DatabaseSession database, NodeAddress contact, int version)
       throws IOException, InterruptedException {
-    try (DriverProcess process =
-        start(
+    ProcessBuilder command =
+        command(
             steps.toString(),
             contact.host(),
             String.valueOf(contact.port()),
-            String.valueOf(version))) {
+            database.dataCenter(),
+            String.valueOf(version));
+    Map<String, String> environment = command.environment();
+    environment.remove("CQL_USERNAME");
+    database
+        .target()
+        .login()
+        .ifPresent(login -> {
+          environment.put("CQL_USERNAME", login.username());
+          environment.put("CQL_PASSWORD", login.password());
+        });
+    try (DriverProcess process = new DriverProcess(command)) {
       return CorpusStep.JSON.readValue(process.finish().getLast(), Transcript.class);
     }
   }
 
-  private DriverProcess start(String... arguments) throws IOException, InterruptedException {
+  private ProcessBuilder command(String... arguments) throws IOException, InterruptedException {
     return switch (this) {
-      case APACHE_JAVA -> java(apacheClassPath(), arguments);
-      case SCYLLA_JAVA -> java(CLASS_PATH, arguments);
+      case APACHE_JAVA -> DriverProcess.java(apacheClassPath(), CorpusRunner.class, arguments);
+      case SCYLLA_JAVA ->
+          DriverProcess.java(DriverProcess.CLASS_PATH, CorpusRunner.class, arguments);
       case NODE_JS -> DriverProcess.node(DriverProcess.resource("corpus.js"), arguments);
       case PYTHON -> DriverProcess.python(DriverProcess.resource("corpus.py"), arguments);
+      case GO -> DriverProcess.go(DriverProcess.resource("corpus.go"), arguments);
     };
-  }
-
-  private static DriverProcess java(String classPath, String... arguments) throws IOException {
-    List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
-    return new DriverProcess(
-        new ProcessBuilder(
-            JavaCommand.of(flags, classPath, CorpusRunner.class.getName(), List.of(arguments))));
   }
 
   /** Replaces ScyllaDB's driver, which has the same class names. {@code -Plong} copies the jars. */
   private static String apacheClassPath() {
     return Stream.concat(
             Stream.of(DriverProcess.HOME + "/chaos-tests/target/apache-driver/*"),
-            Stream.of(CLASS_PATH.split(File.pathSeparator))
+            Stream.of(DriverProcess.CLASS_PATH.split(File.pathSeparator))
                 .filter(entry -> !entry.matches(".*/(java-driver|native-protocol)-[^/]*\\.jar")))
         .collect(Collectors.joining(File.pathSeparator));
   }

@@ -2,6 +2,7 @@ package dev.weir.chaos.cql;
 
 import com.datastax.oss.driver.api.core.AllNodesFailedException;
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
@@ -30,11 +31,12 @@ import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
 /**
- * Runs the corpus with the Java driver on its class path. {@code corpus.js} and {@code corpus.py}
- * do the same with their drivers.
+ * Runs the corpus with the Java driver on its class path. {@code corpus.js}, {@code corpus.py} and
+ * {@code corpus.go} do the same with their drivers.
  *
- * <p>The arguments are a JSON file of steps, a host, a port, and a protocol version or 0 to
- * negotiate one. The last line of output is a {@link Transcript} in JSON.
+ * <p>The arguments are a JSON file of steps, a host, a port, a data centre, and a protocol version
+ * or 0 to negotiate one. The variables CQL_USERNAME and CQL_PASSWORD hold the login, if there is
+ * one. The last line of output is a {@link Transcript} in JSON.
  */
 final class CorpusRunner {
 
@@ -71,14 +73,17 @@ final class CorpusRunner {
 
   public static void main(String[] arguments) throws Exception {
     CorpusStep[] steps = CorpusStep.JSON.readValue(Path.of(arguments[0]), CorpusStep[].class);
-    String version = arguments[3].equals("0") ? "" : "advanced.protocol.version = V" + arguments[3];
-    Transcript transcript;
-    try (CqlSession session =
+    String version = arguments[4].equals("0") ? "" : "advanced.protocol.version = V" + arguments[4];
+    CqlSessionBuilder builder =
         CqlSession.builder()
             .addContactPoint(new InetSocketAddress(arguments[1], Integer.parseInt(arguments[2])))
-            .withLocalDatacenter("eu")
-            .withConfigLoader(DriverConfigLoader.fromString(CONFIG.formatted(version)))
-            .build()) {
+            .withLocalDatacenter(arguments[3])
+            .withConfigLoader(DriverConfigLoader.fromString(CONFIG.formatted(version)));
+    if (System.getenv("CQL_USERNAME") != null) {
+      builder.withAuthCredentials(System.getenv("CQL_USERNAME"), System.getenv("CQL_PASSWORD"));
+    }
+    Transcript transcript;
+    try (CqlSession session = builder.build()) {
       transcript = new CorpusRunner(session).run(steps);
     }
     System.out.write(CorpusStep.JSON.writeValueAsBytes(transcript));

@@ -27,6 +27,8 @@ record CorpusStep(
     String consistency,
     boolean trace,
     boolean altered,
+    boolean vectors,
+    boolean destructive,
     int rows,
     String error) {
 
@@ -46,6 +48,8 @@ record CorpusStep(
           Map.entry("consistency", "LOCAL_ONE"),
           Map.entry("trace", false),
           Map.entry("altered", false),
+          Map.entry("vectors", false),
+          Map.entry("destructive", false),
           Map.entry("rows", UNSPECIFIED),
           Map.entry("error", ""));
 

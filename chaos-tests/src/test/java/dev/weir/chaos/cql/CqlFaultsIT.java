@@ -157,7 +157,8 @@ class CqlFaultsIT {
   }
 
   private void startLoads(boolean writes) throws Exception {
-    for (DriverLoad.Driver driver : DriverLoad.Driver.values()) {
+    for (DriverLoad.Driver driver :
+        List.of(DriverLoad.Driver.JAVA, DriverLoad.Driver.NODE_JS, DriverLoad.Driver.PYTHON)) {
       loads.add(
           new DriverLoad(driver, ReplicatedRegion.endpoint(region.nodes().getFirst()), writes));
       loads.getLast().awaitConnected();

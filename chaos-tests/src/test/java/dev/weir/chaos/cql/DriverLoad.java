@@ -1,21 +1,23 @@
 package dev.weir.chaos.cql;
 
+import static org.awaitility.Awaitility.await;
+
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
-import dev.weir.chaos.cluster.ClusterTuning;
-import dev.weir.chaos.cluster.JavaCommand;
 import dev.weir.topology.NodeAddress;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
 /**
- * A process that sends requests with one driver at its default settings.
+ * A process that sends requests with one driver at its default settings, but with long timeouts.
  *
- * <p>The program takes a host, a port and a writer's name. It runs rounds 20 ms apart until its
- * input ends. A round is four identical idempotent reads and, unless the name is empty, a counter
- * increment. Each request prints {@code read|write MILLIS ok HOST} or {@code … failed ERROR}.
+ * <p>The program takes a host, a port, a writer's name and the most rounds. It runs rounds 20 ms
+ * apart until its input ends. A round is four identical idempotent reads and, unless the name is
+ * empty, a counter increment. Each request prints {@code read|write MILLIS ok HOST} or {@code …
+ * failed KIND: MESSAGE}.
  */
 final class DriverLoad implements AutoCloseable {
 
@@ -23,11 +25,17 @@ final class DriverLoad implements AutoCloseable {
       "CREATE TABLE chat.counts (channel int, writer text, n counter, PRIMARY KEY (channel,"
           + " writer))";
 
+  static final int ENDLESS = Integer.MAX_VALUE;
+
   /** The drivers under test. */
   enum Driver {
     JAVA,
     NODE_JS,
-    PYTHON
+    PYTHON,
+    /** Uses the nodes of all data centres in turn, and repeats nothing. */
+    GO,
+    /** Prefers the replicas of the local data centre, and has the manual's retry policy. */
+    GO_TOKEN_AWARE
   }
 
   /**
@@ -50,21 +58,33 @@ final class DriverLoad implements AutoCloseable {
 
   DriverLoad(Driver driver, NodeAddress contactPoint, boolean writes)
       throws IOException, InterruptedException {
+    this(driver, contactPoint, writes ? UUID.randomUUID().toString() : "", ENDLESS, List.of());
+  }
+
+  /**
+   * Starts the program.
+   *
+   * @param wrapper a command that runs the program; may be empty
+   */
+  DriverLoad(
+      Driver driver, NodeAddress contactPoint, String writer, int rounds, List<String> wrapper)
+      throws IOException, InterruptedException {
     this.driver = driver;
-    writer = writes ? UUID.randomUUID().toString() : "";
-    String[] arguments = {contactPoint.host(), Integer.toString(contactPoint.port()), writer};
-    process =
+    this.writer = writer;
+    String[] arguments = {contactPoint.host(), "" + contactPoint.port(), writer, "" + rounds};
+    ProcessBuilder command =
         switch (driver) {
           case JAVA ->
-              new DriverProcess(
-                  new ProcessBuilder(
-                      JavaCommand.of(
-                          ClusterTuning.SMALL.nodeJvm(),
-                          JavaDriverLoad.class.getName(),
-                          List.of(arguments))));
+              DriverProcess.java(DriverProcess.CLASS_PATH, JavaDriverLoad.class, arguments);
           case NODE_JS -> DriverProcess.node(DriverProcess.resource("load.js"), arguments);
           case PYTHON -> DriverProcess.python(DriverProcess.resource("load.py"), arguments);
+          case GO, GO_TOKEN_AWARE -> DriverProcess.go(DriverProcess.resource("load.go"), arguments);
         };
+    if (driver == Driver.GO_TOKEN_AWARE) {
+      command.command().add("token-aware");
+    }
+    command.command().addAll(0, wrapper);
+    process = new DriverProcess(command);
   }
 
   Driver driver() {
@@ -73,6 +93,25 @@ final class DriverLoad implements AutoCloseable {
 
   void awaitConnected() throws IOException {
     process.awaitLine("ready");
+  }
+
+  /** Waits until gocql's policy has placed a new keyspace's replicas. */
+  void awaitKeyspace(String name) throws IOException {
+    process.awaitLine("keyspace " + name);
+  }
+
+  /** Waits until this many more requests have finished. */
+  void awaitRequests(int more) throws IOException {
+    int wanted = requests().size() + more;
+    await(driver.name())
+        .atMost(Duration.ofMinutes(2))
+        .failFast(process::assertRunning)
+        .until(() -> requests().size() >= wanted);
+  }
+
+  /** Waits until the first increment has finished. */
+  Request awaitWrite() throws IOException {
+    return Request.parse("write " + process.awaitLine("write "));
   }
 
   /** Returns the requests that have finished so far. */

@@ -3,18 +3,23 @@ package dev.weir.chaos.cql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.JavaCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** A program that uses a CQL driver in a process of its own. Closing kills the process. */
 final class DriverProcess implements AutoCloseable {
 
   static final Path HOME = Path.of(System.getProperty("weir.home")).toAbsolutePath().normalize();
+
+  static final String CLASS_PATH = System.getProperty("java.class.path");
 
   /** The example's lock file pins the Node.js driver for all tests. */
   static final Path CHAT_EXAMPLE = HOME.resolve("docs/examples/chat");
@@ -24,6 +29,10 @@ final class DriverProcess implements AutoCloseable {
 
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
 
+  /** Where Debian's golang-github-gocql-gocql-dev puts the driver's sources. */
+  private static final String GO_PATH = "/usr/share/gocode";
+
+  private static final Set<String> BUILT_GO_PROGRAMS = new HashSet<>();
   private static boolean nodeDriverInstalled;
 
   private final Path output = Files.createTempFile("weir-driver", ".out");
@@ -39,20 +48,48 @@ final class DriverProcess implements AutoCloseable {
     return HOME.resolve("chaos-tests/src/test/resources/dev/weir/chaos/cql", name);
   }
 
-  /** Starts a Node.js script that can require {@code cassandra-driver}. */
-  static DriverProcess node(Path script, String... arguments)
+  /** Runs a main class with a quick start. */
+  static ProcessBuilder java(String classPath, Class<?> main, String... arguments) {
+    List<String> flags = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    return new ProcessBuilder(JavaCommand.of(flags, classPath, main.getName(), List.of(arguments)));
+  }
+
+  /** Runs a Node.js script that can require {@code cassandra-driver}. */
+  static ProcessBuilder node(Path script, String... arguments)
       throws IOException, InterruptedException {
     ProcessBuilder command = command("node", script, arguments);
     command.environment().put("NODE_PATH", installNodeDriver().toString());
-    return new DriverProcess(command);
+    return command;
   }
 
-  /** Starts a Python script that can import {@code cassandra}. */
-  static DriverProcess python(Path script, String... arguments) throws IOException {
+  /** Runs a Python script that can import {@code cassandra}. */
+  static ProcessBuilder python(Path script, String... arguments) {
     ProcessBuilder command = command(PYTHON, script, arguments);
     command.environment().put("PYTHONUNBUFFERED", "1");
     command.environment().put("PYTHONUTF8", "1");
-    return new DriverProcess(command);
+    return command;
+  }
+
+  /** Builds a Go program that can import gocql, once, and runs it. */
+  static synchronized ProcessBuilder go(Path source, String... arguments)
+      throws IOException, InterruptedException {
+    String program =
+        HOME.resolve("chaos-tests/target/go", source.getFileName() + ".bin").toString();
+    if (!BUILT_GO_PROGRAMS.contains(program)) {
+      assertThat(Path.of(GO_PATH, "src/github.com/gocql/gocql"))
+          .as("gocql; install golang-go and golang-github-gocql-gocql-dev")
+          .isDirectory();
+      ProcessBuilder build = new ProcessBuilder("go", "build", "-o", program, source.toString());
+      build.environment().put("GO111MODULE", "off");
+      build.environment().put("GOPATH", GO_PATH);
+      try (DriverProcess go = new DriverProcess(build)) {
+        go.finish();
+      }
+      BUILT_GO_PROGRAMS.add(program);
+    }
+    ProcessBuilder command = new ProcessBuilder(program);
+    command.command().addAll(List.of(arguments));
+    return command;
   }
 
   private static ProcessBuilder command(String interpreter, Path script, String... arguments) {
@@ -92,6 +129,11 @@ final class DriverProcess implements AutoCloseable {
     return lines().stream().filter(line -> line.startsWith(prefix)).findFirst();
   }
 
+  /** Fails with the program's errors if it has exited. */
+  void assertRunning() throws IOException {
+    assertThat(process.isAlive()).as("running; errors:%n%s", Files.readString(errors)).isTrue();
+  }
+
   /** Returns the output so far. */
   List<String> lines() throws IOException {
     String text = Files.readString(output);
@@ -110,6 +152,7 @@ final class DriverProcess implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly().onExit().join();
     Files.delete(output);
     Files.delete(errors);

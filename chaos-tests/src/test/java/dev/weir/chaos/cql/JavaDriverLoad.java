@@ -1,6 +1,7 @@
 package dev.weir.chaos.cql;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
@@ -23,14 +24,28 @@ final class JavaDriverLoad {
   private static final int READS_PER_ROUND = 4;
   private static final Duration THINK_TIME = Duration.ofMillis(20);
 
+  private static final String CONFIG =
+      """
+      datastax-java-driver {
+        basic.request.timeout = 30s
+        advanced.connection.init-query-timeout = 30s
+        advanced.netty.io-group.shutdown.quiet-period = 0
+        advanced.netty.admin-group.shutdown.quiet-period = 0
+      }
+      """;
+
   private JavaDriverLoad() {}
 
   static void main(String[] arguments) throws IOException {
     NodeAddress contactPoint = new NodeAddress(arguments[0], Integer.parseInt(arguments[1]));
-    CqlSession session = ReplicatedRegion.session(contactPoint).build();
+    CqlSession session =
+        ReplicatedRegion.session(contactPoint)
+            .withConfigLoader(DriverConfigLoader.fromString(CONFIG))
+            .build();
     AtomicBoolean stopped = new AtomicBoolean();
     CompletableFuture<Void> rounds =
-        CompletableFuture.runAsync(() -> run(session, arguments[2], stopped));
+        CompletableFuture.runAsync(
+            () -> run(session, arguments[2], Integer.parseInt(arguments[3]), stopped));
     System.in.transferTo(OutputStream.nullOutputStream());
     stopped.set(true);
     try (session) {
@@ -38,12 +53,13 @@ final class JavaDriverLoad {
     }
   }
 
-  private static void run(CqlSession session, String writer, AtomicBoolean stopped) {
+  private static void run(CqlSession session, String writer, int rounds, AtomicBoolean stopped) {
     PreparedStatement read = session.prepare("SELECT * FROM chat.counts WHERE channel = ?");
     PreparedStatement write =
         session.prepare("UPDATE chat.counts SET n = n + 1 WHERE channel = ? AND writer = ?");
     System.out.println("ready");
-    for (int channel = 0; !stopped.get(); channel = (channel + 1) % CHANNELS) {
+    for (int done = 0; done < rounds && !stopped.get(); done++) {
+      int channel = done % CHANNELS;
       List<CompletableFuture<String>> round = new ArrayList<>();
       for (int i = 0; i < READS_PER_ROUND; i++) {
         round.add(send(session, "read", read.bind(channel).setIdempotent(true)));

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
+import com.datastax.oss.driver.api.core.config.ProgrammaticDriverConfigLoaderBuilder;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodeMetrics;
@@ -54,7 +55,7 @@ final class ReplicatedRegion implements AutoCloseable {
     try {
       direct =
           session(new NodeAddress(plan.databaseAddress(), CassandraMember.CQL_PORT))
-              .withConfigLoader(withLongTimeouts(1))
+              .withConfigLoader(withLongTimeouts(1).build())
               .build();
       direct.execute(
           "CREATE KEYSPACE chat WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': 3}");
@@ -83,22 +84,21 @@ final class ReplicatedRegion implements AutoCloseable {
         .withLocalDatacenter(DATA_CENTER);
   }
 
-  private static DriverConfigLoader withLongTimeouts(int connectionsPerNode) {
+  static ProgrammaticDriverConfigLoaderBuilder withLongTimeouts(int connectionsPerNode) {
     return DriverConfigLoader.programmaticBuilder()
         .withInt(DefaultDriverOption.CONNECTION_POOL_LOCAL_SIZE, connectionsPerNode)
         .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, LONG_TIMEOUT)
         .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, LONG_TIMEOUT)
         .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
         .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-        .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-        .build();
+        .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
   }
 
   /** Opens a session through the endpoints, in the keyspace {@code chat}. */
   CqlSession connect(int connectionsPerNode) {
     return session(endpoint(nodes().getFirst()))
         .withKeyspace("chat")
-        .withConfigLoader(withLongTimeouts(connectionsPerNode))
+        .withConfigLoader(withLongTimeouts(connectionsPerNode).build())
         .build();
   }
 

@@ -1,130 +1,69 @@
 package dev.weir.chaos.cql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import dev.weir.chaos.cluster.ClusterTuning;
-import dev.weir.chaos.cluster.LocalCluster;
-import dev.weir.chaos.cluster.NodeMetrics;
-import dev.weir.chaos.cluster.NodePlan;
-import dev.weir.chaos.cluster.RegionPlan;
-import dev.weir.chaos.cql.CorpusRunner.Transcript;
-import dev.weir.node.embedded.CassandraMember;
-import dev.weir.topology.NodeAddress;
-import dev.weir.topology.Region;
+import dev.weir.node.embedded.CassandraInstallation;
+import dev.weir.node.embedded.TestedDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Unmodified drivers and applications get the same answers from two endpoints as from the database.
+ * The database is the embedded one, or the user's with {@code -Dweir.database}.
  */
 @Tag("long")
+@Tag("core")
+@Tag("database")
 class TransparencyIT {
 
-  private static final int SLOT = (int) (ProcessHandle.current().pid() % 10);
-  private static final String SUBNET = "127.28." + SLOT + ".";
-  private static final NodeAddress DATABASE = new NodeAddress(SUBNET + 9, CassandraMember.CQL_PORT);
-  private static final NodeAddress FIRST = new NodeAddress(SUBNET + 1, 9_142);
-  private static final NodeAddress SECOND = new NodeAddress(SUBNET + 2, 9_142);
-  private static final List<NodePlan> NODES =
-      List.of(
-          NodePlan.local("eu-1", 19_000 + 2 * SLOT).withCql(FIRST),
-          NodePlan.local("eu-2", 19_001 + 2 * SLOT).withCql(SECOND));
-
-  private static final String REQUESTS = "weir_cql_requests_total";
   private static final String JOINED = "weir_cql_reads_joined_total";
   private static final int CHAT_USERS = 48;
   private static final int READS_PER_USER = 15;
 
   @TempDir private static Path directory;
-  private static LocalCluster cluster;
-  private static List<CorpusStep> steps;
-  private static Path stepsFile;
+  @AutoClose private static Testbed testbed;
 
   @BeforeAll
-  static void start() throws IOException {
-    List<String> statements = CorpusStep.statements();
-    assertThat(statements).hasSizeGreaterThanOrEqualTo(300);
-    steps = statements.stream().flatMap(CorpusStep::parse).toList();
-    stepsFile = directory.resolve("steps.json");
-    CorpusStep.JSON.writeValue(stepsFile, steps);
-
-    RegionPlan region =
-        new RegionPlan(new Region("eu"), 0, DATABASE.host(), NODES).with(Map.of("cql.share", "on"));
-    cluster = LocalCluster.start(List.of(region), ClusterTuning.SMALL, directory, step -> {});
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(() ->
-            NODES.stream()
-                .map(NodeMetrics::of)
-                .allMatch(node -> node.members() == 2 && node.owned() > 0));
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void start() {
+    testbed =
+        TestedDatabase.ofUser(System.getProperties())
+            .map(Testbed::of)
+            .orElseGet(
+                () -> Testbed.start(CassandraInstallation.located(), Testbed.TUNING, directory));
+    testbed.startNodes(Map.of());
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "APACHE_JAVA, org.apache.cassandra, 0, 4",
-    "SCYLLA_JAVA, com.scylladb,         0, 4",
-    "NODE_JS,     Node.js,              0, 4",
-    "PYTHON,      Python,               0, 4",
-    "PYTHON,      Python,               3, 3",
-  })
-  void corpus_getsEqualAnswers(CorpusDriver driver, String name, int configured, int negotiated)
-      throws Exception {
-    Transcript direct = driver.run(stepsFile, DATABASE, configured);
-    double requests = total(REQUESTS);
-    Transcript proxied = driver.run(stepsFile, FIRST, configured);
-
-    assertThat(differences(direct, proxied)).isEmpty();
-    assertThat(proxied.driver()).contains(name);
-    assertThat(proxied.version()).isEqualTo(negotiated);
-    assertThat(direct.coordinators()).containsOnly(DATABASE.toString());
-    assertThat(proxied.coordinators()).containsOnly(FIRST.toString(), SECOND.toString());
-    assertThat(total(REQUESTS) - requests).isGreaterThan(steps.size());
-  }
-
-  private static List<String> differences(Transcript direct, Transcript proxied) {
-    List<String> differences = new ArrayList<>();
-    for (int i = 0; i < steps.size(); i++) {
-      CorpusStep step = steps.get(i);
-      // Directly on v4, Java drivers decode by outdated columns. The simple statement is right.
-      Set<String> expected = direct.answers().get(step.altered() && step.prepare() ? i - 1 : i);
-      Set<String> actual = proxied.answers().get(i);
-      if (!expected.stream().allMatch(step::expects)) {
-        differences.add("%s%n  the database contradicts the corpus: %s".formatted(step, expected));
-      } else if (!actual.equals(expected)) {
-        differences.add("%s%n  database: %s%n  endpoint: %s".formatted(step, expected, actual));
-      }
-    }
-    return differences;
+  @FieldSource("dev.weir.chaos.cql.Corpus#RUNS")
+  void corpus_getsEqualAnswers(Corpus.Run run) throws Exception {
+    new Corpus(testbed, directory).assertEqualAnswers(run);
   }
 
   @Test
+  @DisabledIfSystemProperty(
+      named = "weir.database",
+      matches = ".*",
+      disabledReason = "the example creates a keyspace with a fixed name")
   void chatExample_sharesReadsOfAHotChannel_andMissesNoMessage() throws Exception {
-    double joined = total(JOINED);
+    double joined = testbed.metric(JOINED);
     List<String> posted = new CopyOnWriteArrayList<>();
-    try (ChatApplication proxied = new ChatApplication(FIRST);
-        ChatApplication direct = new ChatApplication(DATABASE);
+    try (ChatApplication proxied = new ChatApplication(testbed.endpoints().getFirst());
+        ChatApplication direct = new ChatApplication(testbed.database().target().address());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<?>> users = new ArrayList<>();
       for (int user = 0; user < CHAT_USERS; user++) {
@@ -144,7 +83,7 @@ class TransparencyIT {
           .hasSize(CHAT_USERS)
           .containsOnly("héllo");
     }
-    assertThat(total(JOINED)).isGreaterThan(joined);
+    assertThat(testbed.metric(JOINED)).isGreaterThan(joined);
   }
 
   /** Polls the channel and posts once. The messages of all users fit on one page. */
@@ -159,9 +98,5 @@ class TransparencyIT {
       missing.removeAll(reader.latest().findValuesAsString("message_id"));
       assertThat(missing).as("messages acknowledged before the read, and not in it").isEmpty();
     }
-  }
-
-  private static double total(String metric) {
-    return NODES.stream().mapToDouble(node -> NodeMetrics.of(node).sum(metric)).sum();
   }
 }

@@ -5,12 +5,15 @@
 --   batch: [[...]]     sends one BATCH request, with the prepared statement once for each list of values
 --   page, consistency, trace     set the request's page size, consistency level and tracing
 --   altered: true      marks a SELECT whose columns have changed since it was prepared
+--   vectors: true      runs only on a database that has the vector type
+--   destructive: true  never runs on the user's database, where it might succeed
 --   rows: N            expects N rows; by default a SELECT must return at least one
 --   error: REGEX       expects an error that matches; by default a statement must succeed
+-- A run replaces the word "corpus" with a new keyspace's name, and REPLICATION with one replica in the data centre.
 
 -- Schema
 DROP KEYSPACE IF EXISTS corpus
-CREATE KEYSPACE corpus WITH replication = {'class': 'NetworkTopologyStrategy', 'eu': 1} AND durable_writes = false
+CREATE KEYSPACE corpus WITH REPLICATION AND durable_writes = false
 SELECT k FROM types -- error: No keyspace
 USE corpus
 CREATE TYPE attachment (name text, size int)
@@ -18,8 +21,8 @@ CREATE TABLE types (k int PRIMARY KEY, a_ascii ascii, a_bigint bigint, a_blob bl
   a_decimal decimal, a_double double, a_duration duration, a_float float, a_inet inet, a_int int, a_smallint smallint,
   a_text text, a_time time, a_timestamp timestamp, a_timeuuid timeuuid, a_tinyint tinyint, a_uuid uuid,
   a_varint varint, a_list list<int>, a_set set<text>, a_map map<text, int>, a_tuple tuple<int, text, boolean>,
-  a_udt attachment, a_frozen frozen<set<int>>, a_nested map<text, frozen<list<frozen<attachment>>>>,
-  a_vector vector<float, 3>)
+  a_udt attachment, a_frozen frozen<set<int>>, a_nested map<text, frozen<list<frozen<attachment>>>>)
+ALTER TABLE types ADD a_vector vector<float, 3> -- vectors: true
 CREATE TABLE messages (room text, day int, id int, body text, topic text STATIC, "Votes" int,
   PRIMARY KEY ((room, day), id)) WITH CLUSTERING ORDER BY (id DESC)
 CREATE TABLE corpus.counts (k int PRIMARY KEY, up counter, down counter)
@@ -155,9 +158,9 @@ SELECT a_nested FROM types WHERE k = 1
 INSERT INTO types (k, a_nested) VALUES (2, ?) -- copy: true
 UPDATE types SET a_nested = {'b': []} WHERE k = 3
 SELECT k, a_nested, toJson(a_nested) FROM types WHERE k IN (2, 3) -- rows: 2
-UPDATE types SET a_vector = [1.5, 0, -2] WHERE k = 1
+UPDATE types SET a_vector = [1.5, 0, -2] WHERE k = 1 -- vectors: true
 -- As JSON, because older drivers cannot decode vectors.
-SELECT toJson(a_vector) FROM types WHERE k = 1
+SELECT toJson(a_vector) FROM types WHERE k = 1 -- vectors: true
 
 -- Collections and user types
 UPDATE types SET a_list = a_list + [4] WHERE k = 2
@@ -311,7 +314,7 @@ SELEC k FROM types -- error: no viable alternative
 SELECT k FROM -- error: line
 SELECT k FROM types WHERE a_text = 'open -- error: line
 SELECT k FROM absent -- error: does not exist
-SELECT k FROM absent.types -- error: does not exist
+SELECT k FROM corpus_absent.types -- error: does not exist
 SELECT absent FROM types -- error: Undefined column
 SELECT absent(k) FROM types -- error: Unknown function
 SELECT k FROM types WHERE k = 'one' -- error: Invalid STRING constant
@@ -326,10 +329,10 @@ INSERT INTO counts (k, up) VALUES (1, 1) -- error: not allowed on counter tables
 INSERT INTO types JSON '{' -- error: Could not decode JSON
 INSERT INTO types (k) VALUES (?) IF NOT EXISTS -- batch: [[8], [9]], error: multiple partitions
 CREATE TABLE counts (k int PRIMARY KEY) -- error: already exist
-CREATE KEYSPACE other WITH replication = {'class': 'Absent'} -- error: replication strategy
+CREATE KEYSPACE corpus_other WITH replication = {'class': 'Absent'} -- error: replication strategy
 DROP TYPE attachment -- error: still used
-DROP KEYSPACE system -- error: not user-modifiable
-USE absent -- error: does not exist
+DROP KEYSPACE system -- destructive: true, error: not user-modifiable
+USE corpus_absent -- error: does not exist
 
 -- System tables, except the values that describe the endpoint's own nodes
 SELECT cluster_name, data_center, partitioner, release_version FROM system.local

@@ -3,10 +3,12 @@ const { readFileSync } = require('node:fs');
 const { inspect } = require('node:util');
 const cassandra = require('cassandra-driver');
 
-const [file, host, port, version] = process.argv.slice(2);
+const [file, host, port, localDataCenter, version] = process.argv.slice(2);
+const { CQL_USERNAME: username, CQL_PASSWORD: password } = process.env;
 const client = new cassandra.Client({
   contactPoints: [host],
-  localDataCenter: 'eu',
+  localDataCenter,
+  credentials: username ? { username, password } : undefined,
   protocolOptions: { port: Number(port), maxVersion: Number(version) },
   socketOptions: { readTimeout: 60000 },
   refreshSchemaDelay: 1,

@@ -1,17 +1,21 @@
 """Runs the corpus with the Python driver. CorpusRunner.java describes the arguments and the output."""
 import functools
 import json
+import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import cassandra
+from cassandra.auth import PlainTextAuthProvider
 from cassandra.cluster import Cluster, NoHostAvailable
 from cassandra.query import BatchStatement, SimpleStatement, tuple_factory
 
-file, host, port, version = sys.argv[1:]
-pinned = {"protocol_version": int(version)} if int(version) else {}
-cluster = Cluster([host], port=int(port), connect_timeout=60, control_connection_timeout=60, **pinned)
+file, host, port, _, version = sys.argv[1:]
+options = {"protocol_version": int(version)} if int(version) else {}
+if "CQL_USERNAME" in os.environ:
+    options["auth_provider"] = PlainTextAuthProvider(os.environ["CQL_USERNAME"], os.environ["CQL_PASSWORD"])
+cluster = Cluster([host], port=int(port), connect_timeout=60, control_connection_timeout=60, **options)
 session = cluster.connect(wait_for_all_pools=True)
 session.row_factory = tuple_factory
 session.default_timeout = 60

@@ -7,11 +7,12 @@ const THINK_MILLIS = 20;
 const READ = 'SELECT * FROM chat.counts WHERE channel = ?';
 const WRITE = 'UPDATE chat.counts SET n = n + 1 WHERE channel = ? AND writer = ?';
 
-const [host, port, writer] = process.argv.slice(2);
+const [host, port, writer, rounds] = process.argv.slice(2);
 const client = new Client({
   contactPoints: [host],
   protocolOptions: { port: Number(port) },
   localDataCenter: 'eu',
+  socketOptions: { connectTimeout: 30000, readTimeout: 30000 },
 });
 
 async function send(kind, statement, values) {
@@ -27,7 +28,8 @@ async function main() {
   await client.connect();
   console.log('ready');
   process.stdin.resume();
-  for (let channel = 0; !process.stdin.readableEnded; channel = (channel + 1) % CHANNELS) {
+  for (let done = 0; done < Number(rounds) && !process.stdin.readableEnded; done++) {
+    const channel = done % CHANNELS;
     const round = Array.from({ length: READS_PER_ROUND }, () => send('read', READ, [channel]));
     if (writer) {
       round.push(send('write', WRITE, [channel, writer]));

@@ -1,0 +1,182 @@
+package dev.weir.chaos.cql;
+
+import static java.util.stream.Collectors.joining;
+import static org.awaitility.Awaitility.await;
+
+import dev.weir.chaos.cluster.NodeMetrics;
+import dev.weir.chaos.cluster.NodePlan;
+import dev.weir.node.Node;
+import dev.weir.node.NodeConfig;
+import dev.weir.node.embedded.CassandraInstallation;
+import dev.weir.node.embedded.CassandraMember;
+import dev.weir.node.embedded.DatabaseSpec;
+import dev.weir.node.embedded.DatabaseTuning;
+import dev.weir.node.embedded.EmbeddedCassandra;
+import dev.weir.node.embedded.TestedDatabase;
+import dev.weir.topology.NodeAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A database, and nodes in this process whose CQL endpoints stand in front of it. */
+final class Testbed implements AutoCloseable {
+
+  static final DatabaseTuning TUNING = DatabaseTuning.DEFAULT.disposable(512);
+
+  private static final int SLOT = (int) (ProcessHandle.current().pid() % 10);
+
+  private final Optional<EmbeddedCassandra> embedded;
+  private final DatabaseSession database;
+  private final String keyspace;
+  private final List<NodePlan> plans = new ArrayList<>();
+  private final List<Node> nodes = new ArrayList<>();
+
+  private Testbed(TestedDatabase target, Optional<EmbeddedCassandra> embedded) {
+    this.embedded = embedded;
+    database = new DatabaseSession(target);
+    keyspace = database.newKeyspaceName();
+  }
+
+  /** Uses the user's database. */
+  static Testbed of(TestedDatabase target) {
+    return new Testbed(target, Optional.empty());
+  }
+
+  /** Starts a database of one member. */
+  static Testbed start(CassandraInstallation release, DatabaseTuning tuning, Path directory) {
+    return start(release, new DatabaseSpec("testbed", List.of(member(1, "eu")), directory, tuning));
+  }
+
+  /** Starts a database. Its first member is the contact point. */
+  static Testbed start(CassandraInstallation release, DatabaseSpec spec) {
+    EmbeddedCassandra cassandra = EmbeddedCassandra.start(spec, release);
+    try {
+      return new Testbed(
+          new TestedDatabase(advertised(spec.members().getFirst())), Optional.of(cassandra));
+    } catch (RuntimeException e) {
+      kill(cassandra);
+      throw e;
+    }
+  }
+
+  /** Returns an address of loopback. Endpoints have the numbers 1 to 9, and members 101 to 109. */
+  static String host(int number) {
+    return "127.30." + SLOT + "." + number;
+  }
+
+  static CassandraMember member(int number, String dataCenter) {
+    return new CassandraMember("db-" + number, host(100 + number), dataCenter, "r1");
+  }
+
+  /** Returns the address that drivers know a member by. */
+  static NodeAddress advertised(CassandraMember member) {
+    return new NodeAddress(member.advertised().orElse(member.address()), member.cqlPort());
+  }
+
+  /** The Node.js driver needs an IP address for each node and one port for all. */
+  static NodePlan node(String region, int number) {
+    return NodePlan.local(region + "-" + number, 19_000 + 5 * SLOT + number)
+        .withCql(new NodeAddress(host(number), ReplicatedRegion.ENDPOINT_PORT));
+  }
+
+  /** Starts two nodes in the region eu, in front of the contact point's data centre. */
+  void startNodes(Map<String, String> settings) {
+    startRegion(List.of(node("eu", 1), node("eu", 2)), settings);
+  }
+
+  /** Starts a region's nodes, and waits until they know each other. */
+  void startRegion(List<NodePlan> region, Map<String, String> settings) {
+    plans.addAll(region);
+    for (NodePlan plan : region) {
+      Map<String, String> all = settings(plan, region);
+      all.putAll(settings);
+      if (all.containsKey("bridge.members")) {
+        all.put("bridge.listen", plan.bridge().toString());
+      }
+      nodes.add(Node.start(NodeConfig.read(Optional.empty(), Map.of(), all)));
+    }
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() ->
+            region.stream()
+                .map(NodeMetrics::of)
+                .allMatch(node -> node.members() == region.size() && node.owned() > 0));
+  }
+
+  private Map<String, String> settings(NodePlan plan, List<NodePlan> region) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("id", plan.id().name());
+    settings.put("listen", plan.listen().toString());
+    settings.put("admin.listen", plan.admin().toString());
+    settings.put("cql.listen", ReplicatedRegion.endpoint(plan).toString());
+    settings.put("cql.request-timeout", "1m");
+    settings.put("warm-up", "0s");
+    settings.put("drain.timeout", "0s");
+    if (region.size() > 1) {
+      settings.put("cluster.discovery", "static");
+      settings.put("cluster.listen", plan.cluster().toString());
+      settings.put(
+          "cluster.members",
+          region.stream().map(node -> node.cluster().toString()).collect(joining(", ")));
+    }
+    settings.put("database.contact-points", database.target().address().toString());
+    settings.put("database.local-datacenter", database.dataCenter());
+    settings.put("database.keyspace", keyspace);
+    settings.put("database.create-replication", database.dataCenter() + "=1");
+    settings.put("database.request-timeout", "10s");
+    database
+        .target()
+        .login()
+        .ifPresent(login -> {
+          settings.put("database.username", login.username());
+          settings.put("database.password-file", login.passwordFile().toString());
+        });
+    return settings;
+  }
+
+  DatabaseSession database() {
+    return database;
+  }
+
+  /** Whether the test started the database. */
+  boolean isEmbedded() {
+    return embedded.isPresent();
+  }
+
+  /** Returns the running nodes' endpoints, in the order of their start. */
+  List<NodeAddress> endpoints() {
+    return plans.stream().map(ReplicatedRegion::endpoint).toList();
+  }
+
+  /** Sums a metric over the nodes. */
+  double metric(String name) {
+    return plans.stream().mapToDouble(node -> NodeMetrics.of(node).sum(name)).sum();
+  }
+
+  void stopNodes() {
+    nodes.forEach(Node::close);
+    nodes.clear();
+    plans.clear();
+  }
+
+  /** Kills the members, because the data is discarded and a graceful stop takes seconds. */
+  private static void kill(EmbeddedCassandra cassandra) {
+    cassandra.spec().members().stream()
+        .map(CassandraMember::name)
+        .filter(cassandra::isRunning)
+        .forEach(cassandra::kill);
+  }
+
+  @Override
+  public void close() {
+    try (database) {
+      stopNodes();
+    } finally {
+      embedded.ifPresent(Testbed::kill);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.weir.chaos.nemesis;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.weir.chaos.proxy.TcpProxy;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * A proxy in front of a database node that lets a chosen statement run, and then closes its
+ * connection instead of passing the result. Like ScyllaDB, it rejects protocol versions above 4.
+ */
+public final class LostAnswerProxy implements AutoCloseable {
+
+  private final Set<String> marks;
+  private final CqlProxy frames;
+  private final TcpProxy entrance;
+
+  /**
+   * Starts the proxy.
+   *
+   * @param marks a thread-safe set of texts. The first prepared statement that succeeds with such a
+   *     value loses its result, and the text is removed.
+   */
+  public LostAnswerProxy(InetSocketAddress listen, InetSocketAddress database, Set<String> marks) {
+    this.marks = marks;
+    frames = CqlProxy.start(database, Filter::new);
+    var inner = new InetSocketAddress(frames.address().host(), frames.address().port());
+    entrance = TcpProxy.start(listen, inner, 1, System::nanoTime);
+  }
+
+  private final class Filter implements CqlFilter {
+    private final Map<Short, String> marked = new ConcurrentHashMap<>();
+
+    @Override
+    public void onRequest(CqlFrame request, ProxiedCqlConnection line) throws IOException {
+      if (request.version() > 4) {
+        line.answer(request.answeredBy(CqlFrame.ERROR, ScyllaError.version(request.version())));
+        return;
+      }
+      if (request.isStatement()) {
+        String body = new String(request.body(), ISO_8859_1);
+        marks.stream().filter(body::contains).forEach(mark -> marked.put(request.stream(), mark));
+      }
+      line.sendToDatabase(request);
+    }
+
+    @Override
+    public void onResponse(CqlFrame answer, ProxiedCqlConnection line) throws IOException {
+      String mark = marked.remove(answer.stream());
+      if (mark != null && answer.isResult() && marks.remove(mark)) {
+        throw new IOException("the result is lost");
+      }
+      line.answer(answer);
+    }
+  }
+
+  @Override
+  public void close() {
+    entrance.close();
+    frames.close();
+  }
+}
