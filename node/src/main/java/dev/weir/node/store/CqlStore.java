@@ -37,6 +37,7 @@ import dev.weir.node.overrides.OverrideStore;
 import dev.weir.node.store.format.FormatGate;
 import dev.weir.node.store.format.FormatKeyspace;
 import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.layout.StorageFormat;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -80,7 +81,7 @@ public final class CqlStore implements Store, AutoCloseable {
             fixed.isPresent()
                 ? _ -> CompletableFuture.completedStage(fixed.get())
                 : FormatTable.reader(database),
-            format -> new FormatMessages(tables, format),
+            format -> new FormatMessages(tables, format, () -> isRead(format)),
             wall,
             ticker,
             FormatGate.LEASE);
@@ -295,6 +296,10 @@ public final class CqlStore implements Store, AutoCloseable {
   @Override
   public boolean spansRegions() {
     return database.spansRegions();
+  }
+
+  private boolean isRead(StorageFormat format) {
+    return format.isSwitched() == gate.stage().readsTwo();
   }
 
   @Override

@@ -72,7 +72,7 @@ final class FormatCopy {
   /** Blocks: prepares a statement. */
   FormatCopy(FormatMessages.Tables tables, Ticker ticker) {
     this.database = tables.database;
-    this.formats = format -> new FormatMessages(tables, format);
+    this.formats = format -> new FormatMessages(tables, format, () -> false);
     this.one = formats.apply(StorageFormat.ONE);
     this.index = tables.index;
     this.deletions = tables.deletions;

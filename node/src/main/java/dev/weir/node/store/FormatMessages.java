@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -44,7 +45,7 @@ final class FormatMessages {
     final DeletionLog deletions;
     final OlderMessages older;
     final EmptyBucketCleanup cleanup;
-    final BucketScan.Context scans;
+    final ScanSplitPoints splitPoints;
     final CqlLayoutTables layoutTables;
     final Layouts layouts;
 
@@ -67,16 +68,7 @@ final class FormatMessages {
               database, new DeletionLogMonitor(database, settings.scale(), wall, events));
       older = new OlderMessages(database, index, wall, settings.clockDrift(), events);
       cleanup = new EmptyBucketCleanup(messages, index, wall, settings.clockDrift(), events);
-      scans =
-          new BucketScan.Context(
-              database,
-              messages,
-              new ScanSplitPoints(ticker),
-              cleanup,
-              new OrphanEditScrubber(database, messages, wall, settings.scrubAfter(), events),
-              settings.reads(),
-              wall,
-              events);
+      splitPoints = new ScanSplitPoints(ticker);
       layoutTables = new CqlLayoutTables(database, events);
       layouts =
           new Layouts(
@@ -92,17 +84,40 @@ final class FormatMessages {
   private final Tables tables;
   private final Layouts layouts;
   private final StorageFormat format;
+  private final OrphanEditScrubber scrubber;
   private final HistoryReader history;
   private final MessageAppender appender;
   private final MessageDeleter deleter;
 
-  /** Does not block. The object has caches, so keep it while the format lasts. */
-  FormatMessages(Tables tables, StorageFormat format) {
+  /**
+   * Does not block. The object has caches, so keep it while the format lasts.
+   *
+   * @param isRead whether the current stage answers reads from this format
+   */
+  FormatMessages(Tables tables, StorageFormat format, BooleanSupplier isRead) {
     this.tables = tables;
     this.layouts = tables.layouts;
     this.format = format;
     this.appender = new MessageAppender(tables, format);
-    this.history = new HistoryReader(tables, format, appender);
+    this.scrubber =
+        new OrphanEditScrubber(
+            tables.database,
+            tables.messages,
+            tables.wall,
+            tables.settings.scrubAfter(),
+            isRead,
+            tables.events);
+    var scans =
+        new BucketScan.Context(
+            tables.database,
+            tables.messages,
+            tables.splitPoints,
+            tables.cleanup,
+            scrubber,
+            tables.settings.reads(),
+            tables.wall,
+            tables.events);
+    this.history = new HistoryReader(tables, format, appender, scans);
     this.deleter = new MessageDeleter(tables);
   }
 
@@ -121,7 +136,7 @@ final class FormatMessages {
               .messages
               .selectOne(channel, bucket, request.id(), call)
               .thenCompose(row -> {
-                row.ifPresent(stored -> tables.scans.scrubber().found(channel, bucket, stored));
+                row.ifPresent(stored -> scrubber.found(channel, bucket, stored));
                 Found found = new Found(row.flatMap(StoredRow::message));
                 return found.message().isEmpty()
                     ? CompletableFuture.completedStage(found)

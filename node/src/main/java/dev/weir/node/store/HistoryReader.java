@@ -68,9 +68,13 @@ final class HistoryReader {
     }
   }
 
-  HistoryReader(FormatMessages.Tables tables, StorageFormat format, MessageAppender appender) {
+  HistoryReader(
+      FormatMessages.Tables tables,
+      StorageFormat format,
+      MessageAppender appender,
+      BucketScan.Context context) {
     this.appender = appender;
-    this.context = tables.scans;
+    this.context = context;
     this.index = tables.index;
     this.layouts = tables.layouts;
     this.heads = tables.layoutTables;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /**
  * Removes orphan edits: rows left by an edit of a deleted message, which every read would fetch and
@@ -18,6 +19,9 @@ import java.util.concurrent.CompletionStage;
  * would then delete the message. The edit's timestamp is no guide, because imports carry old edits.
  * A row is therefore removed only if this node has seen it unchanged for {@code scrubAfter} and no
  * replica has the message. The tombstone has the edit's timestamp, so a later edit survives.
+ *
+ * <p>Only the format that is being read is scrubbed. During a downgrade, an edit in format 1 may
+ * await the copy of its message for any time.
  */
 final class OrphanEditScrubber {
 
@@ -30,6 +34,7 @@ final class OrphanEditScrubber {
   private final MessageTable messages;
   private final InstantSource wall;
   private final Duration scrubAfter;
+  private final BooleanSupplier formatIsRead;
   private final StoreEvents events;
   private final LruCache<OrphanEdit, Long> firstSeenMillis = new LruCache<>(MAX_TRACKED);
   private final BackgroundLimiter<OrphanEdit> limiter;
@@ -39,11 +44,13 @@ final class OrphanEditScrubber {
       MessageTable messages,
       InstantSource wall,
       Duration scrubAfter,
+      BooleanSupplier formatIsRead,
       StoreEvents events) {
     this.database = database;
     this.messages = messages;
     this.wall = wall;
     this.scrubAfter = scrubAfter;
+    this.formatIsRead = formatIsRead;
     this.events = events;
     this.limiter = new BackgroundLimiter<>(wall);
   }
@@ -51,7 +58,7 @@ final class OrphanEditScrubber {
   /** Reports a row that was read. Returns whether its removal was started. */
   boolean found(ChannelId channel, Bucket bucket, StoredRow row) {
     OptionalLong edited = row.orphanEditMicros();
-    if (edited.isEmpty()) {
+    if (edited.isEmpty() || !formatIsRead.getAsBoolean()) {
       return false;
     }
     OrphanEdit orphan = new OrphanEdit(channel, row.id(), edited.getAsLong());

@@ -60,16 +60,27 @@ final class CqlStores {
       StoreEvents events,
       MeterRegistry registry,
       StorageFormat format) {
+    FormatRow row =
+        format.isSwitched()
+            ? new FormatRow(1, FormatStage.TWO, format.fromMillis(), format.sinceCreation())
+            : FormatRow.NONE;
+    return open(settings, wall, events, registry, row);
+  }
+
+  /** Opens a store that keeps to one stage of a format change. */
+  static CqlStore open(
+      StoreSettings settings,
+      SettableClock wall,
+      StoreEvents events,
+      MeterRegistry registry,
+      FormatRow row) {
     return CqlStore.open(
         settings,
         wall,
         System::nanoTime,
         events,
         new DriverResources(EventLoops.start("weir-store-test"), registry, new Random(1)),
-        Optional.of(
-            format.isSwitched()
-                ? new FormatRow(1, FormatStage.TWO, format.fromMillis(), format.sinceCreation())
-                : FormatRow.NONE));
+        Optional.of(row));
   }
 
   /** A keyspace that was upgraded some time ago. */

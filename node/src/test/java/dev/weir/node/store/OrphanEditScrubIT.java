@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.messages.Get;
 import dev.weir.messages.MessageId;
+import dev.weir.messages.ReadLevel;
 import dev.weir.messages.Slice;
+import dev.weir.node.store.format.FormatRow;
+import dev.weir.node.store.format.FormatStage;
+import dev.weir.node.store.layout.StorageFormat;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -87,6 +93,29 @@ final class OrphanEditScrubIT {
     assertThat(subject.get(id).orElseThrow().content()).isEqualTo("early");
     assertThat(subject.ids(Slice.newest(), 10)).containsExactly(id);
     assertThat(EVENTS.count(StoreEvent.CONFIRMING_READ)).isZero();
+  }
+
+  /** A tombstone in format 1 would beat the message that the downgrade copies there later. */
+  @Test
+  void editThatAwaitsTheCopyOfADowngrade_isNeverScrubbed() {
+    StoreSettings settings = CqlStores.settings();
+    StorageFormat two = CqlStores.upgraded(WALL, Duration.ofDays(1));
+    var row = new FormatRow(2, FormatStage.BOTH_READ_TWO, two.fromMillis(), false);
+    MessageId id = subject.idAgo(Duration.ofMinutes(5), 0);
+    try (CqlStore upgraded = CqlStores.open(settings, WALL, StoreEvents.NONE, two);
+        CqlStore downgrading =
+            CqlStores.open(settings, WALL, EVENTS, new SimpleMeterRegistry(), row)) {
+      subject.at(upgraded).append(id);
+      StoreFixture node = subject.at(downgrading);
+      node.edit(id, "edited", id.unixMicros() + 1_000);
+      for (int day = 0; day < 2; day++) {
+        WALL.advance(Duration.ofDays(2));
+        node.execute(new Get(node.channel(), id), node.call().at(ReadLevel.STRONG));
+      }
+      assertThat(EVENTS.count(StoreEvent.CONFIRMING_READ)).isZero();
+    }
+    subject.append(id);
+    assertThat(subject.get(id).orElseThrow().content()).isEqualTo("edited");
   }
 
   @Test

@@ -110,6 +110,11 @@ public final class FormatGate<M> {
     return lease.row.revision();
   }
 
+  /** The stage by which requests run. */
+  public FormatStage stage() {
+    return lease.row.stage();
+  }
+
   private CompletionStage<Lease<M>> confirm(Call call) {
     long sinceNanos = ticker.nanos();
     long sinceMillis = wall.millis();
