@@ -3,7 +3,6 @@ package dev.weir.node;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.Ticker;
 import dev.weir.messages.WeirException;
-import dev.weir.node.bridge.EndpointReport;
 import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.cql.CqlConfig;
 import dev.weir.node.cql.CqlEndpoint;
@@ -81,7 +80,7 @@ record CqlEndpointFactory(
     NodeAddress address = status.cql().orElseThrow();
     CqlMember.State state =
         switch (status.phase()) {
-          case SERVING -> stateOf(status.present());
+          case SERVING -> status.present() ? CqlMember.State.SERVING : CqlMember.State.ABSENT;
           case DRAINING, RESTARTING -> CqlMember.State.LEAVING;
         };
     return new CqlMember(
@@ -91,22 +90,11 @@ record CqlEndpointFactory(
         state);
   }
 
-  /** A silent region keeps the endpoints of its last digest. */
   private List<CqlMember> remote() {
-    return bridge.stream()
-        .flatMap(joined -> joined.remoteRegions().all().stream())
-        .flatMap(region -> region.digest().stream())
-        .flatMap(digest -> digest.endpoints().stream())
-        .map(CqlEndpointFactory::member)
+    return bridge.map(RegionBridge::remoteEndpoints).orElse(List.of()).stream()
+        .map(each ->
+            new CqlMember(
+                each.node().name(), each.datacenter(), each.address(), CqlMember.State.SERVING))
         .toList();
-  }
-
-  private static CqlMember member(EndpointReport report) {
-    return new CqlMember(
-        report.node().name(), report.datacenter(), report.address(), stateOf(report.present()));
-  }
-
-  private static CqlMember.State stateOf(boolean present) {
-    return present ? CqlMember.State.SERVING : CqlMember.State.ABSENT;
   }
 }

@@ -58,21 +58,16 @@ record LocalNodeReporter(
   }
 
   @Override
-  public List<EndpointReport> endpoints() {
-    return membership.status().members().stream()
-        .filter(status -> status.cql().isPresent() && status.phase() == MemberPhase.SERVING)
-        .limit(RegionDigest.MAX_NODES)
-        .map(this::endpointOf)
-        .toList();
-  }
-
-  private EndpointReport endpointOf(MemberStatus status) {
-    NodeAddress cql = status.cql().orElseThrow();
-    return new EndpointReport(
-        status.member().node(),
-        config.store().connection().localDatacenter(),
-        new InetSocketAddress(cql.host(), cql.port()),
-        status.present());
+  public Optional<EndpointReport> endpoint() {
+    NodeId self = config.identity().node();
+    String datacenter = config.store().connection().localDatacenter();
+    return membership
+        .status()
+        .member(self)
+        .filter(status -> status.phase() == MemberPhase.SERVING)
+        .flatMap(MemberStatus::cql)
+        .map(cql ->
+            new EndpointReport(self, datacenter, new InetSocketAddress(cql.host(), cql.port())));
   }
 
   @Override

@@ -60,6 +60,7 @@ final class BridgeCodec {
           write(out, report.stamp());
           write(out, report.node());
           writeAll(out, report.hot(), BridgeCodec::write);
+          writeAll(out, report.endpoint().stream().toList(), BridgeCodec::write);
         });
   }
 
@@ -102,7 +103,11 @@ final class BridgeCodec {
         bytes,
         REPORT,
         in ->
-            new MemberReport(stamp(in), node(in), all(in, RegionDigest.MAX_HOT, BridgeCodec::hot)));
+            new MemberReport(
+                stamp(in),
+                node(in),
+                all(in, RegionDigest.MAX_HOT, BridgeCodec::hot),
+                endpoints(in).stream().findFirst()));
   }
 
   /** Decodes a digest; empty if the bytes are anything else. */
@@ -133,6 +138,10 @@ final class BridgeCodec {
       throw new IOException("an attachment of %d bytes".formatted(length));
     }
     attachment.write(in.readNBytes(length));
+    return endpoints(in);
+  }
+
+  private static List<EndpointReport> endpoints(DataInputStream in) throws IOException {
     return in.available() == 0 ? List.of() : all(in, RegionDigest.MAX_NODES, BridgeCodec::endpoint);
   }
 
@@ -244,7 +253,6 @@ final class BridgeCodec {
     out.writeByte(ip.length);
     out.write(ip);
     out.writeShort(endpoint.address().getPort());
-    out.writeBoolean(endpoint.present());
   }
 
   private static EndpointReport endpoint(DataInputStream in) throws IOException {
@@ -252,8 +260,8 @@ final class BridgeCodec {
         new NodeId(in.readUTF()),
         in.readUTF(),
         new InetSocketAddress(
-            InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte())), in.readUnsignedShort()),
-        in.readBoolean());
+            InetAddress.getByAddress(in.readNBytes(in.readUnsignedByte())),
+            in.readUnsignedShort()));
   }
 
   private static void write(DataOutputStream out, HotChannelRate hot) throws IOException {

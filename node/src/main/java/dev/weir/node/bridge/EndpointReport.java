@@ -8,7 +8,5 @@ import java.net.InetSocketAddress;
  *
  * @param datacenter the database's data centre that the endpoint serves
  * @param address resolved
- * @param present false while the node is missing from its region's cluster view
  */
-public record EndpointReport(
-    NodeId node, String datacenter, InetSocketAddress address, boolean present) {}
+public record EndpointReport(NodeId node, String datacenter, InetSocketAddress address) {}

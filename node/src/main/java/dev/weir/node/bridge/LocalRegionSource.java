@@ -19,6 +19,6 @@ public interface LocalRegionSource {
   /** Returns the range table's epoch; empty before the first table. */
   Optional<Epoch> epoch();
 
-  /** Returns the region's CQL endpoints that are not leaving. */
-  List<EndpointReport> endpoints();
+  /** Returns this node's CQL endpoint; empty if it has none, or is leaving. */
+  Optional<EndpointReport> endpoint();
 }

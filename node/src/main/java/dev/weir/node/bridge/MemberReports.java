@@ -39,6 +39,10 @@ final class MemberReports {
     return current(nowNanos).stream().map(MemberReport::node).toList();
   }
 
+  synchronized List<EndpointReport> endpoints(long nowNanos) {
+    return current(nowNanos).stream().flatMap(report -> report.endpoint().stream()).toList();
+  }
+
   /** Returns the most-read channels, with rates summed over all nodes. */
   synchronized List<HotChannelRate> hot(long nowNanos) {
     Map<ChannelId, Long> sums = new HashMap<>();

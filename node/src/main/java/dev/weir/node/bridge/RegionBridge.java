@@ -132,7 +132,8 @@ public final class RegionBridge implements AutoCloseable {
         channel = joined;
       }
       joined.sendToLocalRegion(
-          BridgeCodec.of(new MemberReport(stamp(), source.report(), source.hot())));
+          BridgeCodec.of(
+              new MemberReport(stamp(), source.report(), source.hot(), source.endpoint())));
       sendDigest();
     } catch (Exception e) {
       log.warn("the bridge between regions is down, retrying: {}", e.toString());
@@ -192,7 +193,7 @@ public final class RegionBridge implements AutoCloseable {
         echoes,
         tracker.clocks(),
         overrides.known(),
-        source.endpoints());
+        reports.endpoints(nowNanos));
   }
 
   private long nowMicros() {
@@ -259,6 +260,11 @@ public final class RegionBridge implements AutoCloseable {
         Optional.of(digest(new SenderStamp(self, started, 0, nowMicros()), List.of())),
         Duration.ZERO,
         Optional.empty());
+  }
+
+  /** Returns the other regions' CQL endpoints that this node's drivers may use. */
+  public List<EndpointReport> remoteEndpoints() {
+    return tracker.remoteEndpoints();
   }
 
   /** Returns the local region's site master; empty until its first digest arrives. */

@@ -115,6 +115,22 @@ final class RemoteRegionTracker {
         .toList();
   }
 
+  /**
+   * Returns the endpoints of each remote region's latest digest, but only while the local region
+   * publishes its own. A driver that moves its control connection there must still find its region.
+   */
+  synchronized List<EndpointReport> remoteEndpoints() {
+    ReceivedDigest own = received.get(config.localRegion());
+    if (own == null || own.digest().endpoints().isEmpty()) {
+      return List.of();
+    }
+    return received.values().stream()
+        .map(ReceivedDigest::digest)
+        .filter(digest -> !digest.region().equals(config.localRegion()))
+        .flatMap(digest -> digest.endpoints().stream())
+        .toList();
+  }
+
   /** Returns the sender of the local region's latest digest. */
   synchronized Optional<NodeId> siteMaster() {
     return Optional.ofNullable(received.get(config.localRegion()))

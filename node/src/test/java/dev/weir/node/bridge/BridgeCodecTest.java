@@ -59,10 +59,9 @@ class BridgeCodecTest {
         List.of(new ClockOffset(new Region("us"), -3_000, 20)),
         OverrideSet.of(overrides),
         List.of(
+            new EndpointReport(new NodeId("eu-0"), "eu", new InetSocketAddress("10.0.0.1", 59_142)),
             new EndpointReport(
-                new NodeId("eu-0"), "eu", new InetSocketAddress("10.0.0.1", 59_142), true),
-            new EndpointReport(
-                new NodeId("eu-1"), "Öst", new InetSocketAddress("fd00::1", 9_142), false)));
+                new NodeId("eu-1"), "Öst", new InetSocketAddress("fd00::1", 9_142))));
   }
 
   private static byte[] encode(RegionDigest digest) {
@@ -94,7 +93,8 @@ class BridgeCodecTest {
         new MemberReport(
             STAMP,
             FakeLocalRegionSource.report("eu-1", FakeLocalRegionSource.LOAD),
-            List.of(new HotChannelRate(new ChannelId(1), 2)));
+            List.of(new HotChannelRate(new ChannelId(1), 2)),
+            Optional.of(digest(0).endpoints().getFirst()));
     byte[] bytes = BridgeCodec.of(report);
     assertThat(BridgeCodec.isReport(bytes)).isTrue();
     assertThat(BridgeCodec.report(bytes)).contains(report);
@@ -146,6 +146,16 @@ class BridgeCodecTest {
     }
   }
 
+  @Test
+  void reportOfAnOlderNode_hasNoEndpoint() {
+    NodeReport node = FakeLocalRegionSource.report("eu-1", FakeLocalRegionSource.LOAD);
+    MemberReport report = new MemberReport(STAMP, node, List.of(), Optional.empty());
+    byte[] bytes = BridgeCodec.of(report);
+
+    assertThat(BridgeCodec.report(Arrays.copyOf(bytes, bytes.length - Short.BYTES)))
+        .contains(report);
+  }
+
   /** Flipped bits, truncation and noise never make the decoder throw. */
   @Test
   @Timeout(60)
@@ -156,7 +166,8 @@ class BridgeCodecTest {
             new MemberReport(
                 STAMP,
                 FakeLocalRegionSource.report("eu-1", FakeLocalRegionSource.LOAD),
-                List.of()));
+                List.of(),
+                Optional.empty()));
     byte[] digest = BridgeCodec.of(digest(3), new byte[40]);
     List<byte[]> valid = new ArrayList<>(List.of(digest, report));
     int refused = 0;

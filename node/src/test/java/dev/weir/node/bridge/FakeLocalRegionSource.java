@@ -34,8 +34,8 @@ record FakeLocalRegionSource(NodeId node) implements LocalRegionSource {
   }
 
   @Override
-  public List<EndpointReport> endpoints() {
-    return List.of();
+  public Optional<EndpointReport> endpoint() {
+    return Optional.empty();
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.weir.node.overrides.OverrideSet;
 import dev.weir.topology.ChannelId;
 import dev.weir.topology.NodeId;
 import dev.weir.topology.Region;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +135,31 @@ class RemoteRegionTrackerTest {
 
   private static RegionDigest us(int sequence, ClockEcho echo, long sentMicros) {
     return digest(US, new SenderStamp(new NodeId("us-1"), 1, sequence, sentMicros), echo);
+  }
+
+  @Test
+  void remoteEndpoints_areOffered_onlyWhileTheOwnRegionPublishesItsOwn() {
+    watch.accept(withEndpoint(US, 1), 0, 0);
+    watch.accept(digest(EU, new SenderStamp(new NodeId("eu-1"), 1, 1, 0)), 0, 0);
+    assertThat(watch.remoteEndpoints()).isEmpty();
+
+    watch.accept(withEndpoint(EU, 2), 0, 0);
+    assertThat(watch.remoteEndpoints()).isEqualTo(withEndpoint(US, 1).endpoints());
+  }
+
+  private static RegionDigest withEndpoint(Region region, long sequence) {
+    NodeId node = new NodeId(region.name() + "-1");
+    return new RegionDigest(
+        region,
+        1,
+        new SenderStamp(node, 1, sequence, 0),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        OverrideSet.NONE,
+        List.of(new EndpointReport(node, region.name(), new InetSocketAddress("10.0.0.1", 9_142))));
   }
 
   private static RegionDigest digest(Region region, SenderStamp stamp, ClockEcho... echoes) {
