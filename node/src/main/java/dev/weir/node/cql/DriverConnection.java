@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One driver's connection: its limits, its events and its end. It outlives its socket until all its
- * requests are answered, because one of them may lead a query for other drivers. Runs on its
- * channel's event loop.
+ * One driver's connection: its limits and its end. It outlives its socket until all its requests
+ * are answered, because one of them may lead a query for other drivers. Runs on its channel's event
+ * loop.
  */
 final class DriverConnection extends ChannelInboundHandlerAdapter
     implements FrameDecoder.Listener, Upstream.Owner {
@@ -48,8 +49,8 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
    */
   private static final Duration UNUSED = Duration.ofSeconds(2);
 
-  /** The Python driver's running writes get this long to end before it hears of a removal. */
-  private static final Duration PYTHON_EVENT_DELAY = Duration.ofSeconds(1);
+  /** After a lost write, the connection's other requests get this long to end. */
+  private static final Duration AFTER_LOST_WRITE = Duration.ofSeconds(1);
 
   /** One connection stops being read when its requests hold this part of the buffer. */
   private static final int BUFFER_PARTS = 4;
@@ -65,6 +66,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private final FrameDecoder decoder = new FrameDecoder(this);
   private final FrameWriter writer;
   private final DriverSession session;
+  private final DriverEvents events;
   private final Upstream upstream;
   private final StatementRouter router;
   private final RequestQueue requests;
@@ -92,6 +94,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** New requests are refused, and the socket closes after the last answer. */
   private boolean closing;
 
+  private OptionalLong lostWriteAtNanos = OptionalLong.empty();
   private boolean finished;
 
   DriverConnection(EndpointContext context, Channel channel, Consumer<DriverConnection> ended) {
@@ -100,6 +103,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     this.ended = ended;
     writer = new FrameWriter(channel, context.buffers()::holdAnswer, this::onBacklog);
     session = new DriverSession(((InetSocketAddress) channel.remoteAddress()).getHostString());
+    events = new DriverEvents(session, writer, channel.eventLoop());
     upstream = new Upstream(context.connector(), channel.eventLoop(), this);
     router = new StatementRouter(context, session, upstream, channel.eventLoop());
     requests = new RequestQueue(context.config(), context.ticker(), this::route, this::respond);
@@ -206,14 +210,7 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     Optional<String> denial = admitted ? Optional.empty() : checkAccess();
     if (ErrorFrames.isOutcomeUnknown(answer)) {
-      // The driver learns it as it would from the database: its connection ends without an answer.
-      if (!closing) {
-        log.info(
-            "closing the CQL connection of {}: a write's outcome is unknown ({})",
-            channel.remoteAddress(),
-            answer.errorText());
-      }
-      closing = true;
+      onLostWrite(answer.errorText());
     } else {
       writer.write(
           request.stream(),
@@ -221,6 +218,16 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
     }
     updateReading();
     endIfIdle();
+  }
+
+  /** The driver learns it as it would from the database: its connection ends without an answer. */
+  private void onLostWrite(String reason) {
+    closing = true;
+    if (lostWriteAtNanos.isEmpty()) {
+      lostWriteAtNanos = OptionalLong.of(context.ticker().nanos());
+      log.info(
+          "closing the CQL connection of {} for a lost write: {}", channel.remoteAddress(), reason);
+    }
   }
 
   /** Runs after the handshake and at each tick, because a certificate can expire or be revoked. */
@@ -278,6 +285,10 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   private void tick() {
     upstream.tick();
     checkAccess();
+    if (lostWriteAtNanos.isPresent()
+        && context.ticker().nanos() - lostWriteAtNanos.getAsLong() > AFTER_LOST_WRITE.toNanos()) {
+      writer.closeWhenFlushed();
+    }
     boolean waitsForDriver =
         closing ? requests.size() == 0 : !admitted || (arrivingBytes >= 0 && hasRoom());
     if (waitsForDriver
@@ -294,31 +305,13 @@ final class DriverConnection extends ChannelInboundHandlerAdapter
   /** Sends an event about a Weir node, if the driver has registered for its type. */
   void announce(Message event) {
     if (admitted) {
-      Frame frame = MessageCodec.encode(version, event);
-      if (session.driver() == DriverKind.PYTHON) {
-        var _ =
-            channel
-                .eventLoop()
-                .schedule(
-                    () -> sendEvent(frame), PYTHON_EVENT_DELAY.toNanos(), TimeUnit.NANOSECONDS);
-      } else {
-        sendEvent(frame);
-      }
+      events.aboutWeirNode(MessageCodec.encode(version, event));
     }
   }
 
   @Override
   public void onDatabaseEvent(Frame event) {
-    // Events about database nodes would lead the driver past Weir.
-    if (event.message().readString().equals(EventType.SCHEMA_CHANGE)) {
-      sendEvent(event);
-    }
-  }
-
-  private void sendEvent(Frame event) {
-    if (session.wants(event.message().readString())) {
-      writer.write(Frame.EVENT_STREAM, event);
-    }
+    events.fromDatabase(event);
   }
 
   @Override

@@ -7,6 +7,7 @@ import static dev.weir.node.cql.TestEndpoint.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.CqlSessionBuilder;
 import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
 import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
@@ -17,8 +18,12 @@ import com.datastax.oss.protocol.internal.response.error.WriteTimeout;
 import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.embedded.SharedCassandra;
+import dev.weir.node.eventloops.EventLoops;
+import dev.weir.node.store.netty.ContactPointResolver;
+import dev.weir.node.store.netty.DriverEventLoops;
 import dev.weir.node.store.netty.StreamZeroGuard;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +83,16 @@ class SickDatabaseIT {
   }
 
   @Test
-  void errorOnStreamZero_endsNoRequestOfTheNodesOwnDriver() throws IOException {
+  void errorOnStreamZero_endsNoRequestOfTheStoreOrTheCopy() throws IOException {
+    assertIgnoresStreamZero(StreamZeroGuard.sessionBuilder());
+    var contacts = new ContactPointResolver(List.of(), InetAddress::getAllByName);
+    try (var loops = EventLoops.start("store-test", 1);
+        var store = new DriverEventLoops(loops, contacts, 1)) {
+      assertIgnoresStreamZero(store.builder());
+    }
+  }
+
+  private static void assertIgnoresStreamZero(CqlSessionBuilder builder) throws IOException {
     var options =
         DriverConfigLoader.programmaticBuilder()
             .withString(DefaultDriverOption.PROTOCOL_VERSION, "V4")
@@ -88,7 +102,7 @@ class SickDatabaseIT {
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
     try (var relay = new DatabaseRelay(SharedCassandra.get().contactPoint());
         CqlSession session =
-            StreamZeroGuard.sessionBuilder()
+            builder
                 .withConfigLoader(options.build())
                 .addContactPoint(relay.address())
                 .withLocalDatacenter("eu")
@@ -152,6 +166,24 @@ class SickDatabaseIT {
     weir.relay.close();
     weir.spare.awaitHeldAnswer();
     return driver;
+  }
+
+  @Test
+  void lostWrite_endsItsConnection_evenWhileAReadIsStuck() throws IOException {
+    try (var weir = new TestEndpoint(Map.of())) {
+      RawDriver driver = weir.connect();
+      weir.moveToSpare();
+      weir.spare.hold();
+      weir.relay.hold();
+      driver.send(1, READ);
+      driver.send(2, insert(9));
+      eventually(() -> isStored(9));
+      weir.relay.close();
+      weir.spare.awaitHeldAnswer();
+      weir.nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+
+      driver.awaitClosed();
+    }
   }
 
   @Test

@@ -36,7 +36,7 @@ public final class TimeoutParser {
   private boolean conditional;
 
   private boolean counter;
-  private String batch = "";
+  private boolean batch;
 
   private TimeoutParser(PreparedStatements prepared) {
     this.prepared = prepared;
@@ -54,14 +54,8 @@ public final class TimeoutParser {
   }
 
   private TimeoutTerms parse(RequestStatements request) {
-    if (request.frame().opcode() == Opcode.BATCH) {
-      batch =
-          switch (request.batchType()) {
-            case BatchType.UNLOGGED -> WriteType.UNLOGGED_BATCH;
-            case BatchType.COUNTER -> WriteType.COUNTER;
-            default -> WriteType.BATCH_LOG;
-          };
-    }
+    batch = request.frame().opcode() == Opcode.BATCH;
+    counter = batch && request.batchType() == BatchType.COUNTER;
     for (RequestStatements.Part part : request.parts()) {
       Optional<PreparedStatements.Entry> entry = part.id().flatMap(prepared::find);
       counter |=
@@ -80,19 +74,16 @@ public final class TimeoutParser {
     if (counter) {
       return WriteType.COUNTER;
     }
-    return batch.isEmpty() ? WriteType.SIMPLE : batch;
+    // For a logged batch, BATCH would promise its completion, and BATCH_LOG a safe retry.
+    return batch ? WriteType.UNLOGGED_BATCH : WriteType.SIMPLE;
   }
 
   private void read(String text) {
     List<String> tokens = CqlTokenizer.tokens(text, MAX_TOKENS);
     conditional |= tokens.isEmpty() || tokens.size() == MAX_TOKENS || tokens.contains("if");
     if (tokens.size() > 1 && tokens.getFirst().equals("begin")) {
-      batch =
-          switch (tokens.get(1)) {
-            case "unlogged" -> WriteType.UNLOGGED_BATCH;
-            case "counter" -> WriteType.COUNTER;
-            default -> WriteType.BATCH_LOG;
-          };
+      batch = true;
+      counter |= tokens.get(1).equals("counter");
     }
     for (int i = 1; i + 1 < tokens.size(); i++) {
       hasClause |=

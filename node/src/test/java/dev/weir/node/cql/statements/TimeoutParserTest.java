@@ -44,7 +44,7 @@ class TimeoutParserTest {
         "INSERT INTO t (k) VALUES (1) IF NOT EXISTS | false | CAS",
         "UPDATE t SET n = n + 1 WHERE k = 1 | false | COUNTER",
         "UPDATE t SET n -= 2 WHERE k = 1 | false | COUNTER",
-        "BEGIN BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | false | BATCH_LOG",
+        "BEGIN BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | false | UNLOGGED_BATCH",
         "BEGIN UNLOGGED BATCH DELETE FROM t WHERE k = 1 APPLY BATCH | false | UNLOGGED_BATCH",
         "BEGIN BATCH DELETE FROM t WHERE k = 1 IF EXISTS APPLY BATCH | false | CAS",
         "SELECT * FROM t BYPASS CACHE USING TIMEOUT 60s | true | SIMPLE",
@@ -57,10 +57,10 @@ class TimeoutParserTest {
   }
 
   @Test
-  void batch_hasItsOwnType_unlessItMayBeConditional() {
+  void batch_promisesNeitherCompletionNorASafeRetry() {
     String delete = "DELETE FROM t WHERE k = 1";
 
-    assertThat(typeOfBatch(BatchType.LOGGED, delete)).isEqualTo("BATCH_LOG");
+    assertThat(typeOfBatch(BatchType.LOGGED, delete)).isEqualTo("UNLOGGED_BATCH");
     assertThat(typeOfBatch(BatchType.UNLOGGED, delete)).isEqualTo("UNLOGGED_BATCH");
     assertThat(typeOfBatch(BatchType.COUNTER, delete)).isEqualTo("COUNTER");
     assertThat(typeOfBatch(BatchType.LOGGED, delete + " IF EXISTS")).isEqualTo("CAS");
