@@ -6,9 +6,6 @@
  * class path ({@link dev.weir.node.embedded.CassandraInstallation}) that runs the {@code child}
  * package. Members report readiness over a pipe, so this package needs no CQL driver.
  *
- * <p>Tests can use an {@link dev.weir.node.embedded.OlderCassandra} instead, or the user's {@link
- * dev.weir.node.embedded.TestedDatabase}.
- *
  * <p>Thread rule: {@code start}, {@code stop}, {@code kill}, {@code restart} and {@code close}
  * block, and allow one caller at a time. Any thread may call {@code pid} and {@code contactPoints}.
  * One daemon thread per member reads its reports.

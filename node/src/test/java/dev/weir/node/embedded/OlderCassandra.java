@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The releases that the long tests run beside the embedded one. They exist only in a checkout, and
- * run on Java 11, the newest that Cassandra 4.1 supports.
+ * The releases that the long tests run beside the embedded one. They run on Java 11, the newest
+ * that Cassandra 4.1 supports.
  */
 public enum OlderCassandra {
   V4_1_10("4.1.10"),
