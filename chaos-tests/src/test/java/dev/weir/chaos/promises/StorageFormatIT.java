@@ -10,11 +10,15 @@ import dev.weir.node.EmbeddedNode;
 import dev.weir.node.Node;
 import dev.weir.node.NodeConfig;
 import dev.weir.node.cli.CommandsInProcess;
+import dev.weir.node.store.StoreSettings;
+import dev.weir.node.store.layout.LayoutScale;
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +57,7 @@ class StorageFormatIT {
     OlderRelease release = OlderRelease.first();
     Path data = directory.resolve("data");
     OlderDatabase.unpack(new OlderData(release, 1).archive(), data);
-    NodeConfig config = EmbeddedNode.configure(Optional.empty(), Map.of(), member(2));
+    NodeConfig config = scaled(EmbeddedNode.configure(Optional.empty(), Map.of(), member(2)));
     try (EmbeddedNode _ = EmbeddedNode.start(config, data);
         RecordedLoad load = new RecordedLoad(network + "2:7400")) {
       refuseWhileTheReleasedNodeRuns(release, load);
@@ -144,7 +148,40 @@ class StorageFormatIT {
   }
 
   private Node start(int number) {
-    return Node.start(NodeConfig.read(Optional.empty(), Map.of(), member(number)));
+    return Node.start(scaled(NodeConfig.read(Optional.empty(), Map.of(), member(number))));
+  }
+
+  /** Lowers the format's drift to the nodes' own, so that format 2 starts within a minute. */
+  private static NodeConfig scaled(NodeConfig config) {
+    StoreSettings real = config.store();
+    var scale =
+        new LayoutScale(
+            LayoutScale.REAL.minuteMillis(),
+            real.clockDrift().toMillis(),
+            LayoutScale.REAL.sampleBytes());
+    var store =
+        new StoreSettings(
+            real.connection(),
+            real.reads(),
+            real.writes(),
+            real.clockDrift(),
+            real.scrubAfter(),
+            real.durability(),
+            scale);
+    List<Class<?>> types = new ArrayList<>();
+    List<Object> values = new ArrayList<>();
+    try {
+      for (RecordComponent part : NodeConfig.class.getRecordComponents()) {
+        types.add(part.getType());
+        values.add(
+            part.getType() == StoreSettings.class ? store : part.getAccessor().invoke(config));
+      }
+      return NodeConfig.class
+          .getConstructor(types.toArray(Class<?>[]::new))
+          .newInstance(values.toArray());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** Outside the cluster, a node reads every channel itself. */
