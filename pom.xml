@@ -837,10 +837,10 @@
                         </and>
                       </not>
                     </condition>
-                    <condition else="${lack.root}${lack.tun}${lack.ip}${lack.strace}${lack.faketime}${lack.chromium}${lack.prometheus}" property="lack.beyond-core" value="">
+                    <condition else="${lack.root}${lack.tun}${lack.ip}${lack.faketime}${lack.chromium}${lack.prometheus}" property="lack.beyond-core" value="">
                       <equals arg1="${test.groups}" arg2="core"/>
                     </condition>
-                    <property name="lack" value="${lack.java17}${lack.npm}${lack.python}${lack.gocql}${lack.beyond-core}"/>
+                    <property name="lack" value="${lack.java17}${lack.npm}${lack.python}${lack.gocql}${lack.strace}${lack.beyond-core}"/>
                     <fail message="The long trials need what is not here:${lack}">
                       <condition>
                         <not>
