@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,10 @@ class SickDatabaseIT {
           RawDriver.frame(
               new com.datastax.oss.protocol.internal.response.Error(
                   ErrorCode.OVERLOADED, "Query timed out before it could start")));
+
+  /** An error on stream 0, with a code that no driver knows. */
+  private static final byte[] UNDECODABLE =
+      HexFormat.of().parseHex("840000000000000006" + "777777770000");
 
   @BeforeAll
   static void createTables() throws IOException {
@@ -112,6 +117,7 @@ class SickDatabaseIT {
           session.executeAsync(READ.query).toCompletableFuture();
       relay.awaitHeldAnswer();
       relay.inject(SHED);
+      relay.inject(UNDECODABLE);
       relay.release();
 
       assertThat(read.join().one().getString(0)).isEqualTo("sick");

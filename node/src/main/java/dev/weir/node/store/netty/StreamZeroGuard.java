@@ -16,7 +16,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.DecoderException;
 
 /**
  * Keeps the driver's requests off stream 0. Cassandra 4.1.10 and 5.0.6 report a request that they
@@ -85,12 +84,11 @@ public final class StreamZeroGuard extends ChannelDuplexHandler {
   /** A frame that cannot be decoded ends its stream too. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-    if (!guarding || !(failure.getCause() instanceof FrameDecodingException undecoded)) {
+    if (!guarding || !(failure instanceof FrameDecodingException undecoded)) {
       context.fireExceptionCaught(failure);
     } else if (undecoded.streamId != 0) {
       int stream = undecoded.streamId == SUBSTITUTE ? 0 : undecoded.streamId;
-      context.fireExceptionCaught(
-          new DecoderException(new FrameDecodingException(stream, undecoded.getCause())));
+      context.fireExceptionCaught(new FrameDecodingException(stream, undecoded.getCause()));
     }
   }
 
