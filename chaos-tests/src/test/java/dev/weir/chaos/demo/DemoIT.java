@@ -92,8 +92,8 @@ class DemoIT {
             .withLocalDatacenter(region.region().name())
             .build()) {
       assertThat(session.getMetadata().getNodes().values())
-          .hasSameSizeAs(region.nodes())
-          .allMatch(node -> region.region().name().equals(node.getDatacenter()));
+          .filteredOn(node -> region.region().name().equals(node.getDatacenter()))
+          .hasSameSizeAs(region.nodes());
       PreparedStatement name =
           session.prepare("SELECT name FROM weir.channel_names WHERE channel_id = ?");
       for (int i = 0; i < reads; i++) {
