@@ -40,14 +40,15 @@ final class Corpus {
   private static final double MOST_CONTRADICTED = 0.25;
 
   private final Testbed testbed;
+  private final String keyspace;
   private final Path file;
   private final List<CorpusStep> steps;
 
   Corpus(Testbed testbed, Path directory) throws IOException {
     this.testbed = testbed;
     DatabaseSession database = testbed.database();
-    String keyspace = database.newKeyspaceName();
-    // The corpus begins by dropping its keyspace.
+    keyspace = database.newKeyspaceName();
+    // A run begins by dropping its keyspace, which a user may do only with one that it has created.
     String replication = database.createKeyspace(keyspace);
     List<String> statements = CorpusStep.statements();
     assertThat(statements).hasSizeGreaterThanOrEqualTo(300);
@@ -69,6 +70,7 @@ final class Corpus {
     DatabaseSession database = testbed.database();
     Transcript direct =
         run.driver().run(file, database, database.target().address(), run.configured());
+    database.createKeyspace(keyspace);
     double requests = testbed.metric(REQUESTS);
     Transcript proxied =
         run.driver().run(file, database, testbed.endpoints().getFirst(), run.configured());

@@ -93,7 +93,11 @@ final class DatabaseSession implements AutoCloseable {
   @Override
   public void close() {
     try (session) {
-      keyspaces.forEach(name -> session.execute("DROP KEYSPACE IF EXISTS " + name));
+      // Even IF EXISTS needs a permission, which ends with the keyspace.
+      session.execute("SELECT keyspace_name FROM system_schema.keyspaces").all().stream()
+          .map(row -> row.getString(0))
+          .filter(keyspaces::contains)
+          .forEach(name -> session.execute("DROP KEYSPACE " + name));
     }
   }
 }
