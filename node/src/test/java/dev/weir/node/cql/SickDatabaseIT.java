@@ -103,6 +103,8 @@ class SickDatabaseIT {
             .withString(DefaultDriverOption.PROTOCOL_VERSION, "V4")
             .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
+            // After an undecodable frame, the driver decodes the next one when more bytes arrive.
+            .withDuration(DefaultDriverOption.HEARTBEAT_INTERVAL, Duration.ofSeconds(1))
             .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
             .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0);
     try (var relay = new DatabaseRelay(SharedCassandra.get().contactPoint());
