@@ -39,7 +39,9 @@ class ArchitectureTest {
       Set.of(
           "dev.weir.node.auth",
           "dev.weir.node.sharedanswers",
+          "dev.weir.node.breaker",
           "dev.weir.node.budget",
+          "dev.weir.node.copy.missed",
           "dev.weir.node.requests",
           "dev.weir.node.overrides",
           "dev.weir.node.text",
@@ -69,7 +71,7 @@ class ArchitectureTest {
     "ch.qos.logback.., dev.weir.node.logging",
     "org.jgroups.., 'dev.weir.node.cluster,dev.weir.node.ownership,dev.weir.node.bridge'",
     "org.infinispan.., dev.weir.node.ownership",
-    "io.github.resilience4j.., dev.weir.node.failover",
+    "io.github.resilience4j.., 'dev.weir.node.breaker,dev.weir.node.failover'",
     "io.opentelemetry.., dev.weir.node.tracing",
     "me.tongfei.., dev.weir.node.cli",
   })
@@ -94,7 +96,9 @@ class ArchitectureTest {
     "admission",
     "coalesce",
     "sharedanswers",
+    "breaker",
     "budget",
+    "copy.missed",
     "requests",
     "tracing",
     "failover",

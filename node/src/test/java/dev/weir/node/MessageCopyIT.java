@@ -12,6 +12,7 @@ import dev.weir.messages.Message;
 import dev.weir.messages.Slice;
 import dev.weir.node.CopiedTable.Key;
 import dev.weir.node.copy.messages.MessageMapping;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableCopier;
 import dev.weir.topology.ChannelId;
@@ -80,7 +81,7 @@ class MessageCopyIT {
   }
 
   private void repair(Key key) {
-    assertThat(copier.repair(key.row(), table)).isTrue();
+    assertThat(copier.repair(key.row(), MissedWrite.PLAIN, table)).isTrue();
   }
 
   @Test
@@ -129,7 +130,7 @@ class MessageCopyIT {
     Key last = table.key(channel, NEW, 1_099);
     table.run("DELETE FROM chat" + last.where().replace("message_id =", "message_id <"));
     table.set(last, "content = 'left'");
-    assertThat(copier.repair(last.partition(), table)).isTrue();
+    assertThat(copier.repair(last.partition(), MissedWrite.PLAIN, table)).isTrue();
 
     assertThat(table.ask(new History(new ChannelId(channel), Slice.newest(), 10)).messages())
         .extracting(Message::content)
@@ -182,7 +183,7 @@ class MessageCopyIT {
     assertThat(table.stored(key)).isEmpty();
 
     table.run(CopiedTable.insertion(key));
-    assertThat(copier.repair(key.row(), table)).isFalse();
+    assertThat(copier.repair(key.row(), MissedWrite.PLAIN, table)).isFalse();
     assertThat(copier.copy(RING, table).failures())
         .singleElement()
         .satisfies(failure -> assertThat(failure.error()).contains("deleted in Weir"));
@@ -221,9 +222,11 @@ class MessageCopyIT {
             "message_id = " + deleted.id() + ": only Weir has it",
             "message_id = " + inOtherChannel.id() + ": only Weir has it",
             "message_id = " + missing.id() + ": it is missing in Weir, or was deleted there");
-    assertThat(table.repairsNeeded).hasSize(4).allMatch(key -> copier.repair(key, table));
+    assertThat(table.repairsNeeded)
+        .hasSize(4)
+        .allMatch(key -> copier.repair(key, MissedWrite.PLAIN, table));
     repair(own);
-    assertThat(copier.repair(own.partition(), table)).isTrue();
+    assertThat(copier.repair(own.partition(), MissedWrite.PLAIN, table)).isTrue();
 
     assertThat(table.differences(copier)).isEmpty();
     assertThat(table.stored(own)).isPresent();
@@ -241,7 +244,7 @@ class MessageCopyIT {
     assertThat(table.differences(copier)).hasSize(3).allMatch(text -> text.contains("it is kept"));
     assertThat(table.repairsNeeded).isEmpty();
 
-    assertThat(copier.repair(second.partition(), table)).isTrue();
+    assertThat(copier.repair(second.partition(), MissedWrite.PLAIN, table)).isTrue();
     assertThat(table.stored(second)).isEmpty();
     assertThat(table.stored(first)).isPresent();
   }
@@ -279,7 +282,7 @@ class MessageCopyIT {
         .extracting(RangeResult.Failure::range)
         .containsExactlyInAnyOrder(table.rangeOf(expiring), table.rangeOf(large));
     assertThat(table.stored(fine)).isPresent();
-    assertThat(copier.repair(large.row(), table)).isFalse();
+    assertThat(copier.repair(large.row(), MissedWrite.PLAIN, table)).isFalse();
     assertThat(table.differences(copier))
         .satisfiesExactlyInAnyOrder(
             text -> assertThat(text).contains("mentions has a TTL"),
@@ -304,7 +307,7 @@ class MessageCopyIT {
     copy();
     table.ask(new Edit(new ChannelId(channel), key.id(), Body.of("mine"), table.wall.micros()));
 
-    assertThat(copier.repair(key.row(), table)).isFalse();
+    assertThat(copier.repair(key.row(), MissedWrite.PLAIN, table)).isFalse();
 
     assertThat(table.stored(key).orElseThrow().content()).isEqualTo("mine");
     assertThat(table.differences(copier)).singleElement().asString().contains("another writer");
@@ -318,9 +321,9 @@ class MessageCopyIT {
     table.set(key, "content = 'late'");
     TableCopier deleting = table.copier(Map.of("without-author", "deleted"));
 
-    assertThat(copier.repair(key.row(), table)).isFalse();
+    assertThat(copier.repair(key.row(), MissedWrite.PLAIN, table)).isFalse();
     assertThat(table.differences(deleting)).singleElement().asString().endsWith("only Weir has it");
-    assertThat(deleting.repair(key.row(), table)).isTrue();
+    assertThat(deleting.repair(key.row(), MissedWrite.PLAIN, table)).isTrue();
 
     assertThat(table.stored(key)).isEmpty();
     assertThat(table.differences(deleting)).isEmpty();
@@ -333,7 +336,7 @@ class MessageCopyIT {
     copy();
     table.run(CopiedTable.insertion(second));
 
-    assertThat(copier.repair(second.row(), table)).isFalse();
+    assertThat(copier.repair(second.row(), MissedWrite.PLAIN, table)).isFalse();
     assertThat(table.differences(copier))
         .singleElement()
         .asString()

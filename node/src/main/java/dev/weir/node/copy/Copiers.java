@@ -91,11 +91,12 @@ final class Copiers {
   }
 
   private TableCopier between(CqlTable source, CqlTable target) {
-    List<String> obstacles = SchemaComparison.of(source.shape(), target.shape()).obstacles();
+    var rules = spec.rules(source.shape().keyspace() + "." + source.shape().name());
+    List<String> obstacles = SchemaComparison.of(source.shape(), target.shape(), rules).obstacles();
     if (!obstacles.isEmpty()) {
       throw Problems.refused(String.join("; ", obstacles));
     }
-    return new CqlTableCopier(source, target, pacer, host.clock());
+    return new CqlTableCopier(source, target, rules, () -> false, pacer, host.clock());
   }
 
   private static CqlTable side(CqlSession session, String table, String side) {

@@ -96,7 +96,7 @@ public final class CopyOperations {
 
   private CopyPlanView plan(CopySpec spec) {
     tables.control().read().ifPresent(record -> requireFree(record, spec));
-    CopyPlanView view = CopyPlanner.plan(spec, host);
+    CopyPlanView view = CopyPlanner.plan(spec, host, false);
     if (view.obstacles().isEmpty()) {
       List<Plan.Table> parts =
           view.tables().stream()

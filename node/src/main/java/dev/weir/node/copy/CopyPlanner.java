@@ -44,8 +44,17 @@ final class CopyPlanner {
     this.sessions = sessions;
   }
 
-  /** Opens sessions of its own. Blocks for seconds. */
-  static CopyPlanView plan(CopySpec spec, CopyHost host) {
+  /** Says why a saved plan cannot start now, such as rows in the target. Blocks. */
+  static List<String> obstaclesToStart(CopySpec spec, CopyHost host) {
+    return List.of();
+  }
+
+  /**
+   * Opens sessions of its own. Blocks for seconds.
+   *
+   * @param isRunning whether this copy has started, so that the target's rows are its own
+   */
+  static CopyPlanView plan(CopySpec spec, CopyHost host, boolean isRunning) {
     try (CopySessions sessions = new CopySessions(spec, host)) {
       sessions.connectTarget();
       return new CopyPlanner(spec, host, sessions).view();
@@ -88,7 +97,8 @@ final class CopyPlanner {
     } else if (target.isPresent()) {
       Optional<TableShape> other = Copiers.shape(target.get(), name);
       // A missing table will be created like the source's, so the same losses apply.
-      SchemaComparison comparison = SchemaComparison.of(shape, other.orElse(shape));
+      SchemaComparison comparison =
+          SchemaComparison.of(shape, other.orElse(shape), spec.rules(name));
       obstacles.addAll(comparison.obstacles());
       notKept.addAll(comparison.losses());
       if (other.isPresent() && !isEmpty(target.get(), shape)) {

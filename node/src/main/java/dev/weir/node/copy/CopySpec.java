@@ -2,6 +2,8 @@ package dev.weir.node.copy;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.copy.messages.MessageMapping;
+import dev.weir.node.copy.rows.TableRules;
+import dev.weir.node.copy.state.Plan;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -76,6 +78,29 @@ record CopySpec(
     }
     int thousands = List.of("", "K", "M", "G").indexOf(size.group(2));
     return Long.parseLong(size.group(1)) << (10 * thousands);
+  }
+
+  /** Returns a saved plan's file. Its {@link #tables} are the plan's, without any {@code *}. */
+  static CopySpec of(Plan plan) {
+    return parse(plan.spec());
+  }
+
+  TableRules rules(String table) {
+    return new TableRules(Optional.empty(), Optional.empty(), false);
+  }
+
+  /** Returns the keyspaces that the file names as {@code KEYSPACE.*}. */
+  List<String> wholeKeyspaces() {
+    return List.of();
+  }
+
+  /**
+   * Whether a running copy may go on with {@code next}: it has the same target, and keeps each rule
+   * for this copy's tables. It may add rules, and allow overwriting. The caller compares the
+   * tables.
+   */
+  boolean isAmendedBy(CopySpec next) {
+    return json.equals(next.json);
   }
 
   /** Names the target for people. */

@@ -1,5 +1,6 @@
 package dev.weir.node.copy;
 
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.MissedKeyTable;
@@ -41,7 +42,21 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
   }
 
   @Override
-  public void onKey(String table, List<ByteBuffer> key, boolean unsettled) {
+  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {}
+
+  @Override
+  public boolean admitBelowQuorum() {
+    return true;
+  }
+
+  @Override
+  public void onUnknownRows(String table, String reason) {
+    onUnknownRows(reason);
+  }
+
+  @Override
+  public void onKey(String table, List<ByteBuffer> key, MissedWrite write) {
+    boolean unsettled = write.belowQuorum();
     if (!buffer.add(table, key, unsettled)) {
       onUnknownRows(host.node() + " missed more keys than it could list");
     }
@@ -61,7 +76,7 @@ final class MissedKeys implements MirrorPlan.MissedWrites {
     if (buffer.isHalfFull()) {
       flush();
     }
-    onKey(table, key, false);
+    onKey(table, key, MissedWrite.PLAIN);
   }
 
   /** Writes every key so far. */

@@ -1,6 +1,7 @@
 package dev.weir.node.copy;
 
 import dev.weir.node.copy.RepairRound.Repair;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.state.CopyRecord;
@@ -183,7 +184,7 @@ final class Repairs {
     try {
       guard.run();
       KeyPrefix key = new KeyPrefix(repair.rows().values());
-      if (run.copiers().of(table).rows().repair(key, progress(table, guard))) {
+      if (run.copiers().of(table).rows().repair(key, MissedWrite.PLAIN, progress(table, guard))) {
         round.succeeded(repair);
         run.metrics().repaired.increment();
       } else {

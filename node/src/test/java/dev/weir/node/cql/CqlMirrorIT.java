@@ -19,6 +19,7 @@ import com.datastax.oss.protocol.internal.request.Startup;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.cql.mirror.Mirror;
 import dev.weir.node.cql.mirror.MirrorPlan;
 import dev.weir.node.cql.protocol.Frame;
@@ -96,7 +97,21 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Override
-  public void onKey(String table, List<ByteBuffer> key, boolean unsettled) {
+  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {}
+
+  @Override
+  public boolean admitBelowQuorum() {
+    return true;
+  }
+
+  @Override
+  public void onUnknownRows(String table, String reason) {
+    onUnknownRows(reason);
+  }
+
+  @Override
+  public void onKey(String table, List<ByteBuffer> key, MissedWrite write) {
+    boolean unsettled = write.belowQuorum();
     missed.add(key.getFirst().getInt(0) + (unsettled ? " unsettled" : ""));
   }
 

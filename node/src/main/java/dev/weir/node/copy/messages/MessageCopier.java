@@ -1,5 +1,6 @@
 package dev.weir.node.copy.messages;
 
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.FailureList;
@@ -117,7 +118,12 @@ final class MessageCopier implements TableCopier {
   }
 
   @Override
-  public boolean repair(KeyPrefix key, RangeProgress progress) {
+  public boolean recheck(KeyPrefix key, MissedWrite write, RangeProgress progress) {
+    return repair(key, write, progress);
+  }
+
+  @Override
+  public boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress) {
     Runnable onRead = () -> progress.onRows(0);
     var repair = new MessageRepair(source, target, finder, onRead);
     Optional<RowKey> row = source.keys().of(key);

@@ -5,14 +5,29 @@ import java.util.List;
 /**
  * The outcome of the work on a range.
  *
- * @param rows the source's rows that were copied or compared
+ * @param rows the source's rows that were copied or compared, outside the failures' tokens
  * @param failures the parts that were left out; at most {@value #MAX_LISTED}, which may be merged
  * @param differing the rows with a lasting difference
  * @param examples describes at most {@value #MAX_LISTED} of them, by key and column, without values
  * @param changing the rows that differed, but changed between all looks
+ * @param guessed the elements and row markers whose TTL stems from a rule of the operator's file
+ * @param leftOut the rows that the operator's file leaves out of a copy into Weir
  */
 public record RangeResult(
-    long rows, List<Failure> failures, long differing, List<String> examples, long changing) {
+    long rows,
+    List<Failure> failures,
+    long differing,
+    List<String> examples,
+    long changing,
+    long guessed,
+    long leftOut) {
+
+  /** Returns a result without guessed TTLs or rows that were left out. */
+  public RangeResult(
+      long rows, List<Failure> failures, long differing, List<String> examples, long changing) {
+    this(rows, failures, differing, examples, changing, 0, 0);
+  }
+
   public static final int MAX_LISTED = 10;
 
   /** Which database failed. */

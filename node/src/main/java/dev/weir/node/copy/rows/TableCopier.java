@@ -1,5 +1,7 @@
 package dev.weir.node.copy.rows;
 
+import dev.weir.node.copy.missed.MissedWrite;
+
 /**
  * Copies, compares and repairs the rows of one table. Thread-safe; methods block. Each may run any
  * number of times, beside the application's writes.
@@ -18,5 +20,11 @@ public interface TableCopier {
    * @return false if the rows still differ, so that the repair has to run again later
    * @throws RuntimeException if a database fails
    */
-  boolean repair(KeyPrefix key, RangeProgress progress);
+  boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress);
+
+  /**
+   * Like {@link #repair}, but reads all replicas of both sides, and leaves tombstones for a late
+   * write. It returns true only if one look has found the rows equal.
+   */
+  boolean recheck(KeyPrefix key, MissedWrite write, RangeProgress progress);
 }

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.mirror;
 
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.RowAccess;
@@ -107,7 +108,10 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
       StatementKeys statement, MirrorPlan.MissedWrites missed, boolean unsettled) {
     Optional<List<List<ByteBuffer>>> keys = statement.rows();
     for (List<ByteBuffer> key : keys.orElse(List.of())) {
-      missed.onKey(statement.access().table(), copyOf(key), unsettled);
+      missed.onKey(
+          statement.access().table(),
+          copyOf(key),
+          unsettled ? MissedWrite.BELOW_QUORUM : MissedWrite.PLAIN);
     }
     return keys.isPresent();
   }

@@ -114,7 +114,8 @@ public final class Mirror {
         dropped.sum(),
         unfinished.queued(),
         targetReads.sum(),
-        fallbackReads.sum());
+        fallbackReads.sum(),
+        atSource.get());
   }
 
   Optional<Active> active() {

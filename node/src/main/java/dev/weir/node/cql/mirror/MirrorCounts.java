@@ -10,6 +10,7 @@ package dev.weir.node.cql.mirror;
  * @param targetReads the reads that the target answered
  * @param fallbackReads the turned reads that the source answered, because the target failed or was
  *     slow
+ * @param underWay the writes to copied tables that await the source's answer
  */
 public record MirrorCounts(
     long mirrored,
@@ -17,4 +18,5 @@ public record MirrorCounts(
     long dropped,
     long queued,
     long targetReads,
-    long fallbackReads) {}
+    long fallbackReads,
+    long underWay) {}

@@ -1,5 +1,6 @@
 package dev.weir.node.cql.mirror;
 
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.cql.upstream.Database;
 import java.nio.ByteBuffer;
 import java.time.InstantSource;
@@ -56,11 +57,24 @@ public record MirrorPlan(
      * Reports rows to copy again.
      *
      * @param key the partition key and any leading clustering columns, in buffers of their own
-     * @param unsettled whether the first database may still apply the write later
      */
-    void onKey(String table, List<ByteBuffer> key, boolean unsettled);
+    void onKey(String table, List<ByteBuffer> key, MissedWrite write);
 
-    /** Reports a change to unknown rows, which only a comparison can find. */
+    /**
+     * Reports every write that may have changed a copied table, once the source has answered.
+     *
+     * @param keys as for {@link #onKey}; none if they are unknown
+     * @param rowsSinceMillis as in {@link MissedWrite}
+     */
+    void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis);
+
+    /** Notes a write below a quorum. Returns false if it has to be missed instead of mirrored. */
+    boolean admitBelowQuorum();
+
+    /** Reports a change to unknown rows of one table. */
+    void onUnknownRows(String table, String reason);
+
+    /** Reports a change to unknown rows of any table, which only a comparison can find. */
     void onUnknownRows(String reason);
   }
 }

@@ -8,6 +8,7 @@ import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import dev.weir.node.budget.RetryBudget;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.RowAccess;
@@ -61,7 +62,21 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   }
 
   @Override
-  public void onKey(String table, List<ByteBuffer> key, boolean unsettled) {
+  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {}
+
+  @Override
+  public boolean admitBelowQuorum() {
+    return true;
+  }
+
+  @Override
+  public void onUnknownRows(String table, String reason) {
+    onUnknownRows(reason);
+  }
+
+  @Override
+  public void onKey(String table, List<ByteBuffer> key, MissedWrite write) {
+    boolean unsettled = write.belowQuorum();
     reported.add(key.stream().map(UTF_8::decode).collect(Collectors.joining("/")));
   }
 

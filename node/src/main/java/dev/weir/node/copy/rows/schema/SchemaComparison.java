@@ -9,6 +9,7 @@ import com.datastax.oss.driver.api.core.type.SetType;
 import com.datastax.oss.driver.api.core.type.TupleType;
 import com.datastax.oss.driver.api.core.type.UserDefinedType;
 import com.datastax.oss.driver.api.core.type.VectorType;
+import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.schema.Column.Kind;
 import dev.weir.node.copy.rows.schema.Column.Role;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
     losses = List.copyOf(losses);
   }
 
-  public static SchemaComparison of(TableShape source, TableShape target) {
+  public static SchemaComparison of(TableShape source, TableShape target, TableRules rules) {
     return new SchemaComparison(
         named(source, obstacles(source, target)), named(source, losses(source, target)));
   }

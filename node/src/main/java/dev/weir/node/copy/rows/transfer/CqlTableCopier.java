@@ -1,5 +1,6 @@
 package dev.weir.node.copy.rows.transfer;
 
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.FailureList;
@@ -9,6 +10,7 @@ import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.read.RowScan;
 import dev.weir.node.copy.rows.read.TableReader;
@@ -19,6 +21,7 @@ import dev.weir.node.copy.rows.schema.SchemaComparison;
 import dev.weir.node.copy.rows.schema.TableShape;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Copies a table into one with the same columns. Values pass as bytes, and are never decoded. */
@@ -49,10 +52,18 @@ public final class CqlTableCopier implements TableCopier {
   /**
    * Does not block.
    *
+   * @param quorumSuffices whether every write that was mirrored so far has reached a quorum of the
+   *     source; ask it after the read of the target
    * @throws IllegalArgumentException if the schemas have an obstacle
    */
-  public CqlTableCopier(CqlTable source, CqlTable target, Pacer pacer, CopyClock clock) {
-    List<String> obstacles = SchemaComparison.of(source.shape(), target.shape()).obstacles();
+  public CqlTableCopier(
+      CqlTable source,
+      CqlTable target,
+      TableRules rules,
+      BooleanSupplier quorumSuffices,
+      Pacer pacer,
+      CopyClock clock) {
+    List<String> obstacles = SchemaComparison.of(source.shape(), target.shape(), rules).obstacles();
     if (!obstacles.isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", obstacles));
     }
@@ -84,7 +95,12 @@ public final class CqlTableCopier implements TableCopier {
   }
 
   @Override
-  public boolean repair(KeyPrefix key, RangeProgress progress) {
+  public boolean recheck(KeyPrefix key, MissedWrite write, RangeProgress progress) {
+    return repair(key, write, progress);
+  }
+
+  @Override
+  public boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress) {
     var search = new Search(progress);
     var isEqual = new AtomicBoolean(true);
     try (var batches = new WriteBatches(target, pacer, clock, REFUSAL_FAILS)) {

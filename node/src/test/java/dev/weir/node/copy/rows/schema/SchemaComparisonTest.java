@@ -10,15 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.internal.core.type.UserDefinedTypeBuilder;
+import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.schema.Column.Role;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SchemaComparisonTest {
 
   @Test
   void equalTables_haveNoObstacle() {
-    var comparison = SchemaComparison.of(with(place("a", INT)), with(place("b", INT)));
+    var comparison = compare(with(place("a", INT)), with(place("b", INT)));
 
     assertThat(comparison.obstacles()).isEmpty();
     assertThat(comparison.losses())
@@ -46,8 +48,7 @@ final class SchemaComparisonTest {
             .columns();
 
     assertThat(
-            SchemaComparison.of(
-                    source, new TableShape("chat", "messages", columns, 60, List.of("it is odd")))
+            compare(source, new TableShape("chat", "messages", columns, 60, List.of("it is odd")))
                 .obstacles())
         .map(text -> text.substring("chat.messages: ".length()))
         .containsExactly(
@@ -66,12 +67,12 @@ final class SchemaComparisonTest {
   void timesThatASideDoesNotTell_areLosses() {
     TableShape timed = with(listOf(TEXT));
 
-    assertThat(SchemaComparison.of(timed.withoutElementTimes(), timed).losses())
+    assertThat(compare(timed.withoutElementTimes(), timed).losses())
         .hasSize(3)
         .first()
         .asString()
         .startsWith("chat.messages: the source does not tell the write times and TTLs of value;");
-    assertThat(SchemaComparison.of(timed, timed.withoutElementTimes()).losses().subList(0, 2))
+    assertThat(compare(timed, timed.withoutElementTimes()).losses().subList(0, 2))
         .satisfiesExactly(
             loss -> assertThat(loss).contains("only the values are compared"),
             loss -> assertThat(loss).contains("get the time of the copy"));
@@ -87,5 +88,10 @@ final class SchemaComparisonTest {
 
   private static DataType place(String keyspace, DataType field) {
     return new UserDefinedTypeBuilder(keyspace, "place").withField("x", field).build();
+  }
+
+  private static SchemaComparison compare(TableShape source, TableShape target) {
+    return SchemaComparison.of(
+        source, target, new TableRules(Optional.empty(), Optional.empty(), false));
   }
 }

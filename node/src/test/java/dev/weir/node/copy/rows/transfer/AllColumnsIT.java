@@ -5,6 +5,7 @@ import static dev.weir.node.copy.rows.transfer.TablePair.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.schema.CqlTable;
@@ -142,7 +143,9 @@ final class AllColumnsIT {
     assertThat(table.compare())
         .extracting(RangeResult::differing, RangeResult::examples, RangeResult::changing)
         .containsExactly(1L, List.of(told), 0L);
-    assertThat(table.needRepair).singleElement().matches(key -> table.copier().repair(key, table));
+    assertThat(table.needRepair)
+        .singleElement()
+        .matches(key -> table.copier().repair(key, MissedWrite.PLAIN, table));
     table.assertEqual();
   }
 

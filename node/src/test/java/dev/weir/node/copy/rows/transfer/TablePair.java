@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.TwoKeyspaces;
 import dev.weir.node.copy.rows.schema.Column;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +80,13 @@ final class TablePair implements RangeProgress {
   }
 
   TableCopier copier() {
-    return new CqlTableCopier(source, target, new Pacer(clock), clock);
+    return new CqlTableCopier(
+        source,
+        target,
+        new TableRules(Optional.empty(), Optional.empty(), false),
+        () -> false,
+        new Pacer(clock),
+        clock);
   }
 
   RangeResult copy() {
@@ -93,7 +102,7 @@ final class TablePair implements RangeProgress {
   }
 
   boolean repair(int... key) {
-    return copier().repair(key(key), this);
+    return copier().repair(key(key), MissedWrite.PLAIN, this);
   }
 
   /** Checks values, and the write times and TTLs that both sides tell, by reads of its own. */

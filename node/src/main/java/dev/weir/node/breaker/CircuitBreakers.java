@@ -1,4 +1,4 @@
-package dev.weir.node.failover;
+package dev.weir.node.breaker;
 
 import dev.weir.messages.Ticker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
@@ -11,15 +11,15 @@ import java.time.ZoneOffset;
 import java.util.concurrent.TimeUnit;
 
 /** Configures Resilience4j breakers that use the node's clock and start no thread. */
-final class CircuitBreakers {
+public final class CircuitBreakers {
 
   /** A breaker opens at this percentage of failed or slow calls. */
-  static final float THRESHOLD = 50;
+  public static final float THRESHOLD = 50;
 
   private CircuitBreakers() {}
 
   /** The settings that all breakers share. {@code size} is in calls or in seconds of the clock. */
-  static CircuitBreakerConfig.Builder config(
+  public static CircuitBreakerConfig.Builder config(
       TickerClock clock, SlidingWindowType window, int size, int minCalls) {
     return CircuitBreakerConfig.custom()
         .slidingWindow(size, minCalls, window, SlidingWindowSynchronizationStrategy.SYNCHRONIZED)
@@ -34,19 +34,19 @@ final class CircuitBreakers {
    * Adapts a {@link Ticker} for Resilience4j, optionally sped up. Resilience4j's windows slide in
    * whole seconds, so a tenfold speed makes them slide in tenths.
    */
-  static final class TickerClock extends Clock {
+  public static final class TickerClock extends Clock {
 
     private final Ticker ticker;
     private final int speed;
     private final long originNanos;
 
-    TickerClock(Ticker ticker, int speed) {
+    public TickerClock(Ticker ticker, int speed) {
       this.ticker = ticker;
       this.speed = speed;
       this.originNanos = ticker.nanos();
     }
 
-    long nanos() {
+    public long nanos() {
       return (ticker.nanos() - originNanos) * speed;
     }
 
@@ -67,11 +67,11 @@ final class CircuitBreakers {
   }
 
   /** Reports a failure to a Resilience4j breaker. Never thrown. */
-  static final class BreakerSignal extends Exception {
+  public static final class BreakerSignal extends Exception {
 
     private static final long serialVersionUID = 1;
 
-    BreakerSignal(String message) {
+    public BreakerSignal(String message) {
       super(message, null, false, false);
     }
   }
