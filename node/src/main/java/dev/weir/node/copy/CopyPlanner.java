@@ -57,8 +57,48 @@ final class CopyPlanner {
   static CopyPlanView plan(CopySpec spec, CopyHost host, boolean isRunning) {
     try (CopySessions sessions = new CopySessions(spec, host)) {
       sessions.connectTarget();
-      return new CopyPlanner(spec, host, sessions).view();
+      List<String> obstacles = new ArrayList<>();
+      CopySpec expanded = spec.withTables(expand(spec, host, sessions.source(), obstacles));
+      CopyPlanner planner = new CopyPlanner(expanded, host, sessions);
+      planner.obstacles.addAll(obstacles);
+      return planner.view();
     }
+  }
+
+  /** Replaces each {@code KEYSPACE.*} by its tables. The driver lists views apart from them. */
+  private static List<String> expand(
+      CopySpec spec, CopyHost host, CqlSession source, List<String> obstacles) {
+    Set<String> tables = new LinkedHashSet<>();
+    for (String name : spec.tables()) {
+      String keyspace = CopySessions.keyspaceOf(name);
+      if (!name.endsWith("*")) {
+        tables.add(name);
+      } else if (keyspace.equals(host.source().keyspace())) {
+        obstacles.add("%s is Weir's own keyspace; take %s out of tables".formatted(keyspace, name));
+      } else {
+        List<String> found =
+            CopySessions.keyspace(source, name).stream()
+                .flatMap(whole -> whole.getTables().keySet().stream())
+                .map(table -> keyspace + "." + table.asInternal())
+                .sorted()
+                .toList();
+        tables.addAll(found);
+        if (found.isEmpty()) {
+          obstacles.add("the source has no tables in the keyspace " + keyspace);
+        }
+      }
+    }
+    List<String> names = List.copyOf(tables);
+    if (names.size() > CopySpec.MAX_TABLES) {
+      obstacles.add(
+          "tables names %d tables, and a copy takes at most %d; copy them in parts"
+              .formatted(names.size(), CopySpec.MAX_TABLES));
+      return List.of();
+    }
+    Stream.of(spec.elementTtl(), spec.rowTtl())
+        .flatMap(rule -> rule.strayEntries(names))
+        .forEach(obstacles::add);
+    return names;
   }
 
   private CopyPlanView view() {

@@ -17,16 +17,26 @@ import tools.jackson.databind.json.JsonMapper;
  * The operator's file. It has either {@code to} or {@code into}.
  *
  * @param json the file in a normal form
- * @param tables {@code keyspace.table}, without quotes
+ * @param tables {@code keyspace.table}, without quotes; also {@code keyspace.*}, until a plan has
+ *     replaced it
+ * @param wholeKeyspaces the keyspaces that the file names as {@code KEYSPACE.*}
  * @param to the second database
  * @param into the columns that become Weir's own messages
+ * @param overwrites whether the target's own rows may be overwritten and deleted
  */
 record CopySpec(
     String json,
     List<String> tables,
+    List<String> wholeKeyspaces,
     Optional<TargetSpec> to,
     Optional<MessageMapping> into,
-    long rangeBytes) {
+    long rangeBytes,
+    TtlRule elementTtl,
+    TtlRule rowTtl,
+    boolean overwrites) {
+
+  static final int MAX_TABLES = 1_000;
+  static final String TABLE = "\\w{1,48}\\.(\\w{1,222}|\\*)";
 
   private static final long DEFAULT_RANGE_BYTES = 64L << 20;
   private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,8}) ?(|K|M|G)I?B?");
@@ -37,19 +47,36 @@ record CopySpec(
    * @throws WeirException {@code INVALID_ARGUMENT}
    */
   static CopySpec parse(String json) {
-    SpecFields file = new SpecFields(tree(json), "").allowing("tables", "to", "into", "range-size");
-    List<String> tables = file.list("tables", CopySpec::table);
+    SpecFields file = new SpecFields(tree(json), "");
+    file.allowing("tables", "to", "into", "range-size", "element-ttl", "row-ttl", "overwrite");
+    List<String> tables = file.list("tables", MAX_TABLES, CopySpec::table);
+    List<String> whole =
+        tables.stream().filter(name -> name.endsWith("*")).map(CopySessions::keyspaceOf).toList();
     Optional<TargetSpec> to = file.section("to").map(TargetSpec::parse);
     Optional<MessageMapping> into =
         file.section("into").map(SpecFields::texts).map(MessageMapping::parse);
     if (to.isPresent() == into.isPresent()) {
       throw file.wrong("to", "give either to or into");
     }
-    if (into.isPresent() && tables.size() > 1) {
+    if (into.isPresent() && (tables.size() > 1 || !whole.isEmpty())) {
       throw file.wrong("tables", "into takes one table");
     }
+    for (String key : List.of("element-ttl", "row-ttl")) {
+      if (into.isPresent() && file.object().has(key)) {
+        throw file.wrong(key, "applies only with to");
+      }
+    }
     long rangeBytes = file.optional("range-size", CopySpec::bytes).orElse(DEFAULT_RANGE_BYTES);
-    return new CopySpec(file.object().toString(), tables, to, into, rangeBytes);
+    return new CopySpec(
+        file.object().toString(),
+        tables,
+        whole,
+        to,
+        into,
+        rangeBytes,
+        TtlRule.parse(file, "element-ttl", tables),
+        TtlRule.parse(file, "row-ttl", tables),
+        file.flag("overwrite").orElse(false));
   }
 
   private static JsonNode tree(String json) {
@@ -68,7 +95,7 @@ record CopySpec(
     if (name.matches("system(_\\w+)?\\..*")) {
       throw new IllegalArgumentException("'%s' belongs to the database itself".formatted(name));
     }
-    return SpecFields.matching("\\w{1,48}\\.\\w{1,222}", "KEYSPACE.TABLE").apply(name);
+    return SpecFields.matching(TABLE, "KEYSPACE.TABLE or KEYSPACE.*").apply(name);
   }
 
   private static long bytes(String text) {
@@ -82,25 +109,28 @@ record CopySpec(
 
   /** Returns a saved plan's file. Its {@link #tables} are the plan's, without any {@code *}. */
   static CopySpec of(Plan plan) {
-    return parse(plan.spec());
+    return parse(plan.spec()).withTables(plan.tables().stream().map(Plan.Table::name).toList());
+  }
+
+  CopySpec withTables(List<String> names) {
+    return new CopySpec(
+        json, names, wholeKeyspaces, to, into, rangeBytes, elementTtl, rowTtl, overwrites);
   }
 
   TableRules rules(String table) {
-    return new TableRules(Optional.empty(), Optional.empty(), false);
-  }
-
-  /** Returns the keyspaces that the file names as {@code KEYSPACE.*}. */
-  List<String> wholeKeyspaces() {
-    return List.of();
+    return new TableRules(elementTtl.of(table), rowTtl.of(table), overwrites);
   }
 
   /**
    * Whether a running copy may go on with {@code next}: it has the same target, and keeps each rule
-   * for this copy's tables. It may add rules, and allow overwriting. The caller compares the
-   * tables.
+   * for this copy's tables. It may add rules, and allow or forbid overwriting. The caller compares
+   * the tables.
    */
   boolean isAmendedBy(CopySpec next) {
-    return json.equals(next.json);
+    return to.equals(next.to)
+        && tree(json).path("into").equals(tree(next.json).path("into"))
+        && elementTtl.isKeptBy(next.elementTtl, tables)
+        && rowTtl.isKeptBy(next.rowTtl, tables);
   }
 
   /** Names the target for people. */

@@ -15,8 +15,6 @@ import tools.jackson.databind.JsonNode;
  */
 record SpecFields(JsonNode object, String prefix) {
 
-  private static final int MAX_LIST = 64;
-
   /** Refuses any other key, because a misspelled one would silently turn a setting off. */
   SpecFields allowing(String... keys) {
     for (String key : object.propertyNames()) {
@@ -45,10 +43,14 @@ record SpecFields(JsonNode object, String prefix) {
     return optional(key, parser).orElseThrow(() -> wrong(key, "missing"));
   }
 
-  <T> List<T> list(String key, Function<String, T> parser) {
+  Optional<Boolean> flag(String key) {
+    return optional(key, matching("true|false", "true or false")).map(Boolean::parseBoolean);
+  }
+
+  <T> List<T> list(String key, int limit, Function<String, T> parser) {
     JsonNode values = object.path(key);
-    if (!values.isArray() || values.isEmpty() || values.size() > MAX_LIST) {
-      throw wrong(key, "give a list of 1 to %d values".formatted(MAX_LIST));
+    if (!values.isArray() || values.isEmpty() || values.size() > limit) {
+      throw wrong(key, "give a list of 1 to %d values".formatted(limit));
     }
     return values.valueStream().map(value -> parse(key, value, parser)).distinct().toList();
   }

@@ -25,6 +25,7 @@ record TargetSpec(
     Optional<User> user,
     Optional<TlsFiles> tls) {
 
+  private static final int MAX_CONTACT_POINTS = 64;
   private static final Function<String, String> FILE =
       SpecFields.matching("\\w[\\w.-]{0,127}", "the name of a file in copy.secrets");
 
@@ -42,7 +43,7 @@ record TargetSpec(
     to.allowing("contact-points", "local-datacenter", "username", "password-file", "tls");
     requireBoth(to, "username", "password-file");
     return new TargetSpec(
-        to.list("contact-points", NodeAddress::parse),
+        to.list("contact-points", MAX_CONTACT_POINTS, NodeAddress::parse),
         to.required("local-datacenter", SpecFields.matching("[\\w.-]{1,64}", "a data centre")),
         to.optional("username", SpecFields.matching("\\P{Cntrl}{1,256}", "a user's name"))
             .map(name -> new User(name, to.required("password-file", FILE))),
@@ -56,9 +57,7 @@ record TargetSpec(
         tls.required("authorities", FILE),
         tls.optional("certificate", FILE),
         tls.optional("key", FILE),
-        tls.optional("verify-hosts", SpecFields.matching("true|false", "true or false"))
-            .map(Boolean::parseBoolean)
-            .orElse(true));
+        tls.flag("verify-hosts").orElse(true));
   }
 
   private static void requireBoth(SpecFields fields, String one, String other) {

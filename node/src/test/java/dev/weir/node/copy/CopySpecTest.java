@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import dev.weir.node.copy.rows.TableRules;
+import dev.weir.node.copy.rows.TableRules.Ttl;
+import dev.weir.node.copy.state.Plan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +41,40 @@ class CopySpecTest {
     assertThat(parse("{TABLES, 'into': null}").target()).isEqualTo("weir");
   }
 
+  @Test
+  void rules_theMostExactEntryWins() {
+    CopySpec spec =
+        parse(
+            "{'tables': ['a.*', 'b.t'], 'to': {ADDRESS}, 'element-ttl': 'default',"
+                + " 'row-ttl': {'a.*': 'none', 'a.locks': 'cells'}, 'overwrite': true}");
+    assertThat(spec.rules("a.locks"))
+        .isEqualTo(new TableRules(Optional.of(Ttl.DEFAULT), Optional.of(Ttl.CELLS), true));
+    assertThat(spec.rules("a.users").rowTtl()).contains(Ttl.NONE);
+    assertThat(spec.rules("b.t").rowTtl()).isEmpty();
+    assertThat(spec.rowTtl().strayEntries(List.of("a.users", "b.t")))
+        .containsExactly("row-ttl: a.locks is not among the copied tables");
+  }
+
+  @Test
+  void savedPlan_namesTheTablesOfAWholeKeyspace() {
+    String json = parse("{'tables': ['a.*'], 'to': {ADDRESS}}").json();
+    CopySpec saved = CopySpec.of(new Plan(json, List.of(new Plan.Table("a.t", 1))));
+    assertThat(saved.tables()).containsExactly("a.t");
+    assertThat(saved.wholeKeyspaces()).containsExactly("a");
+  }
+
+  @Test
+  void amendment_addsRulesButChangesNone() {
+    CopySpec running = parse("{TABLES, 'to': {ADDRESS}, 'row-ttl': 'none'}");
+    String more = "'row-ttl': {'chat.*': 'none'}, 'element-ttl': 'none', 'overwrite': true";
+    assertThat(running.isAmendedBy(parse("{TABLES, 'to': {ADDRESS}, " + more + "}"))).isTrue();
+    assertThat(running.isAmendedBy(parse("{TABLES, 'to': {ADDRESS}}"))).isFalse();
+    assertThat(running.isAmendedBy(parse("{TABLES, 'to': {ADDRESS}, 'row-ttl': 'cells'}")))
+        .isFalse();
+    assertThat(running.isAmendedBy(CopySpec.parse(running.json().replace("9042", "9043"))))
+        .isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -50,6 +88,14 @@ class CopySpecTest {
         "{'tables': ['messages'], 'into': {}} | tables: 'messages' is not KEYSPACE.TABLE",
         "{'tables': ['system_auth.roles'], 'into': {}} | belongs to the database itself",
         "{'tables': ['a.b', 'a.c'], 'into': {}} | into takes one table",
+        "{'tables': ['a.*'], 'into': {}} | into takes one table",
+        "{'tables': ['system.*'], 'to': {ADDRESS}} | belongs to the database itself",
+        "{TABLES, 'into': {}, 'row-ttl': 'none'} | row-ttl: applies only with to",
+        "{TABLES, 'to': {ADDRESS}, 'row-ttl': 60} | row-ttl: '60' is not none, default or cells",
+        "{TABLES, 'to': {ADDRESS}, 'row-ttl': {'chat.users': 'none'}} | chat.users: names no table",
+        "{TABLES, 'to': {ADDRESS}, 'element-ttl': {'a.*': 'none'}} | a.*: names no table",
+        "{TABLES, 'to': {ADDRESS}, 'element-ttl': {'chat': 'none'}} | chat: names no table",
+        "{TABLES, 'to': {ADDRESS}, 'overwrite': 'yes'} | overwrite: 'yes' is not true or false",
         "{TABLES, 'to': 'there'} | to: give keys",
         "{TABLES, 'to': {'contact-points': ['a:1']}} | to.local-datacenter: missing",
         "{TABLES, 'to': {ADDRESS, 'tsl': {}}} | to.tsl: unknown key",
