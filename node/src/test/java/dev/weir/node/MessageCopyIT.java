@@ -257,6 +257,7 @@ class MessageCopyIT {
     table.betweenLooks =
         () -> {
           repair(late);
+          repair(busy);
           table.set(busy, "content = '%s'".formatted(edits.incrementAndGet()));
         };
 
@@ -277,7 +278,7 @@ class MessageCopyIT {
 
     RangeResult result = copier.copy(RING, table);
 
-    assertThat(result.rows()).isOne();
+    assertThat(result.rows()).as("a retry counts the rows of failed partitions").isZero();
     assertThat(result.failures())
         .extracting(RangeResult.Failure::range)
         .containsExactlyInAnyOrder(table.rangeOf(expiring), table.rangeOf(large));
@@ -327,6 +328,23 @@ class MessageCopyIT {
 
     assertThat(table.stored(key)).isEmpty();
     assertThat(table.differences(deleting)).isEmpty();
+  }
+
+  @Test
+  void rowsThatCountAsDeleted_areCountedAsLeftOut() {
+    table.insert(channel, NEW, 0);
+    table.set(table.insert(channel, NEW, 1), "author_id = null");
+    Map<String, String> file = Map.of("without-author", "deleted");
+    TableCopier deleting = table.copier(file);
+
+    assertThat(List.of(deleting.copy(RING, table), deleting.compare(RING, table)))
+        .containsOnly(new RangeResult(1, List.of(), 0, List.of(), 0, 0, 1));
+    assertThat(
+            table
+                .copy
+                .plan(table.session, table.keyspace, "chat", MessageMapping.parse(file))
+                .notKept())
+        .anyMatch(note -> note.contains("1 of the first 2 rows have no author and are left out"));
   }
 
   @Test

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Judges the suspects of one range. A difference counts if three looks show it, and neither side
- * changes between them. Not thread-safe.
+ * Judges the suspects of one range. A difference counts if three looks show it, and Weir's message
+ * stays the same between them. Not thread-safe.
  *
  * <p>A deletion in Weir is final, and an emptied source looks like many deletions. So deletions
  * wait until the whole range is read. If there are too many, they count as differences and are not
@@ -76,7 +76,9 @@ final class Differences {
     suspect(orphans.keys());
   }
 
-  /** Looks at the open suspects. Only a hash of each look is kept, because messages are large. */
+  /**
+   * Looks at the open suspects. Only a hash of each message is kept, because messages are large.
+   */
   private void judge() {
     Map<RowKey, Integer> first = new HashMap<>();
     Set<RowKey> changed = new LinkedHashSet<>();
@@ -90,7 +92,8 @@ final class Differences {
         for (int i = 0; i < some.size(); i++) {
           RowKey key = some.get(i);
           Look look = looks.get(i);
-          if (first.computeIfAbsent(key, _ -> look.hashCode()) != look.hashCode()) {
+          int hash = look.stored().hashCode();
+          if (first.computeIfAbsent(key, _ -> hash) != hash) {
             changed.add(key);
           }
           if (look.difference().isEmpty()) {
@@ -141,7 +144,8 @@ final class Differences {
     }
   }
 
-  RangeResult result(long rows, List<RangeResult.Failure> failures) {
-    return new RangeResult(rows, failures, differing, List.copyOf(examples), changing);
+  /** Adds the findings to a result. */
+  RangeResult addTo(RangeResult result) {
+    return result.withFindings(differing, examples, changing);
   }
 }

@@ -10,6 +10,7 @@ import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.RangeResult.Side;
+import dev.weir.node.copy.rows.RowCounts;
 import dev.weir.node.copy.rows.TableCopier;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.read.RowScan;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Copies, compares and repairs a table whose target is Weir's own messages. */
 final class MessageCopier implements TableCopier {
@@ -33,13 +35,13 @@ final class MessageCopier implements TableCopier {
 
   private final SourceRows source;
   private final StoredMessages target;
-  private final SuspectFinder finder;
+  private final Pacer pacer;
   private final CopyClock clock;
 
   MessageCopier(SourceRows source, StoredMessages target, Pacer pacer, CopyClock clock) {
     this.source = source;
     this.target = target;
-    this.finder = new SuspectFinder(source, target, pacer, clock);
+    this.pacer = pacer;
     this.clock = clock;
   }
 
@@ -49,11 +51,12 @@ final class MessageCopier implements TableCopier {
     RowScan scan = source.scan(range, () -> progress.onRows(0));
     RowGroups groups = new RowGroups(scan, source);
     TokenRange rest = range;
-    long rows = 0;
+    var counts =
+        new RowCounts(
+            () -> Stream.concat(failures.toList().stream(), scan.failures().stream()).toList());
     try {
       for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
-        int copied = write(group, failures);
-        rows += copied;
+        int copied = write(group, failures, counts);
         // The last partition may go on in the next group.
         rest = new TokenRange(group.getLast().token() - 1, range.upTo());
         progress.onRows(copied);
@@ -62,11 +65,11 @@ final class MessageCopier implements TableCopier {
       failures.add(failure.leavingOut(rest, false));
     }
     scan.failures().forEach(failures::add);
-    return new RangeResult(rows, failures.toList(), 0, List.of(), 0);
+    return counts.result(failures.toList());
   }
 
   /** Returns the number of rows that did not fail. */
-  private int write(List<RowGroups.Row> group, FailureList failures) {
+  private int write(List<RowGroups.Row> group, FailureList failures, RowCounts counts) {
     List<Wanted.Present> messages = new ArrayList<>();
     for (RowGroups.Row row : group) {
       if (row.wanted() instanceof Wanted.Present present) {
@@ -81,10 +84,17 @@ final class MessageCopier implements TableCopier {
       } else if (!deleted.isEmpty() && deleted.contains(row.wanted())) {
         leaveOut(row, DELETED_IN_WEIR, failures);
       } else {
+        count(row, counts);
         copied++;
       }
     }
     return copied;
+  }
+
+  /** A row of a scan is absent only if it counts as deleted. */
+  private static void count(RowGroups.Row row, RowCounts counts) {
+    int leftOut = row.wanted() instanceof Wanted.Absent ? 1 : 0;
+    counts.add(row.token(), 1 - leftOut, 0, leftOut);
   }
 
   private void leaveOut(RowGroups.Row row, String reason, FailureList failures) {
@@ -98,14 +108,16 @@ final class MessageCopier implements TableCopier {
   @Override
   public RangeResult compare(TokenRange range, RangeProgress progress) {
     FailureList failures = new FailureList();
+    SourceRows allReplicas = source.fromAllReplicas();
+    var finder = new SuspectFinder(allReplicas, target, pacer, clock);
     var differences = new Differences(finder, source.keys(), clock, progress);
-    RowScan scan = source.scan(range, () -> progress.onRows(0));
+    RowScan scan = allReplicas.scan(range, () -> progress.onRows(0));
     RowGroups groups = new RowGroups(scan, source);
-    long rows = 0;
+    var counts = new RowCounts(scan::failures);
     try {
       for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
         differences.suspect(finder.among(group));
-        rows += group.size();
+        group.forEach(row -> count(row, counts));
         progress.onRows(group.size());
       }
       finder.onlyInWeir(range, differences::suspectDeleted);
@@ -114,18 +126,27 @@ final class MessageCopier implements TableCopier {
     } catch (DatabaseFailure failure) {
       failures.add(failure.leavingOut(range, false));
     }
-    return differences.result(rows, failures.toList());
+    return differences.addTo(counts.result(failures.toList()));
   }
 
   @Override
   public boolean recheck(KeyPrefix key, MissedWrite write, RangeProgress progress) {
-    return repair(key, write, progress);
+    return repair(key, write, source.fromAllReplicas(), progress);
   }
 
   @Override
   public boolean repair(KeyPrefix key, MissedWrite write, RangeProgress progress) {
+    return repair(key, write, write.belowQuorum() ? source.fromAllReplicas() : source, progress);
+  }
+
+  private boolean repair(
+      KeyPrefix key, MissedWrite write, SourceRows rows, RangeProgress progress) {
     Runnable onRead = () -> progress.onRows(0);
-    var repair = new MessageRepair(source, target, finder, onRead);
+    if (write.openCondition()) {
+      rows.settleCondition(key, onRead);
+    }
+    var finder = new SuspectFinder(rows, target, pacer, clock);
+    var repair = new MessageRepair(rows, target, finder, onRead);
     Optional<RowKey> row = source.keys().of(key);
     if (row.isPresent()) {
       repair.repair(List.of(row.get()));
@@ -133,7 +154,7 @@ final class MessageCopier implements TableCopier {
     }
     // Deletions come first, because the scan of a partition fails if it has too many tombstones.
     finder.onlyInWeir(key, orphans -> repair.repair(orphans.keys()));
-    RowGroups groups = new RowGroups(source.scan(key, onRead), source);
+    RowGroups groups = new RowGroups(rows.scan(key, onRead), rows);
     for (var group = groups.next(); !group.isEmpty(); group = groups.next()) {
       repair.repair(finder.among(group));
       progress.onRows(group.size());

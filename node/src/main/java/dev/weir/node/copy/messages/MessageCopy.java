@@ -108,18 +108,26 @@ public final class MessageCopy {
     RowConverter converter = converter(columns, mapping);
     TreeSet<MessageId> ids = new TreeSet<>();
     List<Wanted.Unfit> unfit = new ArrayList<>();
+    int leftOut = 0;
     for (Row row : rows) {
       Wanted wanted = converter.convert(column -> row.getBytesUnsafe(column.index()));
       converter.keys().idOf(wanted.key()).ifPresent(ids::add);
       if (wanted instanceof Wanted.Unfit refused) {
         unfit.add(refused);
       }
+      leftOut += wanted instanceof Wanted.Absent ? 1 : 0;
     }
     List<String> notes = new ArrayList<>();
     if (!ids.isEmpty()) {
       notes.add(
           "the first rows' ids date from %s to %s; if that is wrong, set into.epoch"
               .formatted(ids.first().time(), ids.last().time()));
+    }
+    if (leftOut > 0) {
+      notes.add(
+          ("%s of the first %s rows have no author and are left out; to keep them, set"
+                  + " into.without-author to a number")
+              .formatted(leftOut, rows.size()));
     }
     if (!unfit.isEmpty()) {
       Wanted.Unfit first = unfit.getFirst();

@@ -2,7 +2,6 @@ package dev.weir.node.copy.messages;
 
 import static java.util.stream.Gatherers.windowFixed;
 
-import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import dev.weir.messages.Message;
 import dev.weir.node.copy.rows.read.TableReader;
 import java.util.ArrayList;
@@ -16,14 +15,14 @@ final class MessageRepair {
 
   private static final Logger log = LoggerFactory.getLogger(MessageRepair.class);
 
-  private final SourceRows source;
+  private final SourceRows allReplicas;
   private final StoredMessages target;
   private final SuspectFinder finder;
   private final Runnable onRead;
   private boolean succeeded = true;
 
   MessageRepair(SourceRows source, StoredMessages target, SuspectFinder finder, Runnable onRead) {
-    this.source = source;
+    this.allReplicas = source.fromAllReplicas();
     this.target = target;
     this.finder = finder;
     this.onRead = onRead;
@@ -70,8 +69,7 @@ final class MessageRepair {
   }
 
   private boolean exists(RowKey key) {
-    return !(source.look(List.of(key), ConsistencyLevel.ALL, onRead).getFirst()
-        instanceof Wanted.Absent);
+    return !(allReplicas.look(List.of(key), onRead).getFirst() instanceof Wanted.Absent);
   }
 
   /** A deletion is final, so it waits until no replica of the source has the row. */
@@ -79,8 +77,7 @@ final class MessageRepair {
     if (extra.isEmpty()) {
       return;
     }
-    List<Wanted> confirmed =
-        source.look(extra.stream().map(Look::key).toList(), ConsistencyLevel.ALL, onRead);
+    List<Wanted> confirmed = allReplicas.look(extra.stream().map(Look::key).toList(), onRead);
     List<Message> gone = new ArrayList<>();
     for (int i = 0; i < extra.size(); i++) {
       if (confirmed.get(i) instanceof Wanted.Absent) {
@@ -96,7 +93,7 @@ final class MessageRepair {
 
   private void refuse(RowKey key, String reason) {
     if (succeeded) {
-      log.warn("the row {} cannot be copied: {}", source.keys().describe(key), reason);
+      log.warn("the row {} cannot be copied: {}", allReplicas.keys().describe(key), reason);
     }
     succeeded = false;
   }

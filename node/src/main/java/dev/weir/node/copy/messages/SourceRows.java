@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
@@ -34,11 +35,23 @@ final class SourceRows {
   private final TableReader reader;
   private final RowConverter converter;
   private final String selectIds;
+  private final ConsistencyLevel level;
 
+  /** Reads at LOCAL_QUORUM. */
   SourceRows(CqlTable table, RowConverter converter, Pacer pacer, CopyClock clock) {
+    this(
+        table,
+        converter,
+        new TableReader(table, Side.SOURCE, pacer, clock),
+        ConsistencyLevel.LOCAL_QUORUM);
+  }
+
+  private SourceRows(
+      CqlTable table, RowConverter converter, TableReader reader, ConsistencyLevel level) {
     this.table = table;
     this.converter = converter;
-    this.reader = new TableReader(table, Side.SOURCE, pacer, clock);
+    this.reader = reader;
+    this.level = level;
     TableShape shape = table.shape();
     String id = shape.clustering().getFirst().quoted();
     String partition =
@@ -47,16 +60,25 @@ final class SourceRows {
         "SELECT %s FROM %s WHERE %s AND %s IN ?".formatted(id, shape.quoted(), partition, id);
   }
 
+  /** Returns the same rows, as all replicas together tell them. */
+  SourceRows fromAllReplicas() {
+    return new SourceRows(table, converter, reader, ConsistencyLevel.ALL);
+  }
+
+  void settleCondition(KeyPrefix key, Runnable onRead) {
+    reader.settleCondition(key, onRead);
+  }
+
   RowKeys keys() {
     return converter.keys();
   }
 
   RowScan scan(TokenRange range, Runnable onRead) {
-    return reader.scan(range, onRead);
+    return reader.scan(range, level, onRead);
   }
 
   RowScan scan(KeyPrefix partition, Runnable onRead) {
-    return reader.scan(partition, onRead);
+    return reader.scan(partition, MissedWrite.ALL_ROWS, level, onRead);
   }
 
   Wanted convert(TableRow row) {
@@ -64,7 +86,7 @@ final class SourceRows {
   }
 
   /** Reads rows by their keys. The answers are in the same order. */
-  List<Wanted> look(List<RowKey> keys, ConsistencyLevel level, Runnable onRead) {
+  List<Wanted> look(List<RowKey> keys, Runnable onRead) {
     List<Optional<TableRow>> rows =
         reader.look(keys.stream().map(RowKey::toPrefix).toList(), level, onRead);
     List<Wanted> wanted = new ArrayList<>();
@@ -83,10 +105,7 @@ final class SourceRows {
     PreparedStatement prepared =
         DatabaseFailure.await(Side.SOURCE, table.session().prepareAsync(selectIds));
     BoundStatementBuilder select =
-        prepared
-            .boundStatementBuilder()
-            .setConsistencyLevel(ConsistencyLevel.LOCAL_QUORUM)
-            .setPageSize(MAX_IDS + 1);
+        prepared.boundStatementBuilder().setConsistencyLevel(level).setPageSize(MAX_IDS + 1);
     List<ByteBuffer> partition = keys.getFirst().partition();
     for (int i = 0; i < partition.size(); i++) {
       select = select.setBytesUnsafe(i, partition.get(i).slice());

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Gatherers.mapConcurrent;
 import static java.util.stream.Gatherers.windowFixed;
 
-import com.datastax.oss.driver.api.core.ConsistencyLevel;
 import dev.weir.messages.History;
 import dev.weir.messages.Message;
 import dev.weir.messages.MessageId;
@@ -70,7 +69,7 @@ final class SuspectFinder {
   List<Look> look(List<RowKey> some, Runnable onRead) {
     List<Optional<Message>> stored =
         some.stream().gather(mapConcurrent(StoredMessages.CONCURRENCY, this::stored)).toList();
-    List<Wanted> wanted = source.look(some, ConsistencyLevel.LOCAL_QUORUM, onRead);
+    List<Wanted> wanted = source.look(some, onRead);
     List<Look> looks = new ArrayList<>();
     for (int i = 0; i < some.size(); i++) {
       looks.add(Look.of(wanted.get(i), stored.get(i), keys));

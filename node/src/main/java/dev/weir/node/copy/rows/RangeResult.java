@@ -11,7 +11,8 @@ import java.util.List;
  * @param examples describes at most {@value #MAX_LISTED} of them, by key and column, without values
  * @param changing the rows that differed, but changed between all looks
  * @param guessed the elements and row markers whose TTL stems from a rule of the operator's file
- * @param leftOut the rows that the operator's file leaves out of a copy into Weir
+ * @param leftOut the rows that the operator's file leaves out of a copy into Weir; not in {@code
+ *     rows}
  */
 public record RangeResult(
     long rows,
@@ -26,6 +27,12 @@ public record RangeResult(
   public RangeResult(
       long rows, List<Failure> failures, long differing, List<String> examples, long changing) {
     this(rows, failures, differing, examples, changing, 0, 0);
+  }
+
+  /** Returns this result with what a comparison has found. */
+  public RangeResult withFindings(long nowDiffering, List<String> nowExamples, long nowChanging) {
+    return new RangeResult(
+        rows, failures, nowDiffering, List.copyOf(nowExamples), nowChanging, guessed, leftOut);
   }
 
   public static final int MAX_LISTED = 10;

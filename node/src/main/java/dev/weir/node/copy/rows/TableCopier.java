@@ -10,7 +10,10 @@ public interface TableCopier {
   /** Writes a range's rows to the target. Parts that cannot be read or written are failures. */
   RangeResult copy(TokenRange range, RangeProgress progress);
 
-  /** Looks for lasting differences in a range, and changes nothing. */
+  /**
+   * Looks for lasting differences in a range, on all replicas. It writes only to copy a range again
+   * that the target mostly lacks.
+   */
   RangeResult compare(TokenRange range, RangeProgress progress);
 
   /**

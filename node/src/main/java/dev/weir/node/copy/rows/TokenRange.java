@@ -7,4 +7,8 @@ public record TokenRange(long after, long upTo) {
       throw new IllegalArgumentException("(%d, %d] is empty".formatted(after, upTo));
     }
   }
+
+  public boolean has(long token) {
+    return after < token && token <= upTo;
+  }
 }

@@ -24,6 +24,11 @@ public record Cell(Column column, ByteBuffer path, ByteBuffer value, long writeT
     return writeTime != UNKNOWN;
   }
 
+  /** About what the cell takes in a statement. */
+  public long bytes() {
+    return (long) Long.BYTES + path.remaining() + value.remaining();
+  }
+
   /** The position of a list's element or of a field. */
   public int position() {
     return path.getInt(path.position());

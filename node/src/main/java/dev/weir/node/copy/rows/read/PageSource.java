@@ -15,6 +15,9 @@ interface PageSource {
    */
   CompletionStage<Page> read(Slice slice, @Nullable ByteBuffer position, int rows);
 
+  /** The size of a row in the table's recent pages, which a scan assumes for its first. */
+  long rowBytes();
+
   /**
    * An answer.
    *

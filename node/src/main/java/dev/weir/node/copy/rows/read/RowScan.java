@@ -26,7 +26,7 @@ public final class RowScan {
   /** The database limits a page by rows, so the scan derives their number from the last page. */
   private static final long PAGE_BYTES = 2 << 20;
 
-  private static final int FIRST_PAGE_ROWS = 32;
+  private static final int MAX_FIRST_PAGE_ROWS = 32;
   private static final int MAX_PAGE_ROWS = 5_000;
   private static final int PAGE_GROWTH = 4;
 
@@ -42,7 +42,7 @@ public final class RowScan {
   private final Deque<TableRow> ready = new ArrayDeque<>();
   private @Nullable CompletionStage<Page> requested;
   private @Nullable TableRow previous;
-  private int pageRows = FIRST_PAGE_ROWS;
+  private int pageRows;
   private boolean wantsOneRow;
   private long workingSince;
 
@@ -54,6 +54,7 @@ public final class RowScan {
     this.pacer = pacer;
     this.clock = clock;
     this.onRead = onRead;
+    this.pageRows = Math.clamp(PAGE_BYTES / pages.rowBytes(), 1, MAX_FIRST_PAGE_ROWS);
     this.workingSince = clock.nanoTime().getAsLong();
   }
 

@@ -20,10 +20,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Selects a page of a slice, and tells the pacer how long that took. */
 final class SliceSelect {
+  /** Rows count as this large until a page shows their size. */
+  private static final long UNSEEN_ROW_BYTES = 1 << 20;
+
+  private final AtomicLong rowBytes = new AtomicLong();
   private final CqlSession session;
   private final PreparedStatements statements;
   private final RowLayout layout;
@@ -75,6 +80,12 @@ final class SliceSelect {
           }
           return page;
         });
+  }
+
+  /** The average size of a row in recent pages. Each page at most halves it. */
+  long rowBytes() {
+    long seen = rowBytes.get();
+    return seen == 0 ? UNSEEN_ROW_BYTES : seen;
   }
 
   /** Returns 0 if the session keeps no token metadata. */
@@ -150,6 +161,9 @@ final class SliceSelect {
       var row = new TableRow(layout, values, readAt, isStatic);
       rows.add(row);
       bytes += row.bytes();
+    }
+    if (!rows.isEmpty()) {
+      rowBytes.accumulateAndGet(bytes / rows.size(), (old, seen) -> Math.max(old / 2, seen));
     }
     return new Page(rows, bytes, result.getExecutionInfo().getPagingState());
   }

@@ -1,6 +1,12 @@
 package dev.weir.node.copy.rows.read;
 
 import com.datastax.oss.driver.api.core.ConsistencyLevel;
+import com.datastax.oss.driver.api.core.ProtocolVersion;
+import com.datastax.oss.driver.api.core.type.DataType;
+import com.datastax.oss.driver.api.core.type.DataTypes;
+import com.datastax.oss.driver.api.core.type.codec.TypeCodecs;
+import com.datastax.oss.driver.api.core.uuid.Uuids;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
@@ -18,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one table. Thread-safe. Each method takes an {@code onRead}, which runs after every answer
@@ -53,9 +60,33 @@ public final class TableReader {
     return scan(new Tokens(range), ConsistencyLevel.LOCAL_QUORUM, onRead);
   }
 
+  public RowScan scan(TokenRange range, ConsistencyLevel consistency, Runnable onRead) {
+    return scan(new Tokens(range), consistency, onRead);
+  }
+
   /** Returns the rows under a key, at LOCAL_QUORUM. */
   public RowScan scan(KeyPrefix key, Runnable onRead) {
-    return scan(slice(key), ConsistencyLevel.LOCAL_QUORUM, onRead);
+    return scan(key, MissedWrite.ALL_ROWS, ConsistencyLevel.LOCAL_QUORUM, onRead);
+  }
+
+  /**
+   * Returns the rows under a key. Static cells come only beside a row, unless the scan is of a
+   * whole partition.
+   *
+   * @param sinceMillis skips older rows if the next clustering column holds times; or {@link
+   *     MissedWrite#ALL_ROWS}
+   */
+  public RowScan scan(
+      KeyPrefix key, long sinceMillis, ConsistencyLevel consistency, Runnable onRead) {
+    Rows all = slice(key);
+    ByteBuffer above = lastValueBefore(key, sinceMillis);
+    return scan(
+        new Rows(all.token(), all.partition(), all.prefix(), above, null), consistency, onRead);
+  }
+
+  /** Ends an open conditional write in the key's partition: a serial read commits or drops it. */
+  public void settleCondition(KeyPrefix key, Runnable onRead) {
+    look(List.of(key), ConsistencyLevel.LOCAL_SERIAL, onRead);
   }
 
   /**
@@ -89,8 +120,21 @@ public final class TableReader {
   }
 
   private RowScan scan(Slice whole, ConsistencyLevel consistency, Runnable onRead) {
-    PageSource pages = (slice, position, rows) -> select.read(slice, position, rows, consistency);
+    var pages = new Pages(select, consistency);
     return new RowScan(new ScanPlan(shape, whole), pages, side, pacer, clock, onRead);
+  }
+
+  private @Nullable ByteBuffer lastValueBefore(KeyPrefix key, long millis) {
+    if (millis == MissedWrite.ALL_ROWS || key.values().size() == primaryKeySize) {
+      return null;
+    }
+    DataType type = shape.columns().get(key.values().size()).type();
+    if (type.equals(DataTypes.TIMESTAMP)) {
+      return TypeCodecs.BIGINT.encode(millis - 1, ProtocolVersion.V4);
+    }
+    return type.equals(DataTypes.TIMEUUID) || type.equals(DataTypes.UUID)
+        ? TypeCodecs.UUID.encode(Uuids.endOf(millis - 1), ProtocolVersion.V4)
+        : null;
   }
 
   private Rows slice(KeyPrefix key) {
@@ -107,5 +151,17 @@ public final class TableReader {
         values.subList(partitionKeySize, values.size()),
         null,
         null);
+  }
+
+  private record Pages(SliceSelect select, ConsistencyLevel consistency) implements PageSource {
+    @Override
+    public CompletionStage<Page> read(Slice slice, @Nullable ByteBuffer position, int rows) {
+      return select.read(slice, position, rows, consistency);
+    }
+
+    @Override
+    public long rowBytes() {
+      return select.rowBytes();
+    }
   }
 }

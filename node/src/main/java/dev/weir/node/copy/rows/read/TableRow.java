@@ -106,7 +106,7 @@ public final class TableRow {
   }
 
   /** Returns the static row of this row's partition. It may have no cells. */
-  TableRow statics() {
+  public TableRow statics() {
     return new TableRow(layout, values, readAt, true);
   }
 

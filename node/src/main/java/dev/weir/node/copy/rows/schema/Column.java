@@ -65,6 +65,11 @@ public record Column(int index, String name, DataType type, Role role, Kind kind
     return role != Role.STATIC && role != Role.REGULAR;
   }
 
+  /** Whether the column's cells have write times and TTLs that the database does not tell. */
+  public boolean hidesTimes() {
+    return !isKey() && kind != Kind.COUNTER && !timed;
+  }
+
   /** The name as a statement spells it. */
   public String quoted() {
     return quote(name);

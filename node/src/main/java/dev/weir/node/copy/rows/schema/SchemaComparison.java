@@ -27,6 +27,10 @@ import java.util.stream.IntStream;
  */
 public record SchemaComparison(List<String> obstacles, List<String> losses) {
 
+  /** The values of {@code element-ttl} and {@code row-ttl}, for the operator. */
+  public static final String CHOICES =
+      "none (no expiry), default (the table's TTL) or cells (that of the row's longest-lived cell)";
+
   public SchemaComparison {
     obstacles = List.copyOf(obstacles);
     losses = List.copyOf(losses);
@@ -34,14 +38,15 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
 
   public static SchemaComparison of(TableShape source, TableShape target, TableRules rules) {
     return new SchemaComparison(
-        named(source, obstacles(source, target)), named(source, losses(source, target)));
+        named(source, obstacles(source, target, rules)),
+        named(source, losses(source, target, rules)));
   }
 
   private static List<String> named(TableShape table, List<String> texts) {
     return texts.stream().map(text -> table.keyspace() + "." + table.name() + ": " + text).toList();
   }
 
-  private static List<String> obstacles(TableShape source, TableShape target) {
+  private static List<String> obstacles(TableShape source, TableShape target, TableRules rules) {
     List<String> found = new ArrayList<>();
     source.obstacles().forEach(obstacle -> found.add("in the source, " + obstacle));
     target.obstacles().forEach(obstacle -> found.add("in the target, " + obstacle));
@@ -64,14 +69,24 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
     if (source.defaultTtl() != target.defaultTtl()) {
       found.add(differs("default_time_to_live", source.defaultTtl(), target.defaultTtl()));
     }
+    if (rules.elementTtl().isEmpty()) {
+      names(source, Column::hidesTimes)
+          .map(names -> untold("source", names, "set element-ttl in the file to " + CHOICES))
+          .ifPresent(found::add);
+    }
     return found;
   }
 
-  private static List<String> losses(TableShape source, TableShape target) {
+  private static List<String> losses(TableShape source, TableShape target, TableRules rules) {
     List<String> found = new ArrayList<>();
     Predicate<Column> timedInTarget = c -> target.column(c.name()).map(Column::timed).orElse(true);
-    names(source, c -> !c.isKey() && c.kind() != Kind.COUNTER && !c.timed())
-        .map(names -> untold("source", names, "they get those of the row's oldest cell"))
+    rules
+        .elementTtl()
+        .map(ttl ->
+            "they get %s (element-ttl) and a guessed write time, and only their values are compared"
+                .formatted(told(ttl, source)))
+        .flatMap(
+            text -> names(source, Column::hidesTimes).map(names -> untold("source", names, text)))
         .ifPresent(found::add);
     names(source, c -> c.timed() && !timedInTarget.test(c))
         .map(names -> untold("target", names, "only the values are compared"))
@@ -86,16 +101,31 @@ public record SchemaComparison(List<String> obstacles, List<String> losses) {
     found.add(
         "tombstones are not copied, so the application's write times must be the current time in"
             + " microseconds");
-    if (source.columns().stream().noneMatch(column -> column.role() == Role.REGULAR)) {
-      found.add(
-          "rows of key columns alone do not tell their write time and TTL;"
-              + " they get the table's default TTL");
-    } else {
-      found.add(
-          "rows are copied as if inserted with their oldest cell; one whose last cell expires may"
-              + " differ until the next comparison");
-    }
+    found.add(ofMarkers(source, rules));
     return found;
+  }
+
+  private static String ofMarkers(TableShape source, TableRules rules) {
+    String outcome =
+        rules
+            .rowTtl()
+            .map(ttl -> "gets " + told(ttl, source) + " (row-ttl)")
+            .orElse("is not copied until the file sets row-ttl to " + CHOICES);
+    return source.columns().stream().noneMatch(column -> column.role() == Role.REGULAR)
+        ? "no read tells the TTL of a row of key columns alone, so each row " + outcome
+        : "no read tells the TTL of a row's key; it lasts if one of the row's cells does, and any"
+            + " other row "
+            + outcome;
+  }
+
+  private static String told(TableRules.Ttl ttl, TableShape table) {
+    String byDefault =
+        table.defaultTtl() == 0 ? "no TTL" : "the default TTL of " + table.defaultTtl() + " s";
+    return switch (ttl) {
+      case NONE -> "no TTL";
+      case DEFAULT -> byDefault;
+      case CELLS -> "the TTL of the row's longest-lived cell, or else " + byDefault;
+    };
   }
 
   private static Optional<String> names(TableShape table, Predicate<Column> chosen) {

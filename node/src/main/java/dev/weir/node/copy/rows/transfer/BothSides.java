@@ -7,49 +7,78 @@ import dev.weir.node.copy.rows.read.TableRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Looks at the same rows in both databases, at most {@link TableReader#MAX_LOOKS} at a time. */
-record BothSides(TableReader source, TableReader target, Runnable onRead) {
+record BothSides(
+    TableReader source,
+    ConsistencyLevel sourceLevel,
+    TableReader target,
+    ConsistencyLevel targetLevel,
+    DeletionCheck deletions) {
+
+  /** What both sides hold under the key of one row. */
+  record Look(KeyPrefix key, @Nullable TableRow source, @Nullable TableRow target) {
+    Optional<RowDifference> difference(long graceSeconds) {
+      return RowDifference.between(source, target, graceSeconds);
+    }
+
+    /** The look at the partition's static cells, which each row brings along. */
+    Optional<Look> statics() {
+      if (source == null || target == null) {
+        return Optional.empty();
+      }
+      TableRow inSource = source.statics();
+      return Optional.of(new Look(inSource.key(), ifLive(inSource), ifLive(target.statics())));
+    }
+
+    private static @Nullable TableRow ifLive(TableRow statics) {
+      return statics.cells().isEmpty() ? null : statics;
+    }
+  }
+
+  BothSides at(ConsistencyLevel inSource, ConsistencyLevel inTarget) {
+    return new BothSides(source, inSource, target, inTarget, deletions);
+  }
 
   /**
-   * Returns the differences under some keys.
+   * Reads some keys.
    *
    * <p>The target is read first. Every write reaches the source before the target, so a cell that
    * only the target shows has been deleted. In the other order it could be new.
    */
-  List<RowDifference> look(List<KeyPrefix> keys, long graceSeconds) {
-    List<Optional<TableRow>> inTarget = target.look(keys, ConsistencyLevel.LOCAL_QUORUM, onRead);
-    List<Optional<TableRow>> inSource = source.look(keys, ConsistencyLevel.LOCAL_QUORUM, onRead);
-    return differences(inSource, inTarget, graceSeconds);
-  }
-
-  /**
-   * Reads the source again from all replicas where mending would delete. A quorum can miss a write
-   * that one replica has acknowledged.
-   */
-  List<RowDifference> confirmDeletions(List<RowDifference> found) {
-    List<RowDifference> deleting = found.stream().filter(RowDifference::deletes).toList();
-    List<RowDifference> confirmed =
-        differences(
-            source.look(keys(deleting), ConsistencyLevel.ALL, onRead),
-            deleting.stream().map(each -> Optional.ofNullable(each.target())).toList(),
-            0);
-    found.stream().filter(each -> !each.deletes()).forEach(confirmed::add);
-    return confirmed;
-  }
-
-  static List<KeyPrefix> keys(List<RowDifference> differences) {
-    return differences.stream().map(each -> each.row().key()).toList();
-  }
-
-  private static List<RowDifference> differences(
-      List<Optional<TableRow>> inSource, List<Optional<TableRow>> inTarget, long graceSeconds) {
-    List<RowDifference> found = new ArrayList<>();
-    for (int i = 0; i < inSource.size(); i++) {
-      RowDifference.between(
-              inSource.get(i).orElse(null), inTarget.get(i).orElse(null), graceSeconds)
-          .ifPresent(found::add);
+  List<Look> look(List<KeyPrefix> keys, Runnable onRead) {
+    List<Look> looks = new ArrayList<>();
+    if (!keys.isEmpty()) {
+      List<Optional<TableRow>> inTarget = target.look(keys, targetLevel, onRead);
+      List<Optional<TableRow>> inSource = source.look(keys, sourceLevel, onRead);
+      for (int i = 0; i < keys.size(); i++) {
+        looks.add(
+            new Look(keys.get(i), inSource.get(i).orElse(null), inTarget.get(i).orElse(null)));
+      }
     }
-    return found;
+    return looks;
+  }
+
+  /** Returns the looks, with a surer read of the source where mending would delete. */
+  List<Look> confirmDeletions(List<Look> looks, Runnable onRead) {
+    if (sourceLevel == ConsistencyLevel.ALL) {
+      return looks;
+    }
+    List<Look> confirmed = new ArrayList<>();
+    List<Look> deleting = new ArrayList<>();
+    for (Look look : looks) {
+      (look.difference(0).filter(RowDifference::deletes).isPresent() ? deleting : confirmed)
+          .add(look);
+    }
+    if (!deleting.isEmpty()) {
+      List<Optional<TableRow>> inSource =
+          deletions.look(deleting.stream().map(Look::key).toList(), onRead);
+      for (int i = 0; i < deleting.size(); i++) {
+        Look look = deleting.get(i);
+        confirmed.add(new Look(look.key(), inSource.get(i).orElse(null), look.target()));
+      }
+    }
+    return confirmed;
   }
 }

@@ -4,99 +4,158 @@ import dev.weir.node.copy.rows.CopyClock;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
-import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.read.TableReader;
 import dev.weir.node.copy.rows.schema.TableShape;
+import dev.weir.node.copy.rows.transfer.BothSides.Look;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
- * Judges the suspects of a range. A row differs if one of its cells shows the same difference at
- * three looks. A write on its way to the target is gone by then, or has changed a side.
+ * Judges the suspects of a range. A row differs if one of its cells differs at every look, and the
+ * target's side of it stays the same. A write on its way has changed the target by then.
+ *
+ * <p>A target with rows of its own looks like many deletions. So the rows that only the target has
+ * wait until the whole range is read. If there are too many, no repair deletes them.
  */
 final class Comparison {
   static final Duration BETWEEN_LOOKS = Duration.ofSeconds(2);
 
-  /** Suspects are judged together, so that they share the pauses. */
-  private static final int MAX_SUSPECTS = 10_000;
-
   /** A cell this close to its expiry may be gone on one side. */
   static final long GRACE_SECONDS = RowDifference.EXPIRY_TOLERANCE_SECONDS;
 
+  private static final int LOOKS = 3;
+
+  /** For a cell that changes only in the source, because its repair may be 10 s behind. */
+  private static final int PATIENT_LOOKS = 6;
+
+  /** Suspects are judged together, so that they share the pauses. */
+  private static final int MAX_SUSPECTS = 10_000;
+
+  /** A range may lose this many rows, whatever its size. */
+  private static final int FEW_DELETIONS = 10;
+
+  /** A range may lose this many rows, and at most half of its rows. */
+  private static final int MAX_DELETIONS = 10_000;
+
+  /** The fingerprints that all looks at a row have had in common. */
+  private record Lasting(Set<Integer> ofBoth, Set<Integer> ofTarget) {}
+
   private final TableShape shape;
   private final BothSides sides;
+  private final boolean overwrites;
   private final CopyClock clock;
   private final RangeProgress progress;
   private final Set<KeyPrefix> suspects = new LinkedHashSet<>();
   private final List<String> examples = new ArrayList<>();
+  private final List<KeyPrefix> deletions = new ArrayList<>();
+  private long onlyInTarget;
+  private long changingOnlyInTarget;
   private long differing;
   private long changing;
 
-  Comparison(TableShape shape, BothSides sides, CopyClock clock, RangeProgress progress) {
+  Comparison(
+      TableShape shape,
+      BothSides sides,
+      boolean overwrites,
+      CopyClock clock,
+      RangeProgress progress) {
     this.shape = shape;
     this.sides = sides;
+    this.overwrites = overwrites;
     this.clock = clock;
     this.progress = progress;
   }
 
-  void suspect(KeyPrefix key) {
-    suspects.add(key);
+  void suspect(RowDifference difference) {
+    suspects.add(difference.row().key());
     if (suspects.size() == MAX_SUSPECTS) {
       judge();
     }
   }
 
-  /** Judges the suspects so far. */
-  void judge() {
-    Map<KeyPrefix, Set<Integer>> first = new LinkedHashMap<>();
-    look(suspects, found -> first.put(found.row().key(), found.fingerprints()));
-    suspects.clear();
-    Map<KeyPrefix, Set<Integer>> unchanged = new LinkedHashMap<>();
-    lookLater(
-        first.keySet(),
-        found -> {
-          Set<Integer> common = new HashSet<>(found.fingerprints());
-          common.retainAll(first.getOrDefault(found.row().key(), Set.of()));
-          unchanged.put(found.row().key(), common);
-        });
-    lookLater(
-        unchanged.keySet(),
-        found -> report(found, unchanged.getOrDefault(found.row().key(), Set.of())));
+  /** Judges what is left. Call this once both sides of the range are read. */
+  void finish(long targetRows) {
+    judge();
+    boolean areMost = onlyInTarget > FEW_DELETIONS && 2 * onlyInTarget > targetRows;
+    if (!areMost && onlyInTarget <= MAX_DELETIONS) {
+      deletions.forEach(progress::onRepairNeeded);
+      return;
+    }
+    differing += changingOnlyInTarget;
+    changing -= changingOnlyInTarget;
+    examples.addFirst(
+        ("the source lacks %d of the target's %d rows in this range, so they are kept; to delete"
+                + " them, run weir copy plan FILE --overwrite and compare again")
+            .formatted(onlyInTarget, targetRows));
   }
 
-  RangeResult result(long rows, List<Failure> failures) {
-    return new RangeResult(rows, failures, differing, List.copyOf(examples), changing);
+  /** Adds the findings to a result. */
+  RangeResult addTo(RangeResult result) {
+    return result.withFindings(
+        differing, examples.stream().limit(RangeResult.MAX_LISTED).toList(), changing);
   }
 
-  private void report(RowDifference found, Set<Integer> unchanged) {
-    if (Collections.disjoint(found.fingerprints(), unchanged)) {
+  private void judge() {
+    Map<KeyPrefix, Lasting> earlier = new HashMap<>();
+    for (int round = 1; !suspects.isEmpty(); round++) {
+      if (round > 1) {
+        clock.pause().accept(BETWEEN_LOOKS);
+      }
+      List<KeyPrefix> all = List.copyOf(suspects);
+      for (int from = 0; from < all.size(); from += TableReader.MAX_LOOKS) {
+        List<KeyPrefix> some =
+            all.subList(from, Math.min(from + TableReader.MAX_LOOKS, all.size()));
+        for (Look look : sides.look(some, () -> progress.onRows(0))) {
+          Optional<RowDifference> found = look.difference(GRACE_SECONDS);
+          if (found.isEmpty() || decide(found.get(), round, earlier)) {
+            suspects.remove(look.key());
+          }
+        }
+      }
+    }
+  }
+
+  /** Returns false if the row needs another look. */
+  private boolean decide(RowDifference found, int round, Map<KeyPrefix, Lasting> earlier) {
+    Lasting lasting =
+        earlier.merge(
+            found.row().key(),
+            new Lasting(found.fingerprints(), found.fingerprintsOfTarget()),
+            (a, b) -> new Lasting(common(a.ofBoth, b.ofBoth), common(a.ofTarget, b.ofTarget)));
+    boolean onlySourceChanges = lasting.ofBoth.isEmpty() && !lasting.ofTarget.isEmpty();
+    if (round < (onlySourceChanges ? PATIENT_LOOKS : LOOKS)) {
+      return false;
+    }
+    report(found, lasting.ofTarget.isEmpty());
+    return true;
+  }
+
+  private void report(RowDifference found, boolean isChanging) {
+    if (isChanging) {
       changing++;
     } else if (++differing <= RangeResult.MAX_LISTED) {
       examples.add(DifferenceText.of(shape, found));
     }
-    progress.onRepairNeeded(found.row().key());
-  }
-
-  private void lookLater(Set<KeyPrefix> keys, Consumer<RowDifference> onDifference) {
-    if (!keys.isEmpty()) {
-      clock.pause().accept(BETWEEN_LOOKS);
-      look(keys, onDifference);
+    if (overwrites || found.source() != null) {
+      progress.onRepairNeeded(found.row().key());
+      return;
+    }
+    changingOnlyInTarget += isChanging ? 1 : 0;
+    if (++onlyInTarget <= MAX_DELETIONS) {
+      deletions.add(found.row().key());
     }
   }
 
-  private void look(Set<KeyPrefix> keys, Consumer<RowDifference> onDifference) {
-    List<KeyPrefix> all = List.copyOf(keys);
-    for (int from = 0; from < all.size(); from += TableReader.MAX_LOOKS) {
-      int to = Math.min(from + TableReader.MAX_LOOKS, all.size());
-      sides.look(all.subList(from, to), GRACE_SECONDS).forEach(onDifference);
-    }
+  private static Set<Integer> common(Set<Integer> a, Set<Integer> b) {
+    Set<Integer> common = new HashSet<>(a);
+    common.retainAll(b);
+    return common;
   }
 }

@@ -6,12 +6,12 @@ import com.datastax.oss.driver.api.core.ProtocolVersion;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
 import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
+import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.read.Cell;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.TableShape;
 import dev.weir.node.copy.rows.transfer.RowDifference.Mismatch;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.stream.IntStream;
 
 /** Describes a difference by its key and columns. It shows no other values. */
@@ -22,12 +22,13 @@ final class DifferenceText {
   private DifferenceText() {}
 
   static String of(TableShape shape, RowDifference difference) {
-    List<ByteBuffer> key = difference.row().key().values();
-    return IntStream.range(0, key.size())
-            .mapToObj(i -> condition(shape.columns().get(i), key.get(i)))
-            .collect(joining(" AND "))
-        + ": "
-        + what(difference);
+    return of(shape, difference.row().key()) + ": " + what(difference);
+  }
+
+  static String of(TableShape shape, KeyPrefix key) {
+    return IntStream.range(0, key.values().size())
+        .mapToObj(i -> condition(shape.columns().get(i), key.values().get(i)))
+        .collect(joining(" AND "));
   }
 
   private static String what(RowDifference difference) {

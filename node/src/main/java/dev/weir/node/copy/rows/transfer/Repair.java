@@ -1,32 +1,46 @@
 package dev.weir.node.copy.rows.transfer;
 
+import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.copy.missed.MissedWrite.Marker;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.read.TableReader;
+import dev.weir.node.copy.rows.read.TableRow;
+import dev.weir.node.copy.rows.transfer.BothSides.Look;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Makes suspected rows equal: it looks, writes the difference, and looks again. */
 final class Repair {
+  /** Receives each key that no look has found equal. */
+  interface Listener {
+    /**
+     * Runs once for a key.
+     *
+     * @param isLaterWrite whether the difference stems from a write during the repair
+     */
+    void onStillDiffering(KeyPrefix key, boolean isLaterWrite);
+  }
+
   private final BothSides sides;
   private final RowWriter writer;
   private final WriteBatches batches;
-  private final Consumer<KeyPrefix> onStillDiffering;
+  private final Runnable onRead;
+  private final Listener listener;
 
   /** Holds each key once, or the difference of a counter would be added twice. */
   private final Set<KeyPrefix> suspects = new LinkedHashSet<>();
 
   Repair(
-      BothSides sides,
-      RowWriter writer,
-      WriteBatches batches,
-      Consumer<KeyPrefix> onStillDiffering) {
+      BothSides sides, RowWriter writer, WriteBatches batches, Runnable onRead, Listener listener) {
     this.sides = sides;
     this.writer = writer;
     this.batches = batches;
-    this.onStillDiffering = onStillDiffering;
+    this.onRead = onRead;
+    this.listener = listener;
   }
 
   void suspect(KeyPrefix key) {
@@ -36,31 +50,60 @@ final class Repair {
     }
   }
 
-  /** The second round deals with row markers, whose times no read tells. */
   void mendSuspects() {
-    List<RowDifference> first = sides.look(List.copyOf(suspects), 0);
+    List<Look> first = sides.look(List.copyOf(suspects), onRead);
     suspects.clear();
-    List<RowDifference> second = mend(first, false);
-    for (RowDifference last : mend(second, true)) {
-      boolean isNew = second.stream().anyMatch(earlier -> stemsFromLaterWrite(earlier, last));
-      if (!isNew) {
-        onStillDiffering.accept(last.row().key());
-      }
+    mend(first, Optional.empty());
+  }
+
+  /**
+   * Mends one row.
+   *
+   * @param marker the row's, if a statement has told it
+   * @param lateMicros the time of the tombstones for what the source lacks; or {@link
+   *     MissedWrite#NOT_LATE}
+   */
+  void mend(Look first, Optional<Marker> marker, long lateMicros) {
+    if (lateMicros != MissedWrite.NOT_LATE) {
+      writer.fence(first, lateMicros);
+    }
+    mend(List.of(first), marker);
+  }
+
+  /** The second round deals with row markers, whose times no read tells. */
+  private void mend(List<Look> first, Optional<Marker> marker) {
+    List<Look> second = round(first, marker, false);
+    for (Look last : round(second, marker, true)) {
+      listener.onStillDiffering(
+          last.key(), second.stream().anyMatch(earlier -> stemsFromLaterWrite(earlier, last)));
     }
   }
 
   /** Returns what differs afterwards. */
-  private List<RowDifference> mend(List<RowDifference> differences, boolean isSecondRound) {
-    List<RowDifference> confirmed = sides.confirmDeletions(differences);
-    confirmed.forEach(difference -> writer.mend(difference, isSecondRound));
+  private List<Look> round(List<Look> looks, Optional<Marker> marker, boolean isSecondRound) {
+    List<KeyPrefix> mended = new ArrayList<>();
+    for (Look look : sides.confirmDeletions(looks, onRead)) {
+      TableRow inSource = look.source();
+      if (inSource != null && marker.isPresent()) {
+        writer.mark(inSource, marker.get());
+      }
+      Optional<RowDifference> difference = look.difference(0);
+      if (difference.isPresent()) {
+        writer.mend(difference.get(), marker, isSecondRound);
+        mended.add(look.key());
+      }
+    }
     batches.flush();
-    return sides.look(BothSides.keys(confirmed), 0);
+    return sides.look(mended, onRead).stream()
+        .filter(look -> look.difference(0).isPresent())
+        .toList();
   }
 
-  /** A later write is mirrored or repaired on its own, so a busy row does not hold this repair. */
-  private static boolean stemsFromLaterWrite(RowDifference earlier, RowDifference last) {
-    return earlier.row().hasKeyOf(last.row())
+  private static boolean stemsFromLaterWrite(Look earlier, Look last) {
+    return earlier.key().equals(last.key())
         && RowDifference.between(earlier.source(), last.source(), 0).isPresent()
-        && Collections.disjoint(earlier.fingerprints(), last.fingerprints());
+        && Collections.disjoint(
+            earlier.difference(0).orElseThrow().fingerprints(),
+            last.difference(0).orElseThrow().fingerprints());
   }
 }

@@ -5,9 +5,11 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 
 import dev.weir.node.copy.rows.read.Cell;
 import dev.weir.node.copy.rows.read.TableRow;
+import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.Column.Kind;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,11 +83,17 @@ record RowDifference(
     return target != null ? target : requireNonNull(source);
   }
 
-  /** Whether mending would leave a tombstone that hides the same data if it is copied later. */
+  /** Whether mending would take something from the target for good. */
   boolean deletes() {
-    return source == null
-        || mismatches.stream()
-            .anyMatch(each -> each.source() == null && each.either().column().kind() != Kind.LIST);
+    if (source == null) {
+      return true;
+    }
+    Map<Integer, List<Cell>> wanted = lists(cells(Mismatch::source));
+    return mismatches.stream()
+            .anyMatch(each -> each.source() == null && each.either().column().kind() != Kind.LIST)
+        || lists(cells(Mismatch::target)).entrySet().stream()
+            .anyMatch(found ->
+                !holdsInOrder(wanted.getOrDefault(found.getKey(), List.of()), found.getValue()));
   }
 
   /**
@@ -91,20 +101,48 @@ record RowDifference(
    * and neither side has changed it.
    */
   Set<Integer> fingerprints() {
+    return fingerprints(each -> 31 * hash(each.source()) + Integer.reverse(hash(each.target())));
+  }
+
+  /** Like {@link #fingerprints()}, but the source may have changed the cell. */
+  Set<Integer> fingerprintsOfTarget() {
+    return fingerprints(each -> hash(each.target()));
+  }
+
+  private Set<Integer> fingerprints(ToIntFunction<Mismatch> hash) {
     Set<Integer> fingerprints = new HashSet<>();
-    int ofLists = 0;
+    Map<Integer, Integer> ofLists = new HashMap<>();
     for (Mismatch mismatch : mismatches) {
-      int hash = 31 * hash(mismatch.source()) + Integer.reverse(hash(mismatch.target()));
-      if (mismatch.either().column().kind() == Kind.LIST) {
-        ofLists = 31 * ofLists + hash;
+      Column column = mismatch.either().column();
+      int value = hash.applyAsInt(mismatch);
+      if (column.kind() == Kind.LIST) {
+        // An element of a side that the hash ignores gives 0, and must not change the list's hash.
+        ofLists.merge(column.index(), value, (sum, next) -> next == 0 ? sum : 31 * sum + next);
       } else if (fingerprints.size() < MAX_FINGERPRINTS) {
-        fingerprints.add(hash);
+        fingerprints.add(Objects.hash(Place.of(mismatch.either()), value));
       }
     }
-    if (ofLists != 0) {
-      fingerprints.add(ofLists);
-    }
+    ofLists.forEach((column, sum) -> fingerprints.add(Objects.hash(column, sum)));
     return fingerprints.isEmpty() ? Set.of(Boolean.hashCode(source == null)) : fingerprints;
+  }
+
+  private List<Cell> cells(Function<Mismatch, @Nullable Cell> side) {
+    return mismatches.stream().map(side).filter(Objects::nonNull).toList();
+  }
+
+  /** Whether a list starts with the elements of another. */
+  static boolean startsWith(List<Cell> list, List<Cell> start) {
+    return start.size() <= list.size() && areEqual(list.subList(0, start.size()), start);
+  }
+
+  private static boolean holdsInOrder(List<Cell> list, List<Cell> elements) {
+    int found = 0;
+    for (Cell cell : list) {
+      if (found < elements.size() && areEqual(cell, elements.get(found))) {
+        found++;
+      }
+    }
+    return found == elements.size();
   }
 
   private static int hash(@Nullable Cell cell) {

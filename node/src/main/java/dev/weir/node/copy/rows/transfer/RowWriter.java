@@ -3,19 +3,28 @@ package dev.weir.node.copy.rows.transfer;
 import static java.util.Comparator.comparingLong;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 
+import dev.weir.node.copy.missed.MissedWrite.Marker;
 import dev.weir.node.copy.rows.CopyClock;
+import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.read.Cell;
 import dev.weir.node.copy.rows.read.TableRow;
 import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.Column.Kind;
+import dev.weir.node.copy.rows.schema.Column.Role;
 import dev.weir.node.copy.rows.schema.TableShape;
+import dev.weir.node.copy.rows.transfer.BothSides.Look;
 import dev.weir.node.copy.rows.transfer.RowDifference.Mismatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the writes for a row, and their times.
@@ -36,6 +45,9 @@ final class RowWriter {
   /** Cells of one time beyond this size go into another statement. */
   private static final int MAX_STATEMENT_BYTES = 32 * 1024;
 
+  /** The database reads the whole list for each statement that removes from it. */
+  private static final int MAX_REMOVAL_BYTES = 512 * 1024;
+
   /** Among cells of one write time, the longest lived comes first. */
   private static final Comparator<Cell> OLDEST_FIRST =
       comparingLong(Cell::writeTime).thenComparing(comparingLong(Cell::expiry).reversed());
@@ -45,6 +57,11 @@ final class RowWriter {
     boolean isOf(Cell cell) {
       return cell.writeTime() == writeTime && cell.expiry() == expiry;
     }
+
+    /** Gives these times to a cell that has none. */
+    Cell fill(Cell cell) {
+      return cell.isTimed() ? cell : cell.at(writeTime, expiry);
+    }
   }
 
   private final TableShape target;
@@ -52,35 +69,68 @@ final class RowWriter {
   private final boolean hasCounters;
   private final WriteStatements statements;
   private final WriteBatches batches;
+  private final RuledTtls ttls;
   private final CopyClock clock;
 
-  RowWriter(TableShape target, WriteStatements statements, WriteBatches batches, CopyClock clock) {
+  RowWriter(
+      TableShape target,
+      WriteStatements statements,
+      WriteBatches batches,
+      RuledTtls ttls,
+      CopyClock clock) {
     this.target = target;
     this.lists = target.columns().stream().filter(c -> c.kind() == Kind.LIST).toList();
     this.hasCounters = target.has(Kind.COUNTER);
     this.statements = statements;
     this.batches = batches;
+    this.ttls = ttls;
     this.clock = clock;
   }
 
-  /** Writes a row without reading the target. A repetition changes nothing. Not for counters. */
-  void copy(TableRow row) {
-    List<Cell> cells = row.cells();
-    Stamp marker = marker(row, cells, OLDEST_TIME);
-    cells.replaceAll(cell -> timed(cell, marker.writeTime(), marker));
+  /**
+   * Writes a row. A repetition changes nothing. Not for counters.
+   *
+   * @param cells the row's; they get the times that the source does not tell
+   * @param inTarget reads the target's cells of the row, which only a long list needs
+   * @return false if the row's marker needs a rule; nothing is written then
+   */
+  boolean copy(TableRow row, List<Cell> cells, Function<TableRow, List<Cell>> inTarget) {
+    long oldest = oldestTime(cells, OLDEST_TIME);
+    Stamp marker = null;
+    if (!row.isStatic()) {
+      OptionalLong expiry = ttls.ofMarker(row, cells);
+      if (expiry.isEmpty()) {
+        return false;
+      }
+      marker = new Stamp(oldest, expiry.getAsLong());
+    }
+    if (ttls.hasElements()) {
+      var guess = new Stamp(Math.min(oldest, shortlyBefore(row)), ttls.ofElements(row, cells));
+      cells.replaceAll(guess::fill);
+    }
     for (Column list : lists) {
       List<Cell> elements = of(list, cells);
-      replaceList(row, list, elements, elements);
+      // Removing a list's earlier copy sends its values once more. For a long one a read costs
+      // less.
+      boolean isLong = elements.stream().mapToLong(Cell::bytes).sum() > MAX_STATEMENT_BYTES;
+      if (!(isLong
+          && list.timed()
+          && extend(row, of(list, inTarget.apply(row)), elements, cell -> cell))) {
+        replaceList(row, list, elements, elements);
+      }
     }
-    write(row, cells, marker, !row.isStatic());
+    write(row, cells, marker);
+    return true;
   }
 
   /**
    * Writes what makes the target's row equal to the source's.
    *
+   * @param known the row's marker, which {@link #mark} has written
    * @param isSecondRound whether a marker at the oldest time has been tried
+   * @throws IllegalStateException if the row's marker needs a rule
    */
-  void mend(RowDifference difference, boolean isSecondRound) {
+  void mend(RowDifference difference, Optional<Marker> known, boolean isSecondRound) {
     TableRow row = difference.row();
     TableRow source = difference.source();
     boolean isBareKey = difference.mismatches().isEmpty();
@@ -91,92 +141,169 @@ final class RowWriter {
               .mapToLong(cell -> cell.isTimed() ? cell.writeTime() : guessedTime)
               .max()
               .orElse(guessedTime);
-      send(row, statements.deleteRow(row, newest));
+      send(row, statements.deleteRow(row.key(), newest));
       return;
     }
-    Stamp marker = marker(row, source == null ? List.of() : source.cells(), guessedTime);
+    List<Cell> cells = source == null ? List.of() : source.cells();
+    Stamp marker = null;
+    if (difference.target() == null && !row.isStatic() && !hasCounters) {
+      // A marker that expired long ago cannot be the one that keeps a bare key alive.
+      long longAgo = clock.seconds() - RowDifference.EXPIRY_TOLERANCE_SECONDS;
+      if (known.isEmpty() || (isBareKey && known.get().expirySeconds() < longAgo)) {
+        long expiry =
+            ttls.ofMarker(row, cells)
+                .orElseThrow(() -> new IllegalStateException(ttls.refusal(row)));
+        marker = new Stamp(oldestTime(cells, guessedTime), expiry);
+      } else if (isSecondRound) {
+        mark(row, new Marker(guessedTime, known.get().expirySeconds()));
+      }
+    }
+    mendCells(difference, new Stamp(guessedTime, ttls.ofElements(row, cells)), marker);
+  }
+
+  /** Writes a marker whose times a statement has told, unless it has expired. */
+  void mark(TableRow row, Marker marker) {
+    if (!hasCounters && marker.expirySeconds() > clock.seconds()) {
+      send(
+          row,
+          statements.insert(row, List.of(), marker.writeMicros(), ttl(marker.expirySeconds())));
+    }
+  }
+
+  /** Leaves tombstones for what the source lacks, so that a write up to that time has no effect. */
+  void fence(Look look, long writeTime) {
+    if (hasCounters) {
+      return;
+    }
+    KeyPrefix key = look.key();
+    TableRow source = look.source();
+    Role role = key.values().size() == target.primaryKey().size() ? Role.REGULAR : Role.STATIC;
+    List<Write> writes = new ArrayList<>();
+    if (source == null && role == Role.REGULAR) {
+      writes.add(statements.deleteRow(key, writeTime));
+    } else {
+      for (Column column : target.columns()) {
+        if (column.role() == role && (source == null || source.value(column) == null)) {
+          writes.add(statements.deleteColumn(key, column, writeTime));
+        }
+      }
+    }
+    // Only a read row has a token. Any value serves, as all these writes are of one partition.
+    writes.forEach(write -> batches.add(0, List.of(write), true));
+  }
+
+  private void mendCells(RowDifference difference, Stamp guess, @Nullable Stamp marker) {
+    TableRow row = difference.row();
     List<Cell> missing = new ArrayList<>();
     List<Cell> extra = new ArrayList<>();
     for (Mismatch mismatch : difference.mismatches()) {
       Cell wanted = mismatch.source();
       if (wanted == null) {
-        extra.add(timed(mismatch.either(), guessedTime, marker));
+        extra.add(mismatch.either());
       } else {
-        missing.add(timed(hasCounters ? increment(mismatch) : wanted, guessedTime, marker));
+        missing.add(hasCounters ? increment(mismatch) : wanted);
       }
     }
     for (Cell cell : extra) {
       if (cell.column().kind() != Kind.LIST) {
-        send(row, statements.deleteCell(row, cell, cell.writeTime()));
+        send(row, statements.deleteCell(row, cell, guess.fill(cell).writeTime()));
       }
     }
     for (Column list : lists) {
-      replaceList(row, list, of(list, extra), of(list, missing));
-    }
-    boolean needsMarker = difference.target() == null || missing.stream().anyMatch(marker::isOf);
-    write(row, missing, marker, needsMarker && !row.isStatic() && !hasCounters);
-  }
-
-  /** No read tells the times of a row's marker. The oldest cell most likely came with it. */
-  private Stamp marker(TableRow row, List<Cell> cells, long guessedTime) {
-    Cell oldest = null;
-    for (Cell cell : cells) {
-      if (cell.isTimed() && (oldest == null || OLDEST_FIRST.compare(cell, oldest) < 0)) {
-        oldest = cell;
+      List<Cell> old = of(list, extra);
+      List<Cell> elements = of(list, missing);
+      if (!(list.timed() && extend(row, old, elements, guess::fill))) {
+        replaceList(row, list, old, elements.stream().map(guess::fill).toList());
       }
     }
-    if (oldest != null) {
-      return new Stamp(oldest.writeTime(), oldest.expiry());
+    missing.replaceAll(guess::fill);
+    write(row, missing, marker);
+  }
+
+  /** No read tells the write time of a row's marker. The oldest cell most likely came with it. */
+  private static long oldestTime(List<Cell> cells, long otherwise) {
+    long oldest = Cell.UNKNOWN;
+    for (Cell cell : cells) {
+      if (cell.isTimed() && (oldest == Cell.UNKNOWN || cell.writeTime() < oldest)) {
+        oldest = cell.writeTime();
+      }
     }
-    long byDefault = MICROSECONDS.toSeconds(row.readAt()) + target.defaultTtl();
-    return new Stamp(guessedTime, target.defaultTtl() == 0 ? Cell.NEVER : byDefault);
+    return oldest == Cell.UNKNOWN ? otherwise : oldest;
   }
 
   /** Writes the cells outside of lists, with one statement for each time. */
-  private void write(TableRow row, List<Cell> cells, Stamp marker, boolean withMarker) {
+  private void write(TableRow row, List<Cell> cells, @Nullable Stamp marker) {
     List<Cell> inserted = new ArrayList<>(cells.size());
     List<Cell> updated = new ArrayList<>();
+    long room = MAX_STATEMENT_BYTES;
     for (Cell cell : cells) {
       Kind kind = cell.column().kind();
-      if (withMarker && kind == Kind.SCALAR && marker.isOf(cell)) {
+      boolean fits = inserted.isEmpty() || cell.bytes() <= room;
+      if (marker != null && kind == Kind.SCALAR && marker.isOf(cell) && fits) {
         inserted.add(cell);
+        room -= cell.bytes();
       } else if (kind != Kind.LIST) {
         updated.add(cell);
       }
     }
-    if (withMarker) {
+    if (marker != null) {
       send(row, statements.insert(row, inserted, marker.writeTime(), ttl(marker.expiry())));
     }
     updated.sort(OLDEST_FIRST);
     forEachRun(
         updated,
+        MAX_STATEMENT_BYTES,
         run -> {
           Cell first = run.getFirst();
           send(row, statements.update(row, run, first.writeTime(), ttl(first.expiry())));
         });
   }
 
-  /**
-   * Appending twice gives duplicates even at one write time, so the same batch removes the old
-   * elements first.
-   */
+  /** Appends the rest if the target has the start of a list, and returns whether it has. */
+  private boolean extend(
+      TableRow row, List<Cell> found, List<Cell> elements, UnaryOperator<Cell> timed) {
+    if (!RowDifference.startsWith(elements, found)) {
+      return false;
+    }
+    List<Cell> rest = elements.stream().skip(found.size()).map(timed).toList();
+    if (!rest.isEmpty()) {
+      List<Write> writes = new ArrayList<>();
+      appendAtOwnTimes(row, rest, writes);
+      batches.addInOrder(row.token(), writes);
+    }
+    return true;
+  }
+
+  /** Appending twice gives duplicates even at one write time, so the old elements go first. */
   private void replaceList(TableRow row, Column list, List<Cell> old, List<Cell> elements) {
     if (old.isEmpty() && elements.isEmpty()) {
       return;
     }
     List<Write> writes = new ArrayList<>();
     if (list.timed()) {
-      old.stream()
-          .max(comparingLong(Cell::writeTime))
-          .ifPresent(newest -> writes.add(statements.remove(row, old, newest.writeTime())));
-      forEachRun(elements, run -> writes.add(append(row, run, run.getFirst().writeTime())));
+      long newest = old.stream().mapToLong(Cell::writeTime).max().orElse(OLDEST_TIME);
+      forEachRun(
+          old.stream().map(cell -> cell.at(newest, Cell.NEVER)).toList(),
+          MAX_REMOVAL_BYTES,
+          run -> writes.add(statements.remove(row, run, newest)));
+      appendAtOwnTimes(row, elements, writes);
     } else {
       // ScyllaDB orders elements by their write times, so each run needs a new and later one.
       long cleared = shortlyBefore(row);
-      writes.add(statements.deleteColumn(row, list, cleared));
-      forEachRun(elements, run -> writes.add(append(row, run, cleared + writes.size())));
+      writes.add(statements.deleteColumn(row.key(), list, cleared));
+      forEachRun(
+          elements,
+          MAX_STATEMENT_BYTES,
+          run -> writes.add(append(row, run, cleared + writes.size())));
     }
-    batches.add(row.token(), writes, false);
+    batches.addInOrder(row.token(), writes);
+  }
+
+  private void appendAtOwnTimes(TableRow row, List<Cell> elements, List<Write> writes) {
+    forEachRun(
+        elements,
+        MAX_STATEMENT_BYTES,
+        run -> writes.add(append(row, run, run.getFirst().writeTime())));
   }
 
   private Write append(TableRow row, List<Cell> run, long writeTime) {
@@ -192,25 +319,21 @@ final class RowWriter {
     return expiry == Cell.NEVER ? 0 : Math.clamp(expiry - clock.seconds(), 1, MAX_TTL_SECONDS);
   }
 
-  /** Passes on the neighbouring cells that have the same times. */
-  private static void forEachRun(List<Cell> cells, Consumer<List<Cell>> onRun) {
+  /** Passes on the neighbouring cells that have the same times. A larger cell comes alone. */
+  private static void forEachRun(List<Cell> cells, int maxBytes, Consumer<List<Cell>> onRun) {
     int from = 0;
     long bytes = 0;
     for (int to = 1; to <= cells.size(); to++) {
       Cell last = cells.get(to - 1);
-      bytes += Long.BYTES + last.path().remaining() + last.value().remaining();
+      bytes += last.bytes();
       if (to == cells.size()
-          || bytes >= MAX_STATEMENT_BYTES
+          || bytes + cells.get(to).bytes() > maxBytes
           || OLDEST_FIRST.compare(last, cells.get(to)) != 0) {
         onRun.accept(cells.subList(from, to));
         from = to;
         bytes = 0;
       }
     }
-  }
-
-  private static Cell timed(Cell cell, long guessedTime, Stamp marker) {
-    return cell.isTimed() ? cell : cell.at(guessedTime, marker.expiry());
   }
 
   private static Cell increment(Mismatch counters) {

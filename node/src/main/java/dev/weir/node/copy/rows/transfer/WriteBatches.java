@@ -35,6 +35,9 @@ final class WriteBatches implements AutoCloseable {
 
   private static final int MAX_BYTES_OF_SEVERAL = 5_000;
 
+  /** Only the size of a request limits a batch of one partition. The default is 16 MiB. */
+  private static final int MAX_BYTES_IN_ORDER = 1 << 20;
+
   private static final int MAX_IN_FLIGHT = 8;
   private static final int MAX_ATTEMPTS = 3;
   private static final Duration BEFORE_RETRY = Duration.ofMillis(250);
@@ -47,6 +50,18 @@ final class WriteBatches implements AutoCloseable {
     /** The target refuses a batch for its content. The others go on unless this throws. */
     void onRefused(TokenRange tokens, DatabaseFailure failure);
   }
+
+  /** Fails on the first refused write, as a repair does. */
+  static final Listener REFUSAL_FAILS =
+      new Listener() {
+        @Override
+        public void onWritten(long lastToken, int rows) {}
+
+        @Override
+        public void onRefused(TokenRange tokens, DatabaseFailure failure) {
+          throw failure;
+        }
+      };
 
   private record Sent(Batch batch, CompletionStage<?> answer) {}
 
@@ -82,6 +97,25 @@ final class WriteBatches implements AutoCloseable {
       sendOpen();
     }
     open.add(token, writes, bytes, isRepeatable);
+  }
+
+  /**
+   * Adds writes that the target must apply in their order, and at most once. They share a batch if
+   * they fit into one request. Otherwise each batch waits for the one before.
+   */
+  void addInOrder(long token, List<Write> writes) {
+    int from = 0;
+    long bytes = 0;
+    for (int to = 0; to < writes.size(); to++) {
+      if (to > from && bytes + writes.get(to).bytes() > MAX_BYTES_IN_ORDER) {
+        add(token, writes.subList(from, to), false);
+        flush();
+        from = to;
+        bytes = 0;
+      }
+      bytes += writes.get(to).bytes();
+    }
+    add(token, writes.subList(from, writes.size()), false);
   }
 
   /** Counts a row as written once the latest write is. */

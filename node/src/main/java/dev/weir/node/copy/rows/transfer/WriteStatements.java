@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
+import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeResult.Side;
 import dev.weir.node.copy.rows.read.Cell;
 import dev.weir.node.copy.rows.read.PreparedStatements;
@@ -109,11 +110,11 @@ final class WriteStatements {
     return values.withKeyAtEnd(row);
   }
 
-  Write deleteRow(TableRow row, long writeTime) {
+  Write deleteRow(KeyPrefix row, long writeTime) {
     return delete(row, "", writeTime);
   }
 
-  Write deleteColumn(TableRow row, Column column, long writeTime) {
+  Write deleteColumn(KeyPrefix row, Column column, long writeTime) {
     return delete(row, column.quoted(), writeTime);
   }
 
@@ -121,10 +122,12 @@ final class WriteStatements {
   Write deleteCell(TableRow row, Cell cell, long writeTime) {
     Column column = cell.column();
     return switch (column.kind()) {
-      case SCALAR, COUNTER -> deleteColumn(row, column, writeTime);
+      case SCALAR, COUNTER -> deleteColumn(row.key(), column, writeTime);
       case FIELDS ->
           delete(
-              row, column.quoted() + "." + column.quotedFields().get(cell.position()), writeTime);
+              row.key(),
+              column.quoted() + "." + column.quotedFields().get(cell.position()),
+              writeTime);
       case SET, MAP, LIST -> remove(row, List.of(cell), writeTime);
     };
   }
@@ -142,13 +145,18 @@ final class WriteStatements {
     return values.withKeyAtEnd(row);
   }
 
-  private Write delete(TableRow row, String what, long writeTime) {
+  private Write delete(KeyPrefix row, String what, long writeTime) {
+    List<ByteBuffer> key = row.values();
     String using = takesTimes ? " USING TIMESTAMP ?" : "";
-    var values = new Values("DELETE " + what + " FROM " + shape.quoted() + using + where(key(row)));
+    String where = where(primaryKey.subList(0, key.size()));
+    var values = new Values("DELETE " + what + " FROM " + shape.quoted() + using + where);
     if (takesTimes) {
       values.setWriteTime(0, writeTime);
     }
-    return values.withKeyAtEnd(row);
+    for (int i = 0; i < key.size(); i++) {
+      values.set(values.size() - key.size() + i, key.get(i), 0);
+    }
+    return values.toWrite();
   }
 
   private String spellInsert() {

@@ -123,6 +123,16 @@ final class RowScanTest {
     assertThat(scan.failures().getLast().range().upTo()).isEqualTo(Long.MAX_VALUE);
   }
 
+  @Test
+  void firstPageOfLargeRows_isShort() {
+    var table = new ModelTable(Role.ASCENDING, Role.ASCENDING, false);
+    table.rowBytes = 1 << 20;
+
+    drain(table.scan(RING));
+
+    assertThat(table.askedRows).isEqualTo(2);
+  }
+
   private static Role order(Random random) {
     return random.nextBoolean() ? Role.ASCENDING : Role.DESCENDING;
   }
@@ -149,6 +159,8 @@ final class RowScanTest {
     private final TreeSet<Entry> entries;
     private boolean isDown;
     private int failedReads;
+    private long rowBytes = 1;
+    private int askedRows;
 
     ModelTable(Role first, Role second, boolean hasStatics) {
       shape =
@@ -188,6 +200,7 @@ final class RowScanTest {
       List<TableRow> page = new ArrayList<>();
       int next = position == null ? 0 : (int) position.getLong(0);
       int tombstones = 0;
+      askedRows = maxRows;
       while (next < selected.size() && page.size() < maxRows) {
         Entry entry = selected.get(next++);
         tombstones += entry.tombstones();
@@ -201,6 +214,11 @@ final class RowScanTest {
       }
       return completedFuture(
           new Page(page, page.size(), page.size() == maxRows ? bigint(next) : null));
+    }
+
+    @Override
+    public long rowBytes() {
+      return rowBytes;
     }
 
     private static boolean holds(Slice slice, Entry entry) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.type.DataType;
 import com.datastax.oss.driver.internal.core.type.UserDefinedTypeBuilder;
 import dev.weir.node.copy.rows.TableRules;
+import dev.weir.node.copy.rows.TableRules.Ttl;
 import dev.weir.node.copy.rows.schema.Column.Role;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ final class SchemaComparisonTest {
     assertThat(comparison.losses())
         .satisfiesExactly(
             loss -> assertThat(loss).contains("tombstones are not copied"),
-            loss -> assertThat(loss).contains("as if inserted"));
+            loss -> assertThat(loss).contains("gets no TTL (row-ttl)"));
   }
 
   @Test
@@ -78,6 +79,20 @@ final class SchemaComparisonTest {
             loss -> assertThat(loss).contains("get the time of the copy"));
   }
 
+  @Test
+  void elementsWithoutTimes_areAnObstacle_untilARuleIsSet() {
+    TableShape timed = with(listOf(TEXT));
+    var noRules = new TableRules(Optional.empty(), Optional.empty(), false);
+
+    assertThat(SchemaComparison.of(timed.withoutElementTimes(), timed, noRules).obstacles())
+        .singleElement()
+        .asString()
+        .contains("TTLs of value; set element-ttl");
+    assertThat(SchemaComparison.of(timed, timed.withoutElementTimes(), noRules).obstacles())
+        .isEmpty();
+    assertThat(compare(timed.withoutElementTimes(), timed).obstacles()).isEmpty();
+  }
+
   private static TableShape with(DataType type) {
     return keyed(Role.ASCENDING).with("value", type, Role.REGULAR).build();
   }
@@ -92,6 +107,6 @@ final class SchemaComparisonTest {
 
   private static SchemaComparison compare(TableShape source, TableShape target) {
     return SchemaComparison.of(
-        source, target, new TableRules(Optional.empty(), Optional.empty(), false));
+        source, target, new TableRules(Optional.of(Ttl.NONE), Optional.of(Ttl.NONE), false));
   }
 }

@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.RangeResult;
-import dev.weir.node.copy.rows.RangeResult.Side;
-import dev.weir.node.copy.rows.schema.CqlTable;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -17,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies, compares and repairs a table that has every kind of column. */
 @Tag("long")
@@ -56,7 +56,7 @@ final class AllColumnsIT {
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
   void copy_keepsAllThatBothSidesTell_alsoWhenRepeated(boolean inSource, boolean inTarget) {
-    tellElementTimes(inSource, inTarget);
+    table.tellElementTimes(inSource, inTarget);
     WRITES.forEach(table::inSource);
 
     assertThat(table.copy().rows()).isEqualTo(5).isEqualTo(table.rows);
@@ -65,7 +65,7 @@ final class AllColumnsIT {
 
     table.assertEqual();
     assertThat(table.dump(table.target)).hasSize(6);
-    assertThat(table.compare()).isEqualTo(new RangeResult(5, List.of(), 0, List.of(), 0));
+    assertThat(table.compare()).isEqualTo(table.copy());
   }
 
   @Test
@@ -78,27 +78,28 @@ final class AllColumnsIT {
     assertThat(table.dump(table.target)).hasSize(1);
   }
 
-  /** A list is written at once, and this database refuses a write beyond 4 MiB. */
-  @Test
-  void rowThatTheTargetRefuses_isLeftOut_andTheRestGoesOn() {
-    for (int k = 0; k < 5; k++) {
-      table.inSource("INSERT INTO %s (k, c, body) VALUES (" + k + ", 1, 'a')");
-    }
-    PreparedStatement append =
-        session()
-            .prepare(
-                "UPDATE rows_source.\"AllColumns\" SET steps = steps + ? WHERE k = 1 AND c = 0");
+  /** This database refuses a write beyond 4 MiB. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rowLargerThanARequest_isCopiedAndRepaired(boolean timedInTarget) {
+    table.tellElementTimes(true, timedInTarget);
+    String update =
+        "UPDATE rows_source.\"AllColumns\" USING TIMESTAMP 100 SET %s WHERE k = 1 AND c = 0";
+    PreparedStatement append = session().prepare(update.formatted("steps = steps + ?"));
     for (int i = 0; i < 9; i++) {
-      session().execute(append.bind(List.of("x".repeat(500_000))));
+      session().execute(append.bind(List.of(String.valueOf(i).repeat(500_000))));
     }
+    session().execute(update.formatted("body = ?"), "x".repeat(2_500_000));
+    session().execute(update.formatted("\"Odd \"\"name\" = ?"), ByteBuffer.allocate(2_500_000));
 
-    RangeResult result = table.copier().copy(TablePair.RING, table);
+    table.copy();
+    table.copy();
+    assertThat(table.compare().differing()).isZero();
 
-    assertThat(result.failures())
-        .singleElement()
-        .matches(failure -> failure.side() == Side.TARGET)
-        .matches(failure -> failure.range().after() + 1 == failure.range().upTo());
-    assertThat(table.dump(table.target)).filteredOn(row -> row.contains("\"a\"")).hasSize(5);
+    table.inSource("UPDATE %s SET steps = ['first'] + steps WHERE k = 1 AND c = 0");
+    table.clockAhead = Duration.ofSeconds(1);
+    assertThat(table.repair(1, 0)).isTrue();
+    assertThat(table.dump(table.target).equals(table.dump(table.source))).isTrue();
   }
 
   @Test
@@ -152,7 +153,7 @@ final class AllColumnsIT {
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
   void missedDeletions_areRepaired(boolean inSource, boolean inTarget) {
-    tellElementTimes(inSource, inTarget);
+    table.tellElementTimes(inSource, inTarget);
     WRITES.forEach(table::both);
     table.inSource(
         "UPDATE %s SET tags = tags - {'x'}, scores = {'n': 5}, place.x = null, steps = steps -"
@@ -203,16 +204,19 @@ final class AllColumnsIT {
           }
         };
 
-    assertThat(table.compare()).isEqualTo(new RangeResult(1, List.of(), 0, List.of(), 0));
+    assertThat(table.compare()).isEqualTo(new RangeResult(1, List.of(), 0, List.of(), 0, 1, 0));
     assertThat(table.needRepair).isEmpty();
   }
 
   @Test
-  void busyRow_isNoDifference_butCannotHideOne() {
+  void busyRow_isADifference_onlyIfTheTargetStandsStill() {
     String busy = "UPDATE %s SET body = 'x', steps = steps + ['x'] WHERE k = 1 AND c IN (1, 2)";
     table.inSource(busy);
-    table.inSource("UPDATE %s SET place.x = 1 WHERE k = 1 AND c = 2");
-    table.betweenLooks = () -> table.inSource(busy);
+    table.betweenLooks =
+        () -> {
+          table.repair(1, 1);
+          table.inSource(busy);
+        };
 
     RangeResult result = table.compare();
 
@@ -222,10 +226,19 @@ final class AllColumnsIT {
   }
 
   @Test
-  void repairOfABusyRow_ends() {
+  void busyCell_cannotHideADifference() {
+    table.inSource("UPDATE %s SET place.x = 1 WHERE k = 1 AND c = 1");
+    table.betweenLooks = () -> table.both("UPDATE %s SET body = 'x' WHERE k = 1 AND c = 1");
+
+    assertThat(table.compare().differing()).isOne();
+  }
+
+  @Test
+  void repairOfABusyRow_ends_butItsRecheckFails() {
     table.afterRead = () -> table.inSource("UPDATE %s SET body = 'x' WHERE k = 1 AND c = 1");
 
     assertThat(table.repair(1, 1)).isTrue();
+    assertThat(table.copier().recheck(key(1, 1), MissedWrite.PLAIN, table)).isFalse();
   }
 
   /** The new write follows each of a repair's reads in turn. */
@@ -303,14 +316,5 @@ final class AllColumnsIT {
     }
 
     table.assertEqual();
-  }
-
-  private void tellElementTimes(boolean inSource, boolean inTarget) {
-    table.source = inSource ? table.source : withoutElementTimes(table.source);
-    table.target = inTarget ? table.target : withoutElementTimes(table.target);
-  }
-
-  private static CqlTable withoutElementTimes(CqlTable table) {
-    return new CqlTable(table.session(), table.shape().withoutElementTimes());
   }
 }

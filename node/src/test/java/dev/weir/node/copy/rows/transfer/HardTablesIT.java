@@ -16,10 +16,12 @@ import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.RangeResult.Side;
+import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.TwoKeyspaces;
 import dev.weir.node.copy.rows.schema.CqlTable;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeAll;
@@ -94,7 +96,9 @@ final class HardTablesIT {
     assertThat(rest.unreadable()).isFalse();
 
     table.target = healthy;
-    assertThat(table.copier().copy(rest.range(), table).rows()).isBetween(1L, 4_999L);
+    assertThat(table.copier().copy(rest.range(), table).rows())
+        .isBetween(1L, 4_999L)
+        .isEqualTo(5_000 - first.rows());
 
     table.assertEqual();
   }
@@ -112,6 +116,60 @@ final class HardTablesIT {
     assertThat(result.examples()).hasSize(RangeResult.MAX_LISTED);
     assertThat(table.repair(0)).isTrue();
     table.assertEqual();
+  }
+
+  @Test
+  void missingRange_isCopiedAgain_withoutListingItsKeys() {
+    var table = manyRows();
+
+    RangeResult result = table.compare();
+
+    assertThat(result.differing()).isEqualTo(1_000);
+    assertThat(result.examples()).singleElement().asString().contains("copied again");
+    assertThat(table.needRepair).isEmpty();
+    table.assertEqual();
+  }
+
+  @Test
+  void targetsOwnRows_areListedForRepair_onlyWhenFew_orWithOverwrite() {
+    var table = new TablePair("counts");
+    for (int c = 0; c < 10; c++) {
+      table.inTarget("UPDATE %s SET a = a + 1 WHERE k = 1 AND c = " + c);
+    }
+    table.compare();
+    assertThat(table.needRepair).hasSize(10);
+
+    table.needRepair.clear();
+    table.inTarget("UPDATE %s SET a = a + 1 WHERE k = 2 AND c = 0");
+    table.copy();
+    RangeResult braked = table.compare();
+    assertThat(braked.differing()).isEqualTo(11);
+    assertThat(braked.examples().getFirst()).contains("weir copy plan FILE --overwrite");
+    assertThat(table.needRepair).isEmpty();
+
+    table.rules = new TableRules(Optional.empty(), Optional.empty(), true);
+    table.compare();
+    assertThat(table.needRepair).hasSize(11);
+  }
+
+  @Test
+  void hotCounter_isNoDifference_ifItsRepairsArrive() {
+    var table = new TablePair("counts");
+    String add = "UPDATE %s SET a = a + 1 WHERE k = 1 AND c = 1";
+    table.inSource(add);
+    int[] pauses = {0};
+    table.betweenLooks =
+        () -> {
+          if (++pauses[0] == 4) {
+            table.repair(1, 1);
+          }
+          table.inSource(add);
+        };
+
+    assertThat(table.compare())
+        .extracting(RangeResult::differing, RangeResult::changing)
+        .containsExactly(0L, 1L);
+    assertThat(table.compare().differing()).isOne();
   }
 
   @Test

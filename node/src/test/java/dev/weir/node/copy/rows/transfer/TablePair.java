@@ -16,6 +16,7 @@ import dev.weir.node.copy.rows.RangeProgress;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.TableCopier;
 import dev.weir.node.copy.rows.TableRules;
+import dev.weir.node.copy.rows.TableRules.Ttl;
 import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.rows.TwoKeyspaces;
 import dev.weir.node.copy.rows.schema.Column;
@@ -42,6 +43,8 @@ final class TablePair implements RangeProgress {
   Runnable afterRead = () -> {};
   Runnable betweenLooks = () -> {};
   Duration clockAhead = Duration.ZERO;
+  TableRules rules = new TableRules(Optional.of(Ttl.NONE), Optional.of(Ttl.CELLS), false);
+  boolean quorumSuffices;
   CqlTable source;
   CqlTable target;
 
@@ -80,13 +83,12 @@ final class TablePair implements RangeProgress {
   }
 
   TableCopier copier() {
-    return new CqlTableCopier(
-        source,
-        target,
-        new TableRules(Optional.empty(), Optional.empty(), false),
-        () -> false,
-        new Pacer(clock),
-        clock);
+    return new CqlTableCopier(source, target, rules, () -> quorumSuffices, new Pacer(clock), clock);
+  }
+
+  void tellElementTimes(boolean inSource, boolean inTarget) {
+    source = inSource ? source : new CqlTable(session(), source.shape().withoutElementTimes());
+    target = inTarget ? target : new CqlTable(session(), target.shape().withoutElementTimes());
   }
 
   RangeResult copy() {
