@@ -1,5 +1,6 @@
 package dev.weir.node.copy;
 
+import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.ProtocolVersion;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
@@ -14,6 +15,8 @@ import com.datastax.oss.driver.api.core.type.codec.TypeCodec;
 import com.datastax.oss.driver.api.core.type.codec.registry.CodecRegistry;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.cql.mirror.MirrorPlan;
+import dev.weir.node.cql.statements.Term;
+import dev.weir.node.cql.statements.TimeLiteral;
 import dev.weir.node.cql.upstream.Database;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -28,13 +31,22 @@ import java.util.stream.Collectors;
 /** Keeps the endpoint's mirror in step with the source's schema and the target. Thread-safe. */
 final class MirrorPlans {
 
-  /** A date without a zone means one time to the driver, and another to the database. */
-  private static final String TIMESTAMP = "-?\\d+|'.*\\d:\\d\\d[:.\\d]* ?(Z|[+-]\\d\\d:?\\d\\d)'";
+  private static final CqlIdentifier DEFAULT_TTL =
+      CqlIdentifier.fromInternal("default_time_to_live");
+  private static final Set<DataType> TEXTS = Set.of(DataTypes.TEXT, DataTypes.ASCII);
+  private static final Set<DataType> OTHER_QUOTED =
+      Set.of(DataTypes.INET, DataTypes.DATE, DataTypes.TIME);
+  private static final Set<DataType> AMBIGUOUS =
+      Set.of(DataTypes.TIMESTAMP, DataTypes.DECIMAL, DataTypes.VARINT);
 
-  /** The driver would take a concatenation for one string. */
-  private static final String TEXT = "'(?:[^']++|'')*+'";
+  /** The driver's equality of tables leaves their options out. */
+  private record Known(TableMetadata schema, int defaultTtl) {
+    Known(TableMetadata schema) {
+      this(schema, schema.getOptions().get(DEFAULT_TTL) instanceof Integer seconds ? seconds : 0);
+    }
+  }
 
-  private record Basis(Map<String, TableMetadata> tables, Optional<DatabaseAccess> target) {}
+  private record Basis(Map<String, Known> tables, Optional<DatabaseAccess> target) {}
 
   private final CopySpec spec;
   private final CopySessions sessions;
@@ -55,20 +67,23 @@ final class MirrorPlans {
    */
   synchronized void refresh() {
     // A dropped table stays, so that its writes are seen from the moment at which it returns.
-    Map<String, TableMetadata> found = new HashMap<>(current.map(Basis::tables).orElse(Map.of()));
+    Map<String, Known> found = new HashMap<>(current.map(Basis::tables).orElse(Map.of()));
     for (String name : spec.tables()) {
-      CopySessions.table(sessions.source(), name).ifPresent(table -> found.put(name, table));
+      CopySessions.table(sessions.source(), name)
+          .ifPresent(table -> found.put(name, new Known(table)));
     }
-    boolean lackedTables = current.map(Basis::tables).orElse(found).size() < spec.tables().size();
-    if (lackedTables) {
-      missed.onUnknownRows(host.node() + " did not know every copied table");
+    Set<String> mirrored = current.map(Basis::tables).orElse(found).keySet();
+    for (String name : spec.tables()) {
+      if (!mirrored.contains(name)) {
+        missed.onUnknownRows(name, "%s did not know the table %s".formatted(host.node(), name));
+      }
     }
     Basis basis = new Basis(found, sessions.targetAccess());
     if (closed || current.equals(Optional.of(basis))) {
       return;
     }
     Map<String, MirrorPlan.Table> tables = new HashMap<>();
-    found.forEach((name, table) -> tables.put(name, table(table)));
+    found.forEach((name, table) -> tables.put(name, table(table.schema(), table.defaultTtl())));
     host.mirror()
         .start(
             new MirrorPlan(tables, basis.target().map(this::target), missed, host.clock().wall()));
@@ -104,13 +119,15 @@ final class MirrorPlans {
         .toList();
   }
 
-  private static MirrorPlan.Table table(TableMetadata table) {
+  private static MirrorPlan.Table table(TableMetadata table, int defaultTtl) {
     return new MirrorPlan.Table(
         table.getPrimaryKey().stream().map(MirrorPlans::keyColumn).toList(),
         table.getPartitionKey().size(),
         names(table, column -> isUnrepeatable(column.getType())),
         names(table, column -> isCollection(column.getType())),
-        names(table, ColumnMetadata::isStatic));
+        names(table, ColumnMetadata::isStatic),
+        names(table, column -> CqlTypes.within(column.getType()).anyMatch(AMBIGUOUS::contains)),
+        defaultTtl);
   }
 
   private static boolean isCollection(DataType type) {
@@ -135,14 +152,33 @@ final class MirrorPlans {
 
   private static MirrorPlan.KeyColumn keyColumn(ColumnMetadata column) {
     return new MirrorPlan.KeyColumn(
-        column.getName().asInternal(), literal -> serialize(column.getType(), literal));
+        column.getName().asInternal(),
+        form(column.getType()),
+        literal -> serialize(column.getType(), literal));
   }
 
-  /** Returns a CQL literal's bytes; empty for any other term. */
+  private static MirrorPlan.Form form(DataType type) {
+    if (type.equals(DataTypes.TIMESTAMP)) {
+      return MirrorPlan.Form.TIMESTAMP;
+    }
+    if (type.equals(DataTypes.TIMEUUID)) {
+      return MirrorPlan.Form.TIMEUUID;
+    }
+    return TEXTS.contains(type) || OTHER_QUOTED.contains(type)
+        ? MirrorPlan.Form.QUOTED
+        : MirrorPlan.Form.UNQUOTED;
+  }
+
+  /** Returns a CQL literal's bytes; empty if they are uncertain, and for any other term. */
   static Optional<ByteBuffer> serialize(DataType type, String literal) {
-    boolean isText = type.equals(DataTypes.TEXT) || type.equals(DataTypes.ASCII);
-    if ((isText && !literal.matches(TEXT))
-        || (type.equals(DataTypes.TIMESTAMP) && !literal.matches(TIMESTAMP))) {
+    if (type.equals(DataTypes.TIMESTAMP)) {
+      return TimeLiteral.exactMillis(new Term.Literal(literal).string().orElse(literal))
+          .map(millis -> ByteBuffer.allocate(Long.BYTES).putLong(0, millis));
+    }
+    // The driver takes a concatenation for one string, and reads times in its own way.
+    if (TEXTS.contains(type)
+        ? new Term.Literal(literal).string().isEmpty()
+        : literal.contains("'") && CqlTypes.within(type).anyMatch(DataTypes.TIMESTAMP::equals)) {
       return Optional.empty();
     }
     try {

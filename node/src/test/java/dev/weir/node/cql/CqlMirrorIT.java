@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +61,9 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   private static RawDriver second;
 
   private final List<String> missed = new CopyOnWriteArrayList<>();
+  private final List<MissedWrite> reports = new CopyOnWriteArrayList<>();
+  private final AtomicInteger announced = new AtomicInteger();
+  private volatile boolean admits = true;
 
   @BeforeAll
   static void start() throws IOException {
@@ -97,11 +101,13 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   @Override
-  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {}
+  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {
+    announced.incrementAndGet();
+  }
 
   @Override
   public boolean admitBelowQuorum() {
-    return true;
+    return admits;
   }
 
   @Override
@@ -111,8 +117,8 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
 
   @Override
   public void onKey(String table, List<ByteBuffer> key, MissedWrite write) {
-    boolean unsettled = write.belowQuorum();
-    missed.add(key.getFirst().getInt(0) + (unsettled ? " unsettled" : ""));
+    missed.add(key.getFirst().getInt(0) + (write.unsettled() ? " unsettled" : ""));
+    reports.add(write);
   }
 
   @Override
@@ -121,13 +127,16 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
   }
 
   private Mirror mirror(TestEndpoint weir, InetSocketAddress target, Optional<ByteBuffer> login) {
-    var key = new MirrorPlan.KeyColumn("k", text -> Optional.of(number(Integer.parseInt(text))));
+    var key =
+        new MirrorPlan.KeyColumn(
+            "k", MirrorPlan.Form.UNQUOTED, text -> Optional.of(number(Integer.parseInt(text))));
     var nodes = List.of(new Database.Node(new UUID(0, 3), target, "eu", true));
     Mirror mirror = weir.endpoint.mirror();
     mirror.start(
         new MirrorPlan(
             Map.of(
-                "mirrored.t", new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of(), Set.of())),
+                "mirrored.t",
+                new MirrorPlan.Table(List.of(key), 1, Set.of(), Set.of(), Set.of(), Set.of(), 0)),
             Optional.of(
                 new MirrorPlan.Target(
                     new Database("eu", () -> nodes, Optional.empty(), false, new RetryBudget(10)),
@@ -185,6 +194,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
           .isEqualTo(RawDriver.rows(direct(all)));
       assertThat(missed).isEmpty();
       assertThat(mirror.counts().mirrored()).isEqualTo(6);
+      assertThat(announced).hasValue(8);
     }
   }
 
@@ -257,6 +267,44 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       assertThat(missed).hasSize(7);
       eventually(() -> mirror.awaitIdle(Duration.ZERO));
       assertThat(missed).hasSize(40).containsOnly("50");
+      assertThat(reports).as("none was sent").noneMatch(MissedWrite::unsettled);
+    }
+  }
+
+  @Test
+  void writeWhoseAnswerTheTargetLoses_mayArriveLate_andOneThatIsNotAdmittedIsNotSent()
+      throws IOException {
+    try (var weir = new TestEndpoint(Map.of());
+        var target = new DatabaseRelay(SECOND)) {
+      Mirror mirror = mirror(weir, target.address());
+      RawDriver driver = weir.connect();
+      driver.query(insert(80, "connects"));
+      eventually(() -> mirror.counts().mirrored() == 1);
+      target.hold();
+      driver.query(insert(81, "late") + " USING TIMESTAMP 7");
+      target.awaitHeldAnswer();
+      target.cut();
+      eventually(() -> missed.contains("81 unsettled"));
+      assertThat(reports.getLast().lateMicros()).isEqualTo(7);
+
+      admits = false;
+      driver.query(insert(82, "at level ONE"));
+      assertThat(missed).endsWith("82");
+      assertThat(mirror.counts().dropped()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void login_isLeftOutForATargetThatAsksForNone() throws IOException {
+    try (var weir = new TestEndpoint(SECOND, Map.of())) {
+      Mirror mirror = mirror(weir, SharedCassandra.get().contactPoint());
+      RawDriver driver = weir.open();
+      driver.call(new Startup());
+      driver.call(new AuthResponse(token("cassandra")));
+      driver.query(insert(90, "mirrored"));
+
+      eventually(() -> mirror.counts().mirrored() == 1);
+      assertThat(cell(direct(select(90)))).isEqualTo("mirrored");
     }
   }
 
@@ -275,7 +323,7 @@ class CqlMirrorIT implements MirrorPlan.MissedWrites {
       target.hold();
       driver.query(insert(55, "during the rest"));
       assertThat(mirror.counts().queued()).isZero();
-      weir.nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+      weir.nanos.addAndGet(Duration.ofMillis(1_001).toNanos());
       driver.query(insert(55, "probe"));
       driver.query(insert(55, "missed"));
       assertThat(mirror.counts().queued()).isOne();

@@ -56,8 +56,10 @@ class RequestStatementsTest {
 
     assertThat(undated.hasTimestamp()).isFalse();
     assertThat(dated.hasTimestamp()).isTrue();
-    assertThat(dated.withIds(_ -> ByteBuffer.wrap(longerId)).body())
+    assertThat(dated.withIds(_ -> ByteBuffer.wrap(longerId), dated.consistency()).body())
         .isEqualTo(request.apply(longerId, 42L).body());
+    Frame raised = dated.withIds(_ -> ByteBuffer.wrap(longerId), ConsistencyLevel.EACH_QUORUM);
+    assertThat(new RequestStatements(raised).consistency()).isEqualTo(ConsistencyLevel.EACH_QUORUM);
   }
 
   @Test
@@ -70,7 +72,7 @@ class RequestStatementsTest {
       body[random.nextInt(body.length)] = (byte) random.nextInt();
       try {
         var parsed = new RequestStatements(new Frame(4, 0, 0, Opcode.BATCH, body));
-        assertThat(parsed.withIds(id -> id).body()).isEqualTo(body);
+        assertThat(parsed.withIds(id -> id, parsed.consistency()).body()).isEqualTo(body);
         assertThat(parsed.withTimestamp(1).parts()).isEqualTo(parsed.parts());
       } catch (MalformedFrameException _) {
         refused++;

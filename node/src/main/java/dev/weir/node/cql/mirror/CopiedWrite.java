@@ -1,12 +1,21 @@
 package dev.weir.node.cql.mirror;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
+import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
+import com.datastax.oss.protocol.internal.response.result.Rows;
 import dev.weir.node.copy.missed.MissedWrite;
-import dev.weir.node.cql.protocol.BodyReader;
+import dev.weir.node.cql.mirror.StatementKeys.Reach;
+import dev.weir.node.cql.protocol.Frame;
+import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -14,18 +23,37 @@ import java.util.stream.IntStream;
 /**
  * What one request writes to the copied tables.
  *
- * @param statements those on copied tables
+ * @param changes one for each statement on a copied table
  * @param understood false if a statement's table is unknown
  * @param repeatable whether the whole request may run on the target
  */
-record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean repeatable) {
+record CopiedWrite(List<Change> changes, boolean understood, boolean repeatable, Instant arrival) {
+
+  /** A statement and its rows, which are empty if its partition key is unknown. */
+  record Change(StatementKeys statement, Optional<Reach> reach) {
+    String table() {
+      return statement.access().table();
+    }
+
+    List<List<ByteBuffer>> keys() {
+      return reach.map(Reach::keys).orElse(List.of());
+    }
+
+    long sinceMillis() {
+      return reach.map(Reach::sinceMillis).orElse(MissedWrite.ALL_ROWS);
+    }
+  }
+
+  /** The rows under a key. An empty key stands for the whole table. */
+  private record Prefix(String table, List<ByteBuffer> key) {}
 
   /** Returns empty if the request writes to no copied table. */
   static Optional<CopiedWrite> of(
       RequestStatements request,
       MirrorPlan plan,
+      Instant arrival,
       Function<RequestStatements.Part, Optional<List<RowAccess>>> parser) {
-    List<StatementKeys> copied = new ArrayList<>(1);
+    List<Change> copied = new ArrayList<>(1);
     boolean understood = true;
     boolean repeatable = plan.target().isPresent();
     for (RequestStatements.Part part : request.parts()) {
@@ -36,26 +64,27 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
         if (table == null) {
           repeatable = false;
         } else {
-          copied.add(new StatementKeys(access, table, part.values()));
+          StatementKeys statement = StatementKeys.of(access, table, part.values());
+          copied.add(new Change(statement, statement.reach(arrival)));
           // A link has one keyspace for the names without one.
           repeatable &=
-              copied.getLast().isRepeatable()
-                  && keyspaceOf(access).equals(keyspaceOf(copied.getFirst().access()));
+              statement.isRepeatable()
+                  && keyspaceOf(access.table()).equals(keyspaceOf(copied.getFirst().table()));
         }
       }
     }
     return understood && copied.isEmpty()
         ? Optional.empty()
-        : Optional.of(new CopiedWrite(copied, understood, understood && repeatable));
+        : Optional.of(new CopiedWrite(copied, understood, understood && repeatable, arrival));
   }
 
-  static String keyspaceOf(RowAccess access) {
-    return access.table().substring(0, access.table().indexOf('.'));
+  static String keyspaceOf(String table) {
+    return table.substring(0, table.indexOf('.'));
   }
 
   /** The keyspace of a repeatable write. */
   String keyspace() {
-    return keyspaceOf(statements.getFirst().access());
+    return keyspaceOf(changes.getFirst().table());
   }
 
   /** Returns the partitions' slots in {@link UnfinishedWrites}. */
@@ -64,14 +93,14 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
     if (!understood) {
       slots.add(UnfinishedWrites.ANY_PARTITION);
     }
-    for (StatementKeys statement : statements) {
-      statement
-          .partitions()
-          .ifPresentOrElse(
-              keys ->
-                  keys.forEach(
-                      key -> slots.add(UnfinishedWrites.slotOf(StatementKeys.hashOf(key)))),
-              () -> slots.add(UnfinishedWrites.ANY_PARTITION));
+    for (Change change : changes) {
+      if (change.reach().isEmpty()) {
+        slots.add(UnfinishedWrites.ANY_PARTITION);
+      }
+      int columns = change.statement().table().partitionColumns();
+      for (List<ByteBuffer> key : change.keys()) {
+        slots.add(UnfinishedWrites.slotOf(StatementKeys.hashOf(key.subList(0, columns))));
+      }
     }
     return slots.build().toArray();
   }
@@ -82,41 +111,103 @@ record CopiedWrite(List<StatementKeys> statements, boolean understood, boolean r
   }
 
   boolean mayEmptyRow() {
-    return statements.stream().anyMatch(StatementKeys::mayEmptyRow);
+    return changes.stream().anyMatch(change -> change.statement().mayEmptyRow());
   }
 
-  /** Reports the rows for a repair. */
-  void reportTo(MirrorPlan.MissedWrites missed, boolean unsettled) {
-    if (!understood) {
-      missed.onUnknownRows("a write was too long to read, or its text was unknown");
-    }
-    for (StatementKeys statement : statements) {
-      if (!report(statement, missed, unsettled)) {
-        missed.onUnknownRows(
-            "a write to %s did not reach the target, and its partition key is unknown"
-                .formatted(statement.access().table()));
+  /** Tells which rows may have changed. A statement with {@code IN ()} changes none. */
+  void announceTo(MirrorPlan.MissedWrites missed) {
+    for (Change change : changes) {
+      if (change.reach().isEmpty() || !change.keys().isEmpty()) {
+        missed.onWrite(change.table(), change.keys(), change.sinceMillis());
       }
     }
   }
 
-  /** Reports the rows of a write that the target has, as far as their keys are known. */
-  void reportKnownRowsTo(MirrorPlan.MissedWrites missed) {
-    statements.forEach(statement -> report(statement, missed, false));
-  }
-
-  private static boolean report(
-      StatementKeys statement, MirrorPlan.MissedWrites missed, boolean unsettled) {
-    Optional<List<List<ByteBuffer>>> keys = statement.rows();
-    for (List<ByteBuffer> key : keys.orElse(List.of())) {
-      missed.onKey(
-          statement.access().table(),
-          copyOf(key),
-          unsettled ? MissedWrite.BELOW_QUORUM : MissedWrite.PLAIN);
+  /**
+   * Reports the rows for a repair.
+   *
+   * @param request as the source got it
+   * @param answer the source's
+   * @param mayArrive whether the target may still apply the write
+   */
+  void reportTo(
+      MirrorPlan.MissedWrites missed, RequestStatements request, Frame answer, boolean mayArrive) {
+    if (!understood) {
+      missed.onUnknownRows("a write was too long to read, or its text was unknown");
     }
-    return keys.isPresent();
+    for (Change change : changes) {
+      if (change.reach().isEmpty()) {
+        missed.onUnknownRows(
+            change.table(),
+            "a write to %s did not reach the target, and its partition key is unknown"
+                .formatted(change.table()));
+      }
+    }
+    reportKnownRowsTo(missed, request, answer, mayArrive);
   }
 
-  private static List<ByteBuffer> copyOf(List<ByteBuffer> key) {
-    return key.stream().map(view -> ByteBuffer.wrap(BodyReader.bytesOf(view))).toList();
+  /** Like {@link #reportTo}, as far as the keys are known. */
+  void reportKnownRowsTo(
+      MirrorPlan.MissedWrites missed, RequestStatements request, Frame answer, boolean mayArrive) {
+    boolean failed = answer.opcode() != Opcode.RESULT;
+    // One condition decides on a whole batch.
+    boolean conditional =
+        changes.stream().anyMatch(change -> change.statement().access().clauses().conditional());
+    boolean tellsMarkers = understood && !failed && isApplied(answer);
+    Map<Prefix, Integer> markerChanges = markerChanges();
+    long defaultMicros =
+        request.timestamp().orElseGet(() -> ChronoUnit.MICROS.between(Instant.EPOCH, arrival));
+    for (Change change : changes) {
+      Optional<Long> micros = change.statement().writeMicros(defaultMicros);
+      MissedWrite write =
+          new MissedWrite(
+              failed || request.isBelowQuorum(),
+              failed || mayArrive,
+              failed && conditional,
+              micros.filter(_ -> mayArrive).orElse(MissedWrite.NOT_LATE),
+              micros
+                  .filter(_ -> tellsMarkers && isOnlyChangeOfARow(change, markerChanges))
+                  .flatMap(at -> change.statement().marker(at, arrival)),
+              change.sinceMillis());
+      for (List<ByteBuffer> key : change.keys()) {
+        missed.onKey(change.table(), key.stream().map(ByteBuffer::duplicate).toList(), write);
+      }
+    }
+  }
+
+  /** Only a condition answers with rows. Their first column is {@code [applied]}. */
+  private static boolean isApplied(Frame result) {
+    if (result.resultKind() != ResultKind.ROWS) {
+      return true;
+    }
+    List<ByteBuffer> row = MessageCodec.decode(result, Rows.class).getData().peek();
+    ByteBuffer applied = row == null || row.isEmpty() ? null : row.getFirst();
+    return applied != null && applied.remaining() == 1 && applied.get(applied.position()) != 0;
+  }
+
+  /** Counts the statements that write or delete the row markers under each key. */
+  private Map<Prefix, Integer> markerChanges() {
+    Map<Prefix, Integer> counts = new HashMap<>();
+    for (Change change : changes) {
+      if (change.statement().changesMarkers()) {
+        for (List<ByteBuffer> key : change.reach().map(Reach::keys).orElse(List.of(List.of()))) {
+          counts.merge(new Prefix(change.table(), key), 1, Integer::sum);
+        }
+      }
+    }
+    return counts;
+  }
+
+  private static boolean isOnlyChangeOfARow(Change change, Map<Prefix, Integer> markerChanges) {
+    int columns = change.statement().table().key().size();
+    if (change.keys().size() != 1 || change.keys().getFirst().size() != columns) {
+      return false;
+    }
+    return IntStream.rangeClosed(0, columns)
+            .mapToObj(
+                length -> new Prefix(change.table(), change.keys().getFirst().subList(0, length)))
+            .mapToInt(prefix -> markerChanges.getOrDefault(prefix, 0))
+            .sum()
+        == 1;
   }
 }

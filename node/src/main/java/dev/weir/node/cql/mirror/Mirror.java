@@ -41,8 +41,11 @@ public final class Mirror {
   final LongAdder targetReads = new LongAdder();
   final LongAdder fallbackReads = new LongAdder();
 
-  /** The writes, to any table, that await the source's answer. */
-  final AtomicInteger atSource = new AtomicInteger();
+  /** The writes that await the source's answer, and may change a copied table. */
+  final AtomicInteger underWay = new AtomicInteger();
+
+  /** The other writes that await it. The next plan may cover their tables. */
+  final AtomicInteger underWayElsewhere = new AtomicInteger();
 
   private final Transport transport;
   private final NodeId self;
@@ -99,7 +102,7 @@ public final class Mirror {
    */
   public boolean awaitIdle(Duration limit) {
     // Read first: a write leaves the source only after it is queued or reported.
-    boolean answered = atSource.get() == 0;
+    boolean answered = underWay.get() == 0 && underWayElsewhere.get() == 0;
     if (unfinished.awaitEmptyQueue(limit)) {
       return answered;
     }
@@ -115,7 +118,7 @@ public final class Mirror {
         unfinished.queued(),
         targetReads.sum(),
         fallbackReads.sum(),
-        atSource.get());
+        underWay.get());
   }
 
   Optional<Active> active() {

@@ -28,26 +28,39 @@ public record MirrorPlan(
    * @param unrepeatable the counters and the lists that are not frozen
    * @param collections the lists, sets and maps that are not frozen
    * @param statics the static columns
+   * @param ambiguous the columns that hold timestamps, decimals or varints, at any depth
+   * @param defaultTtl in seconds; 0 for none
    */
   public record Table(
       List<KeyColumn> key,
       int partitionColumns,
       Set<String> unrepeatable,
       Set<String> collections,
-      Set<String> statics) {}
+      Set<String> statics,
+      Set<String> ambiguous,
+      int defaultTtl) {}
 
   /**
    * A column of a primary key.
    *
-   * @param parser serializes a CQL literal of the column's type; empty if it is none
+   * @param parser serializes a CQL literal of the column's type; empty if its bytes are uncertain
    */
-  public record KeyColumn(String name, Function<String, Optional<ByteBuffer>> parser) {}
+  public record KeyColumn(String name, Form form, Function<String, Optional<ByteBuffer>> parser) {}
+
+  /** How the values of a key column are written. */
+  public enum Form {
+    TIMESTAMP,
+    TIMEUUID,
+    /** Any other type whose literals are strings. */
+    QUOTED,
+    UNQUOTED
+  }
 
   /**
    * The second database.
    *
    * @param database lists no nodes until it has been reached
-   * @param saslToken the body of the login; empty if the database asks for none
+   * @param saslToken the body of the login; empty without one
    */
   public record Target(Database database, Optional<ByteBuffer> saslToken) {}
 

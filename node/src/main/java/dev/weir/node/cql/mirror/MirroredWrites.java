@@ -11,10 +11,12 @@ import dev.weir.node.cql.statements.Statement;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -74,24 +76,34 @@ public final class MirroredWrites {
   public Consumer<Consumer<Frame>> write(
       Frame frame, String keyspace, BiConsumer<Frame, Consumer<Frame>> source) {
     Optional<Mirror.Active> active = mirror.active();
+    long arrivalNanos = mirror.ticker.nanos();
     if (active.isEmpty()) {
       return respond ->
-          runCounted(source, frame, answer -> afterUnplanned(frame, keyspace, answer, respond));
+          runCounted(
+              mirror.underWay,
+              source,
+              frame,
+              answer -> {
+                afterUnplanned(frame, keyspace, arrivalNanos, answer);
+                respond.accept(answer);
+              });
     }
     MirrorPlan plan = active.orElseThrow().plan();
     RequestStatements request = new RequestStatements(frame);
-    Optional<CopiedWrite> write = analyse(request, plan, keyspace);
+    Optional<CopiedWrite> write = analyse(request, plan, plan.wall().instant(), keyspace);
     RequestStatements dated =
         write.filter(CopiedWrite::repeatable).isPresent() && !request.hasTimestamp()
             ? request.withTimestamp(mirror.nextMicros(plan.wall()))
             : request;
     return respond ->
         runCounted(
+            write.isPresent() ? mirror.underWay : mirror.underWayElsewhere,
             source,
             dated.frame(),
             answer -> {
               if (mirror.active().orElse(null) != active.orElseThrow()) {
-                afterUnplanned(frame, keyspace, answer, respond);
+                afterUnplanned(dated.frame(), keyspace, arrivalNanos, answer);
+                respond.accept(answer);
               } else if (write.isEmpty() || WITHOUT_EFFECT.contains(answer.errorCode())) {
                 respond.accept(answer);
               } else {
@@ -100,34 +112,48 @@ public final class MirroredWrites {
             });
   }
 
-  private void runCounted(
-      BiConsumer<Frame, Consumer<Frame>> source, Frame frame, Consumer<Frame> callback) {
-    mirror.atSource.incrementAndGet();
+  private static void runCounted(
+      AtomicInteger count,
+      BiConsumer<Frame, Consumer<Frame>> source,
+      Frame frame,
+      Consumer<Frame> callback) {
+    count.incrementAndGet();
     source.accept(
         frame,
         answer -> {
           callback.accept(answer);
-          mirror.atSource.decrementAndGet();
+          count.decrementAndGet();
         });
   }
 
   private Optional<CopiedWrite> analyse(
-      RequestStatements request, MirrorPlan plan, String keyspace) {
-    return CopiedWrite.of(request, plan, part -> mirror.accesses(part, keyspace));
+      RequestStatements request, MirrorPlan plan, Instant arrival, String keyspace) {
+    return CopiedWrite.of(request, plan, arrival, part -> mirror.accesses(part, keyspace));
   }
 
   /** A plan may have started while the source ran the write. */
-  private void afterUnplanned(Frame frame, String keyspace, Frame answer, Consumer<Frame> respond) {
-    Optional<MirrorPlan> plan = mirror.active().map(Mirror.Active::plan);
-    if (plan.isPresent() && !WITHOUT_EFFECT.contains(answer.errorCode())) {
-      try {
-        analyse(new RequestStatements(frame), plan.orElseThrow(), keyspace)
-            .ifPresent(write -> miss(plan.orElseThrow(), write, answer));
-      } catch (MalformedFrameException _) {
-        plan.orElseThrow().missed().onUnknownRows("a batch could not be read");
-      }
+  private void afterUnplanned(Frame frame, String keyspace, long arrivalNanos, Frame answer) {
+    MirrorPlan plan = mirror.active().map(Mirror.Active::plan).orElse(null);
+    if (plan == null || WITHOUT_EFFECT.contains(answer.errorCode())) {
+      return;
     }
-    respond.accept(answer);
+    Instant arrival = plan.wall().instant().minusNanos(mirror.ticker.nanos() - arrivalNanos);
+    try {
+      RequestStatements request = new RequestStatements(frame);
+      analyse(request, plan, arrival, keyspace)
+          .ifPresent(write -> {
+            announce(plan, write, request);
+            miss(plan, write, request, answer, false);
+          });
+    } catch (MalformedFrameException _) {
+      plan.missed().onUnknownRows("a batch could not be read");
+    }
+  }
+
+  /** Tells the copy of a write, and returns whether the copy lets it be mirrored. */
+  private static boolean announce(MirrorPlan plan, CopiedWrite write, RequestStatements request) {
+    write.announceTo(plan.missed());
+    return !request.isBelowQuorum() || plan.missed().admitBelowQuorum();
   }
 
   private void repeat(
@@ -136,17 +162,19 @@ public final class MirroredWrites {
       RequestStatements request,
       Frame answer,
       Consumer<Frame> respond) {
+    boolean admitted = announce(active.plan(), write, request);
     Optional<TargetLink> link =
         active
             .links()
-            .filter(_ -> write.repeatable() && answer.opcode() == Opcode.RESULT)
+            .filter(_ -> admitted && write.repeatable() && answer.opcode() == Opcode.RESULT)
             .map(links -> links.get(loop, request.frame().version(), write.keyspace()))
-            .filter(TargetLink::isUsable);
+            .filter(TargetLink::tryAcquire);
     int[] slots = write.slots();
     int bytes = request.frame().body().length;
     // The write is on record before the driver hears of it, so that its next read finds it.
     if (link.isEmpty() || !mirror.unfinished.tryEnqueue(slots, bytes)) {
-      miss(active.plan(), write, answer);
+      link.ifPresent(unused -> unused.breaker().release());
+      miss(active.plan(), write, request, answer, false);
       respond.accept(answer);
       return;
     }
@@ -159,24 +187,31 @@ public final class MirroredWrites {
         mirror.prepared,
         repeated -> {
           if (repeated.opcode() == Opcode.RESULT) {
-            target.recordSuccess();
+            target.breaker().onSuccess();
             mirror.mirrored.increment();
             if (write.mayEmptyRow() || mirror.ticker.nanos() - sentNanos > LATE.toNanos()) {
               mirror.unfinished.miss(write.knownSlots());
-              write.reportKnownRowsTo(active.plan().missed());
+              write.reportKnownRowsTo(active.plan().missed(), request, answer, false);
             }
           } else {
-            target.recordFailure();
-            miss(active.plan(), write, answer);
+            target.breaker().onFailure();
+            int code = repeated.errorCode();
+            boolean refused = WITHOUT_EFFECT.contains(code) || code == ErrorCode.UNAVAILABLE;
+            miss(active.plan(), write, request, answer, !refused);
           }
           mirror.unfinished.dequeue(slots, bytes);
         });
   }
 
-  private void miss(MirrorPlan plan, CopiedWrite write, Frame sourceAnswer) {
+  private void miss(
+      MirrorPlan plan,
+      CopiedWrite write,
+      RequestStatements request,
+      Frame answer,
+      boolean mayArrive) {
     (write.repeatable() ? mirror.dropped : mirror.unrepeatable).increment();
     mirror.unfinished.miss(write.slots());
-    write.reportTo(plan.missed(), sourceAnswer.opcode() != Opcode.RESULT);
+    write.reportTo(plan.missed(), request, answer, mayArrive);
   }
 
   /** Returns the action for a statement on schema or roles, which never runs on the target. */
@@ -210,7 +245,8 @@ public final class MirroredWrites {
       if (words.contains(wholeKeyspace ? table.substring(0, dot) : table.substring(dot + 1))) {
         mirror.unfinished.miss(new int[] {UnfinishedWrites.ANY_PARTITION});
         plan.missed()
-            .onUnknownRows("'%s' ran on %s, in the source only".formatted(words.getFirst(), table));
+            .onUnknownRows(
+                table, "'%s' ran on %s, in the source only".formatted(words.getFirst(), table));
       }
     }
   }

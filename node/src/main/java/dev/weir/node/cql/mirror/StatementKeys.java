@@ -1,15 +1,22 @@
 package dev.weir.node.cql.mirror;
 
+import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.cql.mirror.MirrorPlan.Form;
+import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.StatementFrame;
 import dev.weir.node.cql.statements.RowAccess;
+import dev.weir.node.cql.statements.RowAccess.Verb;
 import dev.weir.node.cql.statements.Term;
+import dev.weir.node.cql.statements.TimeLiteral;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Binds a statement on a copied table to its values, and tells which rows it reaches. */
@@ -20,28 +27,100 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
   private static final Set<String> EMPTY_LITERALS = Set.of("null", "[]", "{}");
   private static final ByteBuffer EMPTY_LIST = ByteBuffer.allocate(Integer.BYTES);
 
-  /** Returns the partition keys, in views of the request; empty if one is unknown. */
+  /** The terms that give the present time, as a timestamp or a timeuuid. */
+  private static final Pattern NOW =
+      Pattern.compile(
+          "(?i)'now'|current_?timestamp\\(\\)|%1$s|(to_?timestamp|dateof)\\((%1$s)\\)"
+              .formatted("(now|current_?timeuuid)\\(\\)"));
+
+  /** The source's clock may be this far behind the node's. */
+  private static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
+
+  /**
+   * The rows that a write may change.
+   *
+   * @param keys partition keys with any leading clustering values, in buffers of their own
+   * @param sinceMillis as {@link MissedWrite#rowsSinceMillis}
+   */
+  record Reach(List<List<ByteBuffer>> keys, long sinceMillis) {}
+
+  static StatementKeys of(
+      RowAccess access, MirrorPlan.Table table, List<StatementFrame.Value> values) {
+    return new StatementKeys(
+        access.withJsonColumns(values, name -> isQuoted(table, name)), table, values);
+  }
+
+  private static boolean isQuoted(MirrorPlan.Table table, String name) {
+    return table.key().stream()
+        .filter(column -> column.name().equals(name))
+        .allMatch(column -> column.form() == Form.QUOTED || column.form() == Form.TIMESTAMP);
+  }
+
+  /** Returns each key that the partitions may have; empty if one is unknown. */
   Optional<List<List<ByteBuffer>>> partitions() {
     return keys(table.partitionColumns());
   }
 
-  /** Like {@link #partitions}, with the leading clustering values that the statement names. */
-  Optional<List<List<ByteBuffer>>> rows() {
-    boolean writesStatics = !Collections.disjoint(access.assigned().keySet(), table.statics());
-    return writesStatics ? partitions() : keys(table.key().size());
+  /** Returns the rows of a write; empty if a partition key is unknown. */
+  Optional<Reach> reach(Instant arrival) {
+    if (writesOnlyStatics()) {
+      return partitions().map(keys -> new Reach(keys, MissedWrite.STATICS_ONLY));
+    }
+    return keys(table.key().size())
+        .flatMap(keys -> {
+          int columns = keys.isEmpty() ? table.key().size() : keys.getFirst().size();
+          boolean isRow = columns == table.key().size();
+          // The repair of one row or of a partition covers the static cells.
+          if (!isRow && columns > table.partitionColumns() && writesStatics()) {
+            return partitions().map(whole -> new Reach(whole, MissedWrite.ALL_ROWS));
+          }
+          boolean isRecent = !isRow && isNow(table.key().get(columns));
+          return Optional.of(
+              new Reach(
+                  keys,
+                  isRecent ? arrival.minus(CLOCK_MARGIN).toEpochMilli() : MissedWrite.ALL_ROWS));
+        });
+  }
+
+  private boolean writesStatics() {
+    return !table.statics().isEmpty()
+        && (access.clauses().json().isPresent()
+            || !Collections.disjoint(access.assigned().keySet(), table.statics()));
+  }
+
+  /** An INSERT also names the partition key. With a clustering column, it writes a row. */
+  private boolean writesOnlyStatics() {
+    List<MirrorPlan.KeyColumn> partition = table.key().subList(0, table.partitionColumns());
+    return writesStatics()
+        && access.clauses().json().isEmpty()
+        && access.assigned().keySet().stream()
+            .allMatch(name ->
+                table.statics().contains(name)
+                    || partition.stream().anyMatch(column -> column.name().equals(name)));
+  }
+
+  private boolean isNow(MirrorPlan.KeyColumn column) {
+    return (column.form() == Form.TIMESTAMP || column.form() == Form.TIMEUUID)
+        && access.fixed().get(column.name()) instanceof Term.Literal(String text)
+        && NOW.matcher(text).matches();
   }
 
   private Optional<List<List<ByteBuffer>>> keys(int maxColumns) {
     List<List<ByteBuffer>> keys = List.of(List.of());
     for (int column = 0; column < maxColumns; column++) {
-      Optional<List<ByteBuffer>> choices = valuesOf(table.key().get(column));
+      boolean isPartition = column < table.partitionColumns();
+      Optional<List<ByteBuffer>> choices = valuesOf(table.key().get(column), isPartition);
       if (choices.isEmpty() || (long) choices.orElseThrow().size() * keys.size() > MAX_KEYS) {
-        return column < table.partitionColumns() ? Optional.empty() : Optional.of(keys);
+        return isPartition ? Optional.empty() : Optional.of(keys);
       }
       List<List<ByteBuffer>> longer = new ArrayList<>();
-      for (List<ByteBuffer> key : keys) {
-        for (ByteBuffer value : choices.orElseThrow()) {
-          longer.add(Stream.concat(key.stream(), Stream.of(value)).toList());
+      for (ByteBuffer view : choices.orElseThrow()) {
+        byte[] value = BodyReader.bytesOf(view);
+        for (List<ByteBuffer> key : keys) {
+          List<ByteBuffer> next = new ArrayList<>(column + 1);
+          key.forEach(earlier -> next.add(earlier.duplicate()));
+          next.add(ByteBuffer.wrap(value));
+          longer.add(next);
         }
       }
       keys = longer;
@@ -49,13 +128,67 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
     return Optional.of(keys);
   }
 
+  /** Returns the write time of the cells; empty if {@code USING TIMESTAMP} is unreadable. */
+  Optional<Long> writeMicros(long defaultMicros) {
+    return number(access.clauses().timestamp(), defaultMicros);
+  }
+
+  /** Whether the statement writes or deletes the markers of its rows. */
+  boolean changesMarkers() {
+    return access.verb() == Verb.INSERT
+        || (access.verb() == Verb.DELETE && access.assigned().isEmpty());
+  }
+
+  /** Returns the row marker of an INSERT; empty if its TTL is unknown. */
+  Optional<MissedWrite.Marker> marker(long writeMicros, Instant arrival) {
+    return number(access.clauses().ttl(), table.defaultTtl())
+        .filter(_ -> access.verb() == Verb.INSERT)
+        .map(ttl -> ttl == 0 ? MissedWrite.Marker.NEVER : arrival.getEpochSecond() + ttl)
+        .map(expirySeconds -> new MissedWrite.Marker(writeMicros, expirySeconds));
+  }
+
+  /** Reads an option of USING. An unset value is as good as no option. */
+  private Optional<Long> number(Optional<Term> option, long absent) {
+    if (option.isEmpty()) {
+      return Optional.of(absent);
+    }
+    return switch (option.orElseThrow()) {
+      case Term.Literal(String text) -> integer(text);
+      case Term.Marker marker ->
+          marker
+              .findIn(values)
+              .flatMap(value -> value.isUnset() ? Optional.of(absent) : integer(value.bytes()));
+      case Term.AnyOf _, Term.AnyIn _, Term.Computed _ -> Optional.empty();
+    };
+  }
+
+  private static Optional<Long> integer(String text) {
+    try {
+      return Optional.of(Long.parseLong(text));
+    } catch (NumberFormatException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Long> integer(ByteBuffer bytes) {
+    return switch (bytes.remaining()) {
+      case Integer.BYTES -> Optional.of((long) bytes.getInt(bytes.position()));
+      case Long.BYTES -> Optional.of(bytes.getLong(bytes.position()));
+      default -> Optional.empty();
+    };
+  }
+
   /**
    * Whether any order and repetition of the write, with one timestamp, ends in the same cells. The
    * elements of a list get new keys each time, so only its removal can be repeated.
    */
   boolean isRepeatable() {
-    if (!access.deterministic() || (access.assignsUnknown() && !table.unrepeatable().isEmpty())) {
+    RowAccess.Clauses clauses = access.clauses();
+    if (clauses.conditional() || !clauses.pure() || access.isVagueIn(table.ambiguous())) {
       return false;
+    }
+    if (clauses.json().isPresent() && access.assigned().isEmpty()) {
+      return table.unrepeatable().isEmpty() && table.ambiguous().isEmpty();
     }
     return table.unrepeatable().stream()
         .map(access.assigned()::get)
@@ -105,25 +238,51 @@ record StatementKeys(RowAccess access, MirrorPlan.Table table, List<StatementFra
     };
   }
 
-  private Optional<List<ByteBuffer>> valuesOf(MirrorPlan.KeyColumn column) {
+  private Optional<List<ByteBuffer>> valuesOf(MirrorPlan.KeyColumn column, boolean isPartition) {
     return Optional.ofNullable(access.fixed().get(column.name()))
-        .flatMap(term -> evaluate(term, column));
+        .flatMap(term -> evaluate(term, column, isPartition));
   }
 
-  private Optional<List<ByteBuffer>> evaluate(Term term, MirrorPlan.KeyColumn column) {
+  private Optional<List<ByteBuffer>> evaluate(
+      Term term, MirrorPlan.KeyColumn column, boolean isPartition) {
     return switch (term) {
-      case Term.Literal(String text) -> column.parser().apply(text).map(List::of);
+      // A shorter key covers an uncertain clustering value, but no key covers several partitions.
+      case Term.Literal literal ->
+          column
+              .parser()
+              .apply(literal.text())
+              .map(List::of)
+              .or(() ->
+                  isPartition && column.form() == Form.TIMESTAMP
+                      ? readings(literal)
+                      : Optional.empty());
       case Term.Marker marker -> marker.valueIn(values).map(List::of);
       case Term.AnyIn(Term.Marker list) -> list.valueIn(values).flatMap(StatementKeys::elements);
-      case Term.AnyOf(List<Term> terms) -> {
-        List<ByteBuffer> all =
-            terms.stream()
-                .flatMap(each -> evaluate(each, column).orElse(List.of()).stream())
-                .toList();
-        yield all.size() == terms.size() ? Optional.of(all) : Optional.empty();
-      }
+      case Term.AnyOf(List<Term> terms) -> evaluateAll(terms, column, isPartition);
       case Term.Computed _ -> Optional.empty();
     };
+  }
+
+  private Optional<List<ByteBuffer>> evaluateAll(
+      List<Term> terms, MirrorPlan.KeyColumn column, boolean isPartition) {
+    List<ByteBuffer> all = new ArrayList<>();
+    for (Term term : terms) {
+      Optional<List<ByteBuffer>> some = evaluate(term, column, isPartition);
+      if (some.isEmpty() || all.size() > MAX_KEYS) {
+        return Optional.empty();
+      }
+      all.addAll(some.orElseThrow());
+    }
+    return Optional.of(all);
+  }
+
+  private static Optional<List<ByteBuffer>> readings(Term.Literal time) {
+    return time.string()
+        .flatMap(TimeLiteral::readings)
+        .map(all ->
+            all.stream()
+                .map(millis -> ByteBuffer.allocate(Long.BYTES).putLong(0, millis))
+                .toList());
   }
 
   /** Splits a serialized list; empty if it is damaged. */

@@ -1,10 +1,12 @@
 package dev.weir.node.cql.mirror;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ErrorCode;
 import com.datastax.oss.protocol.internal.ProtocolConstants.ResultKind;
 import com.datastax.oss.protocol.internal.request.Prepare;
 import com.datastax.oss.protocol.internal.response.result.Prepared;
 import dev.weir.messages.Ticker;
+import dev.weir.node.breaker.ProbingBreaker;
 import dev.weir.node.cql.protocol.BodyReader;
 import dev.weir.node.cql.protocol.ErrorFrames;
 import dev.weir.node.cql.protocol.Frame;
@@ -33,27 +35,21 @@ import java.util.function.Consumer;
  */
 final class TargetLink implements Upstream.Owner {
   private static final Duration TICK = Duration.ofMillis(500);
-  private static final Duration REST = Duration.ofSeconds(1);
+  private static final Duration FIRST_REST = Duration.ofSeconds(1);
+  private static final Duration MAX_REST = Duration.ofSeconds(4);
   private static final int FAILURES_BEFORE_REST = 16;
-
-  /** Each probe doubles the rest, up to 4 s. */
-  private static final int MAX_DOUBLINGS = 2;
-
   private static final int MAX_IDS = 4_096;
 
   private final DatabaseConnector connector;
   private final EventLoop loop;
   private final List<Upstream.HandshakeStep> handshake;
-  private final Ticker ticker;
+  private final ProbingBreaker breaker;
   private final Future<?> timer;
 
   /** The target's id for each of the source's. */
   private final Map<ByteBuffer, CompletableFuture<ByteBuffer>> ids = new HashMap<>();
 
   private Upstream upstream;
-  private int failuresInARow;
-  private int doublings;
-  private long restsUntilNanos;
   private boolean closed;
 
   TargetLink(
@@ -64,17 +60,20 @@ final class TargetLink implements Upstream.Owner {
     this.connector = connector;
     this.loop = loop;
     this.handshake = handshake;
-    this.ticker = ticker;
-    restsUntilNanos = ticker.nanos();
+    breaker = new ProbingBreaker(ticker, FAILURES_BEFORE_REST, FIRST_REST, MAX_REST);
     upstream = new Upstream(connector, loop, this);
     timer =
         loop.scheduleWithFixedDelay(
             () -> upstream.tick(), TICK.toNanos(), TICK.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** False while requests should not be sent. */
-  boolean isUsable() {
-    return !closed && ticker.nanos() - restsUntilNanos >= 0;
+  /** Whether a request may be sent. If so, the caller tells the {@link #breaker} how it ends. */
+  boolean tryAcquire() {
+    return !closed && breaker.tryAcquire();
+  }
+
+  ProbingBreaker breaker() {
+    return breaker;
   }
 
   /**
@@ -87,10 +86,6 @@ final class TargetLink implements Upstream.Owner {
       RequestKind kind,
       PreparedStatements texts,
       Consumer<Frame> callback) {
-    if (isFailing()) {
-      doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
-      rest();
-    }
     attempt(
         request,
         kind,
@@ -114,12 +109,17 @@ final class TargetLink implements Upstream.Owner {
     for (RequestStatements.Part part : request.parts()) {
       part.id().ifPresent(id -> needed.put(id, targetId(id, request.frame().version(), texts)));
     }
+    // The comparison and the repairs read a local quorum, which has to hold every mirrored write.
+    int consistency =
+        kind == RequestKind.WRITE && request.isBelowQuorum()
+            ? ConsistencyLevel.LOCAL_QUORUM
+            : request.consistency();
     var _ =
         CompletableFuture.allOf(needed.values().toArray(CompletableFuture<?>[]::new))
             .whenComplete((_, failure) -> {
               if (failure == null) {
                 upstream.send(
-                    request.withIds(id -> needed.getOrDefault(id, unknown()).join()),
+                    request.withIds(id -> needed.getOrDefault(id, unknown()).join(), consistency),
                     kind,
                     callback);
               } else {
@@ -167,28 +167,6 @@ final class TargetLink implements Upstream.Owner {
     }
   }
 
-  void recordSuccess() {
-    if (isFailing()) {
-      restsUntilNanos = ticker.nanos();
-    }
-    failuresInARow = 0;
-    doublings = 0;
-  }
-
-  void recordFailure() {
-    if (!isFailing() && ++failuresInARow == FAILURES_BEFORE_REST) {
-      rest();
-    }
-  }
-
-  private boolean isFailing() {
-    return failuresInARow == FAILURES_BEFORE_REST;
-  }
-
-  private void rest() {
-    restsUntilNanos = ticker.nanos() + (REST.toNanos() << doublings);
-  }
-
   void close() {
     if (!closed) {
       closed = true;
@@ -203,6 +181,11 @@ final class TargetLink implements Upstream.Owner {
   }
 
   @Override
+  public boolean isLoginOptional() {
+    return true;
+  }
+
+  @Override
   public TimeoutTerms termsOf(Frame request) {
     // The copy repairs a late write, so it waits for no statement's own timeout.
     return TimeoutTerms.PLAIN;
@@ -210,7 +193,6 @@ final class TargetLink implements Upstream.Owner {
 
   @Override
   public void onNoDatabaseNode(boolean rejected) {
-    rest();
     if (!closed) {
       upstream = new Upstream(connector, loop, this);
     }

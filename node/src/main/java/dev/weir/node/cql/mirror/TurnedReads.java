@@ -84,6 +84,7 @@ public final class TurnedReads {
   private Optional<TargetLink> linkFor(
       Mirror.Active active, RowAccess access, RequestStatements read) {
     return Optional.ofNullable(active.plan().tables().get(access.table()))
+        .filter(table -> !access.isVagueIn(table.ambiguous()))
         .flatMap(table ->
             new StatementKeys(access, table, read.parts().getFirst().values()).partitions())
         .filter(keys -> keys.size() == 1)
@@ -91,7 +92,8 @@ public final class TurnedReads {
         .filter(hash -> Math.floorMod(hash, PERCENT) < mirror.turnedPercent())
         .filter(hash -> !mirror.unfinished.holdsBack(UnfinishedWrites.slotOf(hash)))
         .flatMap(_ -> active.links())
-        .map(links -> links.get(loop, read.frame().version(), CopiedWrite.keyspaceOf(access)));
+        .map(links ->
+            links.get(loop, read.frame().version(), CopiedWrite.keyspaceOf(access.table())));
   }
 
   private boolean isPermitted(String table) {
@@ -105,17 +107,22 @@ public final class TurnedReads {
       RequestStatements read,
       Consumer<Consumer<Frame>> source,
       Consumer<Frame> respond) {
-    if (!link.isUsable()) {
+    if (!link.tryAcquire()) {
       source.accept(onResult(mirror.fallbackReads::increment, respond));
       return;
     }
     // A read that fails on both databases says nothing about the target.
-    Runnable blameTarget =
-        () -> {
-          link.recordFailure();
-          mirror.fallbackReads.increment();
-        };
-    Runnable fallBack = () -> source.accept(onResult(blameTarget, respond));
+    Runnable fallBack =
+        () ->
+            source.accept(answer -> {
+              if (answer.opcode() == Opcode.RESULT) {
+                link.breaker().onFailure();
+                mirror.fallbackReads.increment();
+              } else {
+                link.breaker().release();
+              }
+              respond.accept(answer);
+            });
     Future<?> patience = loop.schedule(fallBack, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     link.send(
         read,
@@ -126,11 +133,11 @@ public final class TurnedReads {
             return;
           }
           if (answer.isLastPage()) {
-            link.recordSuccess();
+            link.breaker().onSuccess();
             mirror.targetReads.increment();
             respond.accept(answer);
           } else if (answer.opcode() == Opcode.RESULT) {
-            link.recordSuccess();
+            link.breaker().onSuccess();
             // The source could not continue at the target's paging state.
             source.accept(respond);
           } else {

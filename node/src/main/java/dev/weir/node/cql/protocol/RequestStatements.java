@@ -1,5 +1,6 @@
 package dev.weir.node.cql.protocol;
 
+import com.datastax.oss.protocol.internal.ProtocolConstants.ConsistencyLevel;
 import com.datastax.oss.protocol.internal.ProtocolConstants.Opcode;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 
 /** The statements of a QUERY, EXECUTE or BATCH frame, and the edits that another database needs. */
@@ -73,8 +75,28 @@ public final class RequestStatements {
     return frame.message().readByte();
   }
 
-  int consistency() {
+  public int consistency() {
     return ByteBuffer.wrap(frame.body()).getChar(flagsAt - Short.BYTES);
+  }
+
+  /** Whether the level may ask for fewer replicas than a quorum. */
+  public boolean isBelowQuorum() {
+    return switch (consistency()) {
+      case ConsistencyLevel.ANY,
+          ConsistencyLevel.ONE,
+          ConsistencyLevel.LOCAL_ONE,
+          ConsistencyLevel.TWO,
+          ConsistencyLevel.THREE ->
+          true;
+      default -> false;
+    };
+  }
+
+  /** The default timestamp, in microseconds. */
+  public OptionalLong timestamp() {
+    return hasTimestamp() && frame.body().length - timestampAt >= Long.BYTES
+        ? OptionalLong.of(ByteBuffer.wrap(frame.body()).getLong(timestampAt))
+        : OptionalLong.empty();
   }
 
   /** False if the database would date the writes by its own clock. */
@@ -90,8 +112,11 @@ public final class RequestStatements {
     return new RequestStatements(frame.withBody(bytes));
   }
 
-  /** Returns the frame without tracing, and with other ids for its prepared statements. */
-  public Frame withIds(UnaryOperator<ByteBuffer> translation) {
+  /**
+   * Returns the frame without tracing, at this level, and with other ids for its prepared
+   * statements.
+   */
+  public Frame withIds(UnaryOperator<ByteBuffer> translation, int consistency) {
     byte[] body = frame.body();
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(body.length);
     int copied = 0;
@@ -106,7 +131,10 @@ public final class RequestStatements {
         copied = id.limit();
       }
     }
-    bytes.write(body, copied, body.length - copied);
+    bytes.write(body, copied, flagsAt - Short.BYTES - copied);
+    bytes.write(consistency >>> Byte.SIZE);
+    bytes.write(consistency);
+    bytes.write(body, flagsAt, body.length - flagsAt);
     return new Frame(
         frame.versionByte(),
         frame.flags() & ~Frame.TRACING,

@@ -1,8 +1,14 @@
 package dev.weir.node.cql.statements;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.weir.node.cql.protocol.StatementFrame;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The rows and columns that one SELECT, INSERT, UPDATE or DELETE names.
@@ -11,16 +17,41 @@ import java.util.Optional;
  * @param fixed the columns that are inserted, or restricted by {@code =} or {@code IN}
  * @param assigned the columns that are written or deleted
  * @param replacements what an UPDATE or DELETE puts in place of cells; null where it removes them
- * @param assignsUnknown whether it may write other columns too, as {@code INSERT JSON} does
- * @param deterministic false if it has a condition, or calls a function not known to be pure
+ * @param vague the columns with a literal whose meaning may depend on the database
  */
 public record RowAccess(
     String table,
+    Verb verb,
     Map<String, Term> fixed,
     Map<String, Term> assigned,
     List<Term> replacements,
-    boolean assignsUnknown,
-    boolean deterministic) {
+    Set<String> vague,
+    Clauses clauses) {
+
+  /** In {@link #vague}, stands for a function's argument, which may be a time in any column. */
+  static final String ANY_COLUMN = "";
+
+  /** The statement's first word. */
+  public enum Verb {
+    SELECT,
+    INSERT,
+    UPDATE,
+    DELETE
+  }
+
+  /**
+   * What holds for the statement as a whole.
+   *
+   * @param json the document of {@code INSERT JSON}, which may write any column
+   * @param timestamp that of {@code USING}, in the statement or in its textual batch
+   * @param pure false if it calls a function not known to be pure
+   */
+  public record Clauses(
+      Optional<Term> json,
+      Optional<Term> timestamp,
+      Optional<Term> ttl,
+      boolean conditional,
+      boolean pure) {}
 
   /**
    * Reads a statement, or each statement of a textual batch.
@@ -30,5 +61,36 @@ public record RowAccess(
    */
   public static Optional<List<RowAccess>> of(String text, String keyspace) {
     return new RowAccessParser(text, keyspace).parse();
+  }
+
+  /**
+   * Whether two databases may read one of the literals differently.
+   *
+   * @param ambiguous the columns of the types that have such literals
+   */
+  public boolean isVagueIn(Set<String> ambiguous) {
+    return vague.contains(ANY_COLUMN) || !Collections.disjoint(ambiguous, vague);
+  }
+
+  /**
+   * Adds the columns of an {@code INSERT JSON}. If its document is unreadable, none is assigned.
+   *
+   * @param isQuoted whether a column's CQL literals have quotes
+   */
+  public RowAccess withJsonColumns(List<StatementFrame.Value> values, Predicate<String> isQuoted) {
+    return clauses
+        .json()
+        .flatMap(term ->
+            switch (term) {
+              case Term.Marker marker ->
+                  marker.valueIn(values).map(v -> UTF_8.decode(v.slice()).toString());
+              case Term.Literal literal -> literal.string();
+              case Term.AnyOf _, Term.AnyIn _, Term.Computed _ -> Optional.empty();
+            })
+        .flatMap(text -> JsonRow.parse(text, isQuoted))
+        .map(row ->
+            new RowAccess(
+                table, verb, row.columns(), row.columns(), replacements, row.vague(), clauses))
+        .orElse(this);
   }
 }

@@ -6,10 +6,13 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Cuts a statement's tokens into clauses. It checks no syntax, because the database does. It relies
@@ -21,6 +24,10 @@ final class RowAccessParser {
   private static final Set<String> CLOSING = Set.of(")", "]", "}");
   private static final Set<String> WRITES = Set.of("insert", "update", "delete");
   private static final Set<String> AFTER_WHERE = Set.of("if", "order", "limit", "allow", "using");
+
+  private static final Set<String> AFTER_USING = Set.of("set", "where");
+  private static final Set<String> AFTER_JSON = Set.of("default", "if", "using");
+  private static final Set<String> FROM_JSON = Set.of("fromjson", "from_json");
 
   /** In braces, a colon starts a marker only after these. Otherwise it follows a key. */
   private static final Set<String> BEFORE_TERM = Set.of("{", ",", ":", "+", "-", "*", "/", "%");
@@ -80,7 +87,10 @@ final class RowAccessParser {
       return Optional.empty();
     }
     List<List<String>> statements = new ArrayList<>();
-    if (tokens.getFirst().equals("begin")) {
+    boolean isBatch = tokens.getFirst().equals("begin");
+    Optional<Term> batchTimestamp =
+        isBatch ? using(before(tokens, WRITES), "timestamp") : Optional.empty();
+    if (isBatch) {
       List<String> rest = before(tokens, Set.of("apply"));
       rest = rest.subList(find(rest, WRITES), rest.size());
       while (!rest.isEmpty()) {
@@ -91,11 +101,12 @@ final class RowAccessParser {
     } else {
       statements.add(tokens);
     }
-    List<RowAccess> all = statements.stream().map(this::access).flatMap(Optional::stream).toList();
+    List<RowAccess> all =
+        statements.stream().flatMap(each -> access(each, batchTimestamp).stream()).toList();
     return all.size() == statements.size() ? Optional.of(all) : Optional.empty();
   }
 
-  private Optional<RowAccess> access(List<String> statement) {
+  private Optional<RowAccess> access(List<String> statement, Optional<Term> batchTimestamp) {
     String verb = statement.getFirst();
     List<String> fromTable =
         switch (verb) {
@@ -110,35 +121,88 @@ final class RowAccessParser {
     }
     int nameTokens = fromTable.size() > 2 && fromTable.get(1).equals(".") ? 3 : 1;
     List<String> rest = fromTable.subList(nameTokens, fromTable.size());
-    boolean deterministic =
-        !rest.contains("if")
-            && isPure(rest)
-            && (!verb.equals("delete") || isPure(before(statement, Set.of("from"))));
+    List<String> selectors =
+        verb.equals("delete") ? before(after(statement, "delete"), Set.of("from")) : List.of();
+    List<String> assignments = before(after(rest, "set"), Set.of("where"));
     boolean json = verb.equals("insert") && !rest.isEmpty() && rest.getFirst().equals("json");
-    Map<String, Term> assigned =
-        switch (verb) {
-          case "insert" -> json ? Map.of() : inserted(rest);
-          case "update" -> updated(before(after(rest, "set"), Set.of("where")));
-          case "delete" -> deleted(before(after(statement, "delete"), Set.of("from")));
-          default -> Map.of();
-        };
-    Map<String, Term> fixed = verb.equals("insert") ? assigned : restricted(after(rest, "where"));
-    List<Term> replacements =
-        switch (verb) {
-          case "update" -> replacements(before(after(rest, "set"), Set.of("where")));
-          case "delete" -> assigned.isEmpty() ? List.of() : List.of(NULL);
-          default -> List.of();
-        };
-    return Optional.of(new RowAccess(table, fixed, assigned, replacements, json, deterministic));
+    Map<String, List<String>> inserted = verb.equals("insert") && !json ? inserted(rest) : Map.of();
+    Map<String, Term> assigned = verb.equals("update") ? updated(assignments) : deleted(selectors);
+    inserted.forEach((column, value) -> assigned.put(column, term(value)));
+    var clauses =
+        new RowAccess.Clauses(
+            json ? Optional.of(term(before(after(rest, "json"), AFTER_JSON))) : Optional.empty(),
+            using(rest, "timestamp").or(() -> batchTimestamp),
+            using(rest, "ttl"),
+            rest.contains("if"),
+            isPure(rest) && isPure(selectors));
+    return Optional.of(
+        new RowAccess(
+            table,
+            RowAccess.Verb.valueOf(verb.toUpperCase(Locale.ROOT)),
+            verb.equals("insert") ? assigned : restricted(after(rest, "where")),
+            assigned,
+            selectors.isEmpty() ? replacements(assignments) : List.of(NULL),
+            statement.stream().anyMatch(RowAccessParser::isVague)
+                ? vagueColumns(inserted, assignments, selectors, after(rest, "where"))
+                : Set.of(),
+            clauses));
+  }
+
+  /** Reads one option of {@code USING TTL term AND TIMESTAMP term}. */
+  private Optional<Term> using(List<String> statement, String option) {
+    return split(before(after(statement, "using"), AFTER_USING), "and").stream()
+        .filter(each -> each.getFirst().equals(option))
+        .findFirst()
+        .map(each -> term(each.subList(1, each.size())));
+  }
+
+  private static boolean isVague(String token) {
+    return FROM_JSON.contains(token) || isVagueTime(token);
+  }
+
+  private static boolean isVagueTime(String token) {
+    return token.startsWith("'") && TimeLiteral.isVague(token.substring(1));
+  }
+
+  /** Takes each name in a clause for a column, which also covers {@code (a, b) > (1, 2)}. */
+  private static Set<String> vagueColumns(
+      Map<String, List<String>> inserted,
+      List<String> assignments,
+      List<String> selectors,
+      List<String> where) {
+    List<List<String>> clauses = new ArrayList<>(split(assignments, ","));
+    clauses.addAll(split(selectors, ","));
+    clauses.addAll(split(where, "and"));
+    inserted.forEach((column, value) ->
+        clauses.add(Stream.concat(Stream.of("\"" + column, "="), value.stream()).toList()));
+    Set<String> columns = new HashSet<>();
+    for (List<String> clause : clauses) {
+      if (clause.stream().anyMatch(RowAccessParser::isVague)) {
+        clause.stream().filter(CqlTokenizer::isName).map(CqlTokenizer::name).forEach(columns::add);
+      }
+      if (clause.stream().anyMatch(RowAccessParser::isVagueTime) && converts(clause)) {
+        columns.add(RowAccess.ANY_COLUMN);
+      }
+    }
+    return columns;
+  }
+
+  /** Whether a function or the hint {@code (timestamp)} gives a literal another type. */
+  private static boolean converts(List<String> clause) {
+    return IntStream.range(1, clause.size() - 1)
+        .filter(i -> clause.get(i).equals("("))
+        .anyMatch(i ->
+            clause.get(i + 1).equals("timestamp")
+                || (CqlTokenizer.isName(clause.get(i - 1)) && !clause.get(i - 1).equals("in")));
   }
 
   /** Reads {@code (columns) VALUES (terms)}. */
-  private Map<String, Term> inserted(List<String> rest) {
+  private static Map<String, List<String>> inserted(List<String> rest) {
     List<List<String>> names = split(enclosed(rest), ",");
     List<List<String>> terms = split(enclosed(after(rest, "values")), ",");
-    Map<String, Term> columns = new HashMap<>();
+    Map<String, List<String>> columns = new HashMap<>();
     for (int i = 0; i < Math.min(names.size(), terms.size()); i++) {
-      columns.put(CqlTokenizer.name(names.get(i).getFirst()), term(terms.get(i)));
+      columns.put(CqlTokenizer.name(names.get(i).getFirst()), terms.get(i));
     }
     return columns;
   }

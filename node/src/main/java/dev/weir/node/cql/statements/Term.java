@@ -4,11 +4,21 @@ import dev.weir.node.cql.protocol.StatementFrame;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** What a statement compares a column with, or assigns to it. */
 public sealed interface Term {
   /** A constant, as CQL text. */
-  record Literal(String text) implements Term {}
+  record Literal(String text) implements Term {
+    private static final Pattern STRING = Pattern.compile("'(?:[^']++|'')*+'");
+
+    /** Returns the content, if the constant is one string. */
+    public Optional<String> string() {
+      return STRING.matcher(text).matches()
+          ? Optional.of(text.substring(1, text.length() - 1).replace("''", "'"))
+          : Optional.empty();
+    }
+  }
 
   /**
    * A bind marker.

@@ -58,6 +58,11 @@ public final class Upstream {
     /** Returns the steps that give a new connection the driver's login, keyspace and events. */
     List<HandshakeStep> handshake();
 
+    /** Whether the handshake's login is left out on a database node that asks for none. */
+    default boolean isLoginOptional() {
+      return false;
+    }
+
     void onDatabaseEvent(Frame event);
 
     /** Reports that the connection is being replaced, with the number of repeated reads. */
@@ -227,7 +232,16 @@ public final class Upstream {
 
   private void replay(DatabaseConnection attempt, Iterator<HandshakeStep> steps) {
     if (steps.hasNext()) {
-      run(attempt, steps.next(), _ -> replay(attempt, steps));
+      HandshakeStep step = steps.next();
+      run(
+          attempt,
+          step,
+          answer -> {
+            if (skipsLogin(step, answer)) {
+              steps.next();
+            }
+            replay(attempt, steps);
+          });
     } else {
       tried.clear();
       rejections.clear();
@@ -239,7 +253,7 @@ public final class Upstream {
   private void run(DatabaseConnection attempt, HandshakeStep step, Consumer<Frame> next) {
     Consumer<Frame> callback =
         answer -> {
-          if (answer.opcode() == step.answerOpcode()) {
+          if (answer.opcode() == step.answerOpcode() || skipsLogin(step, answer)) {
             next.accept(answer);
           } else {
             onHandshakeFailed(attempt, answer);
@@ -248,6 +262,12 @@ public final class Upstream {
     long deadline = connector.deadlineNanos(RequestKind.SESSION);
     attempt.send(
         new UpstreamRequest(step.request(), RequestKind.SESSION, callback, deadline, true));
+  }
+
+  private boolean skipsLogin(HandshakeStep step, Frame answer) {
+    return step.answerOpcode() == Opcode.AUTHENTICATE
+        && answer.opcode() == Opcode.READY
+        && owner.isLoginOptional();
   }
 
   private void onHandshakeFailed(DatabaseConnection attempt, Frame answer) {

@@ -9,11 +9,14 @@ import com.datastax.oss.protocol.internal.request.Query;
 import com.datastax.oss.protocol.internal.request.query.QueryOptions;
 import dev.weir.node.budget.RetryBudget;
 import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.cql.protocol.ErrorFrames;
+import dev.weir.node.cql.protocol.Frame;
 import dev.weir.node.cql.protocol.MessageCodec;
 import dev.weir.node.cql.protocol.RequestStatements;
 import dev.weir.node.cql.statements.RowAccess;
 import dev.weir.node.cql.upstream.Database;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,7 +46,9 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                   2,
                   Set.of("l"),
                   Set.of("l", "m", "e"),
-                  Set.of("s"))),
+                  Set.of("s"),
+                  Set.of("at"),
+                  0)),
           Optional.of(
               new MirrorPlan.Target(
                   new Database("eu", List::of, Optional.empty(), false, new RetryBudget(0)),
@@ -54,6 +59,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   private static MirrorPlan.KeyColumn column(String name) {
     return new MirrorPlan.KeyColumn(
         name,
+        MirrorPlan.Form.UNQUOTED,
         text -> Optional.of(text).filter(_ -> !text.contains("(")).map(CopiedWriteTest::bytes));
   }
 
@@ -76,7 +82,6 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
 
   @Override
   public void onKey(String table, List<ByteBuffer> key, MissedWrite write) {
-    boolean unsettled = write.belowQuorum();
     reported.add(key.stream().map(UTF_8::decode).collect(Collectors.joining("/")));
   }
 
@@ -102,7 +107,14 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
     return CopiedWrite.of(
         new RequestStatements(MessageCodec.encode(4, new Query(text, options))),
         plan,
+        Instant.EPOCH,
         part -> RowAccess.of(part.text(), "chat"));
+  }
+
+  private void report(CopiedWrite write) {
+    Frame request = MessageCodec.encode(4, new Query(""));
+    write.reportTo(
+        this, new RequestStatements(request), ErrorFrames.outcomeUnknown(request, "lost"), false);
   }
 
   private Optional<CopiedWrite> analyse(String text) {
@@ -126,12 +138,21 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
           INSERT INTO t (a, "B", c, d, l) VALUES (1, 2, 3, 4, ?)                  | false | 1/2/3/4
           INSERT INTO t (a, "B", c, d, l) VALUES (1, 2, 3, 4, null)               | true  | 1/2/3/4
           INSERT INTO t JSON ?                                                    | false | unknown
+          INSERT INTO t JSON '{"A": 1, "\\"B\\"": "x", "c": 3, "d": true, "l": []}' | true  | 1/x/3/true
+          INSERT INTO t JSON '{"a": 1, "\\"B\\"": 2, "c": 1.10}' DEFAULT UNSET      | true  | 1/2
+          INSERT INTO t JSON '{"a": 1, "\\"B\\"": 2, "l": [1]}'                     | false | 1/2
+          INSERT INTO t JSON '{"a": 1, "\\"B\\"": 2, "l": "[1]"}'                   | false | 1/2
+          INSERT INTO t JSON '{"a": 1, "A": 2, "\\"B\\"": 2}'                       | false | unknown
+          INSERT INTO t JSON '{"a": 1, "\\"B\\"": 2, "at": {"2024-05-01": 1}}'      | false | 1/2
+          INSERT INTO t JSON '{"a": 1, "\\"B\\"": 2, "at": 0.1}'                    | false | 1/2
+          INSERT INTO t JSON '{"a": 1, "\\"B\\"": 2, "at": 5, "v": "2024-05-01"}'   | true  | 1/2
           UPDATE t USING TTL ? AND TIMESTAMP :at SET v = ? WHERE "B" = ? AND a = ? | true | t/s
           UPDATE t SET e = e + {1}, m[?] = 1 WHERE a = ? AND "B" = 2 AND c = 3    | true  | q/2/3
           UPDATE t SET l = l + [1] WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4    | false | 1/2/3/4
           UPDATE t SET l += [1] WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4       | false | 1/2/3/4
           UPDATE t SET l[0] = null WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4    | false | 1/2/3/4
-          UPDATE t SET s = 1, v = 2 WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4   | true  | 1/2
+          UPDATE t SET s = 1, v = 2 WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4   | true  | 1/2/3/4
+          UPDATE t SET s = 1, v = 2 WHERE a = 1 AND "B" = 2 AND c = 3 AND d = f() | false | 1/2
           UPDATE t SET v = 1 WHERE a = 1 AND "B" = 2 AND c = 3 IF d = 4           | false | 1/2/3
           UPDATE t SET v = chat.f(1) WHERE a = 1 AND "B" = 2                      | false | 1/2
           DELETE l FROM t WHERE a = 1 AND "B" = 2 AND c = 3 AND d = 4             | true  | 1/2/3/4
@@ -148,7 +169,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
           """)
   void write_isJudged_andReportsItsRows(String text, boolean repeatable, String keys) {
     CopiedWrite write = analyse(text).orElseThrow();
-    write.reportTo(this, true);
+    report(write);
 
     assertThat(write.repeatable()).isEqualTo(repeatable);
     assertThat(String.join(" ", reported)).isEqualTo(keys);
@@ -173,6 +194,32 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
   void removalOfCells_mayEmptyARow(String start, boolean mayEmpty) {
     assertThat(analyse(start + " WHERE a = 1 AND \"B\" = 2").orElseThrow().mayEmptyRow())
         .isEqualTo(mayEmpty);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          UPDATE t SET at = '2024-05-01T10:00:00.120Z', v = '2024-05-01', w = 'now' | true
+          UPDATE t SET at = {'name': 1714557600000, 'other': '2024-05-01 10:00+0200'} | true
+          UPDATE t SET v = fromJson(?), at = ?                                     | true
+          DELETE FROM t WHERE v IN ('2024-05-01')                                  | true
+          UPDATE t SET at = 'NOW'                                                  | false
+          UPDATE t SET at = '2024-05-01 10:00:00'                                  | false
+          UPDATE t SET at = at + {(1, '2024-05-01T10:00:00.12Z')}                  | false
+          UPDATE t SET at.since = '1500-01-01T00:00:00Z'                           | false
+          UPDATE t SET at = fromJson(?)                                            | false
+          UPDATE t SET v = toUnixTimestamp('2024-05-01 10:00')                     | false
+          UPDATE t SET v = (timestamp) '2024-05-01'                                | false
+          INSERT INTO t (v, at) VALUES (1, $$2024-05-01$$)                         | false
+          DELETE at['2024-05-01'] FROM t                                           | false
+          DELETE FROM t WHERE a = 1 AND (c, at) < (1, '2024-05-01')                | false
+          DELETE FROM t WHERE a = 1 AND c < minTimeuuid('2024-05-01')              | false
+          """)
+  void time_isRepeatedOnlyIfEveryDatabaseReadsTheSame(String text, boolean repeatable) {
+    assertThat(analyse(text).orElseThrow().repeatable()).isEqualTo(repeatable);
   }
 
   @Test
@@ -216,7 +263,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
                 List.of(),
                 Map.of("one", bytes("1"), "many", list, "none", ByteBuffer.allocate(4)))
             .orElseThrow();
-    write.reportTo(this, true);
+    report(write);
 
     assertThat(write.repeatable()).isTrue();
     assertThat(reported).containsExactly("x/1", "y/1");
@@ -242,7 +289,7 @@ class CopiedWriteTest implements MirrorPlan.MissedWrites {
           analyse(String.join(" ", changed.subList(0, 1 + random.nextInt(changed.size()))));
       if (write.isPresent()) {
         reported.clear();
-        write.orElseThrow().reportTo(this, true);
+        report(write.orElseThrow());
         assertThat(reported.contains("unknown"))
             .isEqualTo(
                 Arrays.stream(write.orElseThrow().slots())
