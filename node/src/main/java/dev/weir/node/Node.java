@@ -162,7 +162,7 @@ public final class Node implements AutoCloseable {
             .create(loops, registry, ground.ticker());
     admin.starting("warming up");
     new WarmUp(core.handler(), loops, ground.ticker()).read(config.warmUp());
-    NodeCopy copy = new NodeCopy(config, core, store, cql, registry, ground);
+    var copy = new NodeCopy(config, new NodeCopy.Parts(core, store, bridge), cql, registry, ground);
     cql.ifPresent(endpoint -> startCql(endpoint, copy, core));
     copy.serve(admin);
     NodeAdvice advice = closeOnStop(new NodeAdvice(config, core, store, cql, ground));

@@ -2,6 +2,7 @@ package dev.weir.node;
 
 import dev.weir.client.Ground;
 import dev.weir.node.admin.AdminServer;
+import dev.weir.node.bridge.RegionBridge;
 import dev.weir.node.copy.CopyEvent;
 import dev.weir.node.copy.CopyHost;
 import dev.weir.node.copy.CopyOperations;
@@ -19,32 +20,35 @@ import java.util.stream.Collectors;
 /** Connects {@code weir copy} to a running node. Only a node with a CQL endpoint takes part. */
 final class NodeCopy implements AutoCloseable {
 
+  /** The running parts of the node that a copy uses. */
+  record Parts(NodeCore core, CqlStore store, Optional<RegionBridge> bridge) {}
+
   private final String node;
   private final Optional<CopyPoller> poller;
 
   NodeCopy(
       NodeConfig config,
-      NodeCore core,
-      CqlStore store,
+      Parts parts,
       Optional<CqlEndpoint> cql,
       MeterRegistry registry,
       Ground ground) {
     this.node = config.identity().node().name();
     this.poller =
         cql.map(endpoint ->
-            new CopyPoller(host(config, core, store, endpoint, ground), store, registry));
+            new CopyPoller(host(config, parts, endpoint, ground), parts.store(), registry));
   }
 
   private static CopyHost host(
-      NodeConfig config, NodeCore core, CqlStore store, CqlEndpoint endpoint, Ground ground) {
+      NodeConfig config, Parts parts, CqlEndpoint endpoint, Ground ground) {
     return new CopyHost(
         config.identity().node().name(),
         config.identity().region().name(),
         config.copy(),
         config.store().connection(),
         endpoint.mirror(),
-        NodeMessageCopy.create(config, core, store, ground),
-        () -> servingDrivers(core),
+        NodeMessageCopy.create(config, parts.core(), parts.store(), ground),
+        () -> servingDrivers(parts.core()),
+        () -> servingElsewhere(parts.bridge()),
         config.cql().orElseThrow().requestTimeout(),
         CopyClock.sleeping(ground.wall(), ground.ticker()::nanos),
         ground.random());
@@ -55,6 +59,13 @@ final class NodeCopy implements AutoCloseable {
         .filter(each -> each.cql().isPresent() && each.present())
         .filter(each -> each.phase() == MemberPhase.SERVING)
         .map(each -> each.member().node().name())
+        .collect(Collectors.toSet());
+  }
+
+  private static Set<String> servingElsewhere(Optional<RegionBridge> bridge) {
+    return bridge.stream()
+        .flatMap(some -> some.remoteEndpoints().stream())
+        .map(endpoint -> endpoint.node().name())
         .collect(Collectors.toSet());
   }
 

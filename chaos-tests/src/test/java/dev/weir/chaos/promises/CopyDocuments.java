@@ -20,7 +20,7 @@ final class CopyDocuments {
     var failure = new CopyView.Failure("", "", "", "", "", TEXT);
     var pass =
         new CopyView.Pass(
-            "", true, 0, 0, 0, 0, 0, 0, 0, Optional.of(0L), 0, 0, List.of(failure), TEXTS);
+            "", true, 0, 0, 0, 0, 0, 0, 0, Optional.of(0L), 0, 0, 0, 0, List.of(failure), TEXTS);
     var copy =
         new CopyView(
             "",
@@ -32,8 +32,9 @@ final class CopyDocuments {
             Optional.of(pass),
             new CopyView.Writes(0, 0, 0, 0, 0, 0, 0),
             new CopyView.Reads(0, 0, TEXT, 0, 0),
-            Optional.of(new CopyView.Gap("", "")),
-            TEXT);
+            Optional.of(new CopyView.Gap("", "", true)),
+            TEXT,
+            Optional.of(CopyView.Verdict.of(TEXTS)));
     var table = new CopyPlanView.Table("", 0, 0, 0, TEXTS, TEXTS);
     var plan = new CopyPlanView("", TEXTS, List.of(table), 0, 0);
     return Stream.concat(fields("GET /copy", copy), fields("POST /copy/plan", plan)).toList();

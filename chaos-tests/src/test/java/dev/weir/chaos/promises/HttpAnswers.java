@@ -58,6 +58,7 @@ final class HttpAnswers implements AutoCloseable {
       POST /copy/pause
       POST /copy/stop
       POST /copy/compare
+      POST /copy/finish
       POST /copy/turn?reads=1
       POST /copy/turn?reads=101
       """;

@@ -52,7 +52,7 @@ public final class AdminServer implements AutoCloseable {
       "try / in a browser, /livez, /readyz?verbose, /metrics, /status, /ranges, /top?limit=20,"
           + " /cql, /regions, /advice, /storage, /copy,"
           + " or POST to /drain, /drain?undo, /storage/upgrade|downgrade,"
-          + " /copy/plan|start|pause|stop|compare|turn,"
+          + " /copy/plan|start|pause|stop|compare|turn|finish,"
           + " /regions/REGION/evacuate|restore|declare-lost|declare-back\n";
 
   private final PrometheusMeterRegistry registry;

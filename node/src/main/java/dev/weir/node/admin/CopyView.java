@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param comparison the latest one
  * @param gap the latest time at which writes may have been missed without a trace
  * @param unproven why the databases are not known to be equal; empty if they are
+ * @param verdict empty in the answer of an older node
  */
 public record CopyView(
     String node,
@@ -26,7 +27,8 @@ public record CopyView(
     Writes writes,
     Reads reads,
     Optional<Gap> gap,
-    Optional<String> unproven) {
+    Optional<String> unproven,
+    Optional<Verdict> verdict) {
 
   public static final String NONE = "none";
   public static final String PLANNED = "planned";
@@ -45,6 +47,8 @@ public record CopyView(
    * @param estimatedRows extrapolated from the ranges that were tried; 0 before the first
    * @param differingRows the rows with a lasting difference
    * @param changingRows the rows that differed, but changed between all looks; they are repaired
+   * @param guessedTtls the elements and rows whose TTL stems from a rule of the file
+   * @param leftOutRows the rows that the file leaves out of a copy into Weir
    * @param failures the first 20
    * @param differences the first 20, by table, key and column, without values
    */
@@ -61,6 +65,8 @@ public record CopyView(
       Optional<Long> secondsLeft,
       long differingRows,
       long changingRows,
+      long guessedTtls,
+      long leftOutRows,
       List<Failure> failures,
       List<String> differences) {
 
@@ -116,6 +122,22 @@ public record CopyView(
   public record Reads(
       int percent, int effectivePercent, Optional<String> held, long fromTarget, long fallbacks) {}
 
-  /** Only a comparison that begins after {@code at} can prove the copy. */
-  public record Gap(String at, String reason) {}
+  /**
+   * Only a comparison that begins after {@code at} can prove the copy.
+   *
+   * @param voidsComparison whether it came after the latest comparison began
+   */
+  public record Gap(String at, String reason, boolean voidsComparison) {}
+
+  /**
+   * Whether it is safe to leave the source.
+   *
+   * @param reasons why not; empty if it is
+   */
+  public record Verdict(boolean safe, List<String> reasons) {
+
+    public static Verdict of(List<String> reasons) {
+      return new Verdict(reasons.isEmpty(), reasons);
+    }
+  }
 }

@@ -6,6 +6,7 @@ import dev.weir.node.admin.CopyView;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Parameters;
       CopyCommands.CopyStatusCommand.class,
       CopyCommands.CompareCommand.class,
       CopyCommands.TurnCommand.class,
+      CopyCommands.FinishCommand.class,
       CopyCommands.PauseCommand.class,
       CopyCommands.StopCommand.class
     },
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
       "  weir copy start",
       "  weir copy status --watch",
       "  weir copy compare",
-      "  weir copy turn --reads 1,25,100"
+      "  weir copy turn --reads 1,25,100",
+      "  weir copy finish"
     })
 final class CopyCommands extends CommandGroup {
 
@@ -62,10 +65,9 @@ final class CopyCommands extends CommandGroup {
 
     @Override
     public int run(CommandContext context) {
-      byte[] spec = fileOptions.read(file);
       try (RegionAdminClient admin = adminOptions.open(context)) {
         CopyPrinter printer = new CopyPrinter(context.output(), adminOptions);
-        int status = printer.plan(admin.planCopy(spec));
+        int status = printer.plan(fileOptions.plan(file, admin));
         if (status == ExitStatus.OK) {
           printer.next("weir copy start");
         }
@@ -94,16 +96,16 @@ final class CopyCommands extends CommandGroup {
     @Override
     public int run(CommandContext context) {
       if (file != null) {
-        byte[] spec = fileOptions.read(file);
         try (RegionAdminClient admin = adminOptions.open(context)) {
-          CopyPlanView plan = admin.planCopy(spec);
+          CopyPlanView plan = fileOptions.plan(file, admin);
           if (new CopyPrinter(context.output(), adminOptions).plan(plan) != ExitStatus.OK) {
             return ExitStatus.FAILED;
           }
           context.output().line("");
         }
       } else if (fileOptions.isGiven()) {
-        throw WeirException.invalid("--into needs a FILE; the saved plan starts without it");
+        throw WeirException.invalid(
+            "--into and --overwrite need a FILE; the saved plan starts without them");
       }
       return change(context, adminOptions, "/copy/start");
     }
@@ -112,8 +114,10 @@ final class CopyCommands extends CommandGroup {
   /** Shows the progress. */
   @Command(
       name = "status",
-      header = "Shows the copy's progress, its errors first.",
-      description = "Exits with 1 if it shows an error, a range that was left out or a difference.",
+      header = "Shows the copy's progress, and whether it is safe to leave the source.",
+      description =
+          "Exits with 1 if it shows an error, a range that was left out, a difference or a voided"
+              + " comparison.",
       footer = {"  weir copy status --watch", "  weir copy status -o json | jq .history.rows"})
   static final class CopyStatusCommand implements CliCommand {
 
@@ -154,7 +158,7 @@ final class CopyCommands extends CommandGroup {
     @Override
     public int run(CommandContext context) {
       try (RegionAdminClient admin = adminOptions.open(context)) {
-        CopyPoller poller = new CopyPoller(admin, context);
+        CopyPoller poller = new CopyPoller(admin::copy, context);
         poller.follow(admin.copy(), "history", CopyView::history);
         CopyView started = admin.changeCopy("/copy/compare");
         CopyView ended = poller.follow(started, "comparison", CopyView::comparison);
@@ -206,6 +210,49 @@ final class CopyCommands extends CommandGroup {
     }
   }
 
+  /** Waits for the verdict, and ends the copy. */
+  @Command(
+      name = "finish",
+      header = "Ends the copy once it is safe to leave the source.",
+      description =
+          "Stop the application's writes first. Waits until no write has come for 20 s and none is"
+              + " queued or waiting. Then compares the latest writes once more, and stops the copy."
+              + " Exits with 1, and leaves the copy running, if it is not proven or the time is"
+              + " up.",
+      footer = {"  weir copy finish", "  weir copy finish --within 30m"})
+  static final class FinishCommand implements CliCommand {
+
+    @Option(
+        names = "--within",
+        paramLabel = "DURATION",
+        description = "How long to wait for the verdict (default: 5m).")
+    private Duration within = Duration.ofMinutes(5);
+
+    @Mixin private AdminOptions adminOptions = new AdminOptions();
+
+    @Override
+    public int run(CommandContext context) {
+      long began = context.ticker().nanos();
+      try (RegionAdminClient admin = adminOptions.open(context)) {
+        Supplier<CopyView> step = () -> admin.changeCopy("/copy/finish");
+        CopyView last =
+            new CopyPoller(step, context)
+                .until(
+                    step.get(),
+                    view ->
+                        !view.state().equals(CopyView.RUNNING)
+                            || view.unproven().isPresent()
+                            || context.ticker().nanos() - began >= within.toNanos(),
+                    view ->
+                        CopyErrors.ofVerdict(view).stream()
+                            .findFirst()
+                            .map(why -> "waiting: " + why)
+                            .orElse("checked"));
+        return new CopyPrinter(context.output(), adminOptions).finish(last);
+      }
+    }
+  }
+
   /** Pauses ranges and repairs. */
   @Command(
       name = "pause",
@@ -225,12 +272,16 @@ final class CopyCommands extends CommandGroup {
   /** Ends the copy. */
   @Command(
       name = "stop",
-      header = "Ends the copy: reads and writes go to the first database alone.",
+      header = "Gives the copy up: reads and writes go to the first database alone.",
       description =
-          "The target keeps its rows, but gets no more writes. A later start is a new copy, from"
-              + " the first range on. To interrupt a copy, use weir copy pause.",
-      footer = "  weir copy stop")
+          "The target keeps its rows, but gets no more writes. It is refused while writes are"
+              + " queued or waiting. A stopped copy cannot go on. To interrupt a copy, use weir"
+              + " copy pause; to leave the source, use weir copy finish.",
+      footer = {"  weir copy stop", "  weir copy stop --force"})
   static final class StopCommand implements CliCommand {
+
+    @Option(names = "--force", description = "Stop, although the target then lacks writes.")
+    private boolean force;
 
     @Mixin private AdminOptions adminOptions = new AdminOptions();
 
@@ -238,7 +289,10 @@ final class CopyCommands extends CommandGroup {
     public int run(CommandContext context) {
       try (RegionAdminClient admin = adminOptions.open(context)) {
         CopyView last = admin.copy();
-        CopyView stopped = admin.changeCopy("/copy/stop");
+        // An older node always stops, and takes no parameter.
+        CopyView stopped =
+            admin.changeCopy(
+                force && last.verdict().isPresent() ? "/copy/stop?force=true" : "/copy/stop");
         new CopyPrinter(context.output(), adminOptions).status(stopped, List.of());
         CopyErrors.ofStopping(last)
             .ifPresent(lack -> context.output().note("the target may lack writes: " + lack));

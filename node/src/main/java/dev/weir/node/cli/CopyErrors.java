@@ -10,6 +10,9 @@ import java.util.Optional;
 /** Lists what is wrong with a copy, the gravest first. Details are indented below their line. */
 final class CopyErrors {
 
+  /** A repair usually follows its write within two seconds. */
+  private static final int MAX_WAIT_SECONDS = 10;
+
   private CopyErrors() {}
 
   /** Returns the errors of a copy that may still be under way. */
@@ -19,6 +22,14 @@ final class CopyErrors {
     view.history().ifPresent(pass -> addFailures(lines, "history", pass));
     view.comparison().ifPresent(pass -> addDifferences(lines, pass));
     lines.addAll(view.problems());
+    if (view.gap().filter(CopyView.Gap::voidsComparison).isPresent() && isActive(view)) {
+      view.unproven().ifPresent(lines::add);
+    }
+    if (view.writes().oldestMissedSeconds() > MAX_WAIT_SECONDS) {
+      lines.add(
+          "%,d keys wait for a repair, the oldest for %,d s"
+              .formatted(view.writes().missedKeys(), view.writes().oldestMissedSeconds()));
+    }
     view.reads().held().ifPresent(why -> lines.add("the source answers all reads: " + why));
     return lines;
   }
@@ -42,12 +53,23 @@ final class CopyErrors {
     if (lines.isEmpty()) {
       lines.add(view.unproven().orElse("the comparison has not found every range equal"));
     }
-    return lines;
+    return lines.stream().distinct().toList();
+  }
+
+  /** Returns why it is not safe to leave the source; empty if it is. */
+  static List<String> ofVerdict(CopyView view) {
+    return view.verdict()
+        .map(CopyView.Verdict::reasons)
+        .orElse(List.of(view.node() + " runs an older version, which gives no verdict"));
+  }
+
+  static boolean isActive(CopyView view) {
+    return view.state().equals(CopyView.RUNNING) || view.state().equals(CopyView.PAUSED);
   }
 
   /** Returns what a copy leaves undone if it stops in this state. */
   static Optional<String> ofStopping(CopyView view) {
-    if (!view.state().equals(CopyView.RUNNING) && !view.state().equals(CopyView.PAUSED)) {
+    if (!isActive(view)) {
       return Optional.empty();
     }
     long waiting = view.writes().queued() + view.writes().missedKeys();

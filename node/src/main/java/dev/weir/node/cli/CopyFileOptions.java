@@ -2,6 +2,7 @@ package dev.weir.node.cli;
 
 import dev.weir.messages.WeirException;
 import dev.weir.node.admin.AdminJson;
+import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.config.YamlFile;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Option;
 final class CopyFileOptions {
 
   private static final String INTO = "into";
+  private static final String OVERWRITE = "overwrite";
 
   /** What a copy can write to besides a second database. */
   enum Into {
@@ -26,14 +28,46 @@ final class CopyFileOptions {
       description = "Copy into Weir's own message tables. The file then has no section 'to'.")
   private @Nullable Into into;
 
+  @Option(
+      names = "--overwrite",
+      description =
+          "Accept a target that has rows. The copy overwrites them, and deletes those that the"
+              + " source lacks.")
+  private boolean overwrites;
+
   boolean isGiven() {
-    return into != null;
+    return into != null || overwrites;
+  }
+
+  /**
+   * Sends the file. One that cannot be read fails the plan on the node too, or an earlier plan
+   * would stay.
+   */
+  CopyPlanView plan(Path file, RegionAdminClient admin) {
+    byte[] spec;
+    try {
+      spec = read(file);
+    } catch (WeirException unreadable) {
+      try {
+        admin.planCopy(AdminJson.write(Map.of()));
+      } catch (WeirException refusal) {
+        unreadable.addSuppressed(refusal);
+      }
+      throw unreadable;
+    }
+    return admin.planCopy(spec);
   }
 
   /** Returns the body of {@code POST /copy/plan}. */
   byte[] read(Path file) {
     Map<String, Object> spec = YamlFile.read(file);
-    if (isGiven()) {
+    if (overwrites) {
+      spec.put(OVERWRITE, true);
+    } else if (spec.containsKey(OVERWRITE)) {
+      throw WeirException.invalid(
+          "%s has the key 'overwrite'; pass --overwrite instead".formatted(file));
+    }
+    if (into != null) {
       spec.putIfAbsent(INTO, Map.of());
     } else if (spec.containsKey(INTO)) {
       throw WeirException.invalid(

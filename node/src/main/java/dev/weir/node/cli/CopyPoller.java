@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Polls a copy's state and shows a progress line meanwhile. Methods block. */
 final class CopyPoller {
@@ -20,11 +21,11 @@ final class CopyPoller {
   /** A pass can take days, so the restart of a node or database does not end the command. */
   private static final int MAX_FAILED_POLLS = 60;
 
-  private final RegionAdminClient admin;
+  private final Supplier<CopyView> request;
   private final CommandContext context;
 
-  CopyPoller(RegionAdminClient admin, CommandContext context) {
-    this.admin = admin;
+  CopyPoller(Supplier<CopyView> request, CommandContext context) {
+    this.request = request;
     this.context = context;
   }
 
@@ -58,7 +59,7 @@ final class CopyPoller {
         LockSupport.parkNanos(pause);
         pause = Math.min(2 * pause, LONGEST_PAUSE.toNanos());
         try {
-          view = admin.copy();
+          view = request.get();
           failures = 0;
         } catch (WeirException e) {
           if (!mayPass(e) || ++failures == MAX_FAILED_POLLS) {

@@ -5,6 +5,7 @@ import dev.weir.node.admin.CopyPlanView;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.admin.CopyView.Pass;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 final class CopyPrinter {
 
   private static final int BAR_WIDTH = 20;
+  private static final int MAX_NAMED_TABLES = 8;
   private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB");
 
   private final Output output;
@@ -45,7 +47,7 @@ final class CopyPrinter {
     section("Create in the target:", create.stream().flatMap(String::lines).toList());
     output.line("");
     if (status != ExitStatus.OK) {
-      output.line("This plan is not saved; an earlier one stays.");
+      output.line("This plan is not saved.");
     } else {
       output.line(
           "The history takes about %s to reach %s with %d %s. The plan is saved."
@@ -72,9 +74,9 @@ final class CopyPrinter {
     if (view.state().equals(CopyView.NONE)) {
       output.line("No copy is planned.");
     } else {
-      field(view.state(), String.join(", ", view.tables()) + " to " + view.target());
+      field(view.state(), tables(view.tables()) + " to " + view.target());
     }
-    if (view.state().equals(CopyView.RUNNING) || view.state().equals(CopyView.PAUSED)) {
+    if (CopyErrors.isActive(view)) {
       field("history", progress(view.history(), "waits until every node mirrors its writes"));
       field("comparison", progress(view.comparison(), "none"));
       writes(view.writes());
@@ -82,8 +84,60 @@ final class CopyPrinter {
       view.gap().ifPresent(gap -> field("last gap", gap.at() + ": " + gap.reason()));
       field("proven", view.unproven().map(why -> "no: " + why).orElse("yes"));
     }
+    if (CopyErrors.isActive(view) || CopyErrors.ofVerdict(view).isEmpty()) {
+      notes(view).forEach(note -> field("note", note));
+    }
     nextStep(view).ifPresent(this::next);
+    if (!view.state().equals(CopyView.NONE) && !view.state().equals(CopyView.PLANNED)) {
+      verdict(CopyErrors.ofVerdict(view));
+    }
     return status;
+  }
+
+  /** Prints the outcome of {@code weir copy finish}, and returns an {@link ExitStatus}. */
+  int finish(CopyView view) {
+    boolean isFinished =
+        view.state().equals(CopyView.STOPPED) && CopyErrors.ofVerdict(view).isEmpty();
+    String failure =
+        CopyErrors.isActive(view)
+            ? "the copy is not finished, and goes on"
+            : "the copy is not finished";
+    return status(view, isFinished ? List.of() : List.of(failure));
+  }
+
+  private void verdict(List<String> reasons) {
+    output.line("");
+    output.line(
+        output
+            .style()
+            .bold(
+                reasons.isEmpty() ? "safe to leave the source" : "not ready to leave the source:"));
+    reasons.forEach(reason -> output.line("  " + reason));
+  }
+
+  /** Says what the rules of the operator's file have done, by the latest pass that has ended. */
+  private static List<String> notes(CopyView view) {
+    List<String> notes = new ArrayList<>();
+    view.comparison()
+        .filter(Pass::ended)
+        .or(view::history)
+        .ifPresent(pass -> {
+          if (pass.guessedTtls() > 0) {
+            notes.add(
+                "%,d TTLs of elements or rows come from the file, because the source does not tell them"
+                    .formatted(pass.guessedTtls()));
+          }
+          if (pass.leftOutRows() > 0) {
+            notes.add("%,d rows without an author are left out".formatted(pass.leftOutRows()));
+          }
+        });
+    return notes;
+  }
+
+  private static String tables(List<String> names) {
+    return names.size() <= MAX_NAMED_TABLES
+        ? String.join(", ", names)
+        : "%,d tables".formatted(names.size());
   }
 
   /** Prints the summary of a comparison, and returns an {@link ExitStatus}. */
@@ -106,6 +160,7 @@ final class CopyPrinter {
         .ifPresent(rows ->
             output.line(
                 "Rows that changed at every look, and are copied again: %,d.".formatted(rows)));
+    notes(view).forEach(note -> output.line("Note: " + note + "."));
     nextStep(view).ifPresent(this::next);
     return status;
   }
@@ -144,7 +199,7 @@ final class CopyPrinter {
       return Optional.of("weir copy compare");
     }
     boolean canTurn = view.reads().percent() == 0 && !view.target().equals("weir");
-    return canTurn ? Optional.of("weir copy turn --reads 1,25,100") : Optional.empty();
+    return Optional.of(canTurn ? "weir copy turn --reads 1,25,100" : "weir copy finish");
   }
 
   private void writes(CopyView.Writes writes) {

@@ -28,7 +28,7 @@ final class ReadTurn {
 
   ReadTurn(RegionAdminClient admin, CommandContext context, CopyPrinter printer) {
     this.admin = admin;
-    this.poller = new CopyPoller(admin, context);
+    this.poller = new CopyPoller(admin::copy, context);
     this.printer = printer;
     this.ticker = context.ticker();
   }

@@ -1,10 +1,12 @@
 package dev.weir.node.copy;
 
+import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import dev.weir.messages.WeirException;
 import dev.weir.node.copy.rows.Pacer;
 import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TableRules;
 import dev.weir.node.copy.rows.schema.CqlTable;
 import dev.weir.node.copy.rows.schema.SchemaComparison;
 import dev.weir.node.copy.rows.schema.TableShape;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
@@ -22,22 +25,36 @@ import java.util.stream.Stream;
  */
 final class Copiers {
 
-  /** A table's copier, and the length of its partition key. */
-  record Copier(TableCopier rows, int partitionColumns) {}
-
-  private final CopySpec spec;
+  private final Lease lease;
   private final CopySessions sessions;
+  private final MissedKeys missed;
   private final CopyHost host;
   private final Pacer pacer;
+
+  private CopySpec spec;
   private List<?> builtFor = List.of();
-  private volatile Map<String, Copier> copiers = Map.of();
+  private volatile Map<String, TableCopier> copiers = Map.of();
+  private volatile Map<String, Long> identities = Map.of();
+  private volatile Optional<String> unplanned = Optional.empty();
   private volatile Optional<String> obstacle = Optional.of("the node is reading the schemas");
 
-  Copiers(CopySpec spec, CopySessions sessions, CopyHost host) {
-    this.spec = spec;
+  Copiers(Lease lease, CopySessions sessions, MissedKeys missed, CopyHost host) {
+    this.lease = lease;
+    this.spec = CopySpec.of(lease.record().plan());
     this.sessions = sessions;
+    this.missed = missed;
     this.host = host;
     this.pacer = new Pacer(host.clock());
+  }
+
+  /** Returns a hash of the ids of each table that both sides have. */
+  Map<String, Long> identities() {
+    return identities;
+  }
+
+  /** Names a table that a copy of its whole keyspace lacks, because it is newer than the plan. */
+  Optional<String> unplanned() {
+    return unplanned;
   }
 
   /** Says why no rows can move now. */
@@ -46,18 +63,23 @@ final class Copiers {
   }
 
   /** Returns a table's copier, or cancels the work while the schemas disagree. */
-  Copier of(String table) {
+  TableCopier of(String table) {
     return Optional.ofNullable(copiers.get(table)).orElseThrow(CancellationException::new);
   }
 
   /** Follows both schemas. Blocks. */
   void refresh() {
+    if (!spec.json().equals(lease.record().plan().spec())) {
+      spec = CopySpec.of(lease.record().plan());
+      builtFor = List.of();
+    }
+    followTables();
     List<?> schemas = schemas();
     if (sessions.targetProblem().isPresent() || schemas.equals(builtFor)) {
       return;
     }
     try {
-      Map<String, Copier> built = new HashMap<>();
+      Map<String, TableCopier> built = new HashMap<>();
       spec.tables().forEach(table -> built.put(table, build(table)));
       copiers = built;
       obstacle = Optional.empty();
@@ -69,6 +91,50 @@ final class Copiers {
     }
   }
 
+  private void followTables() {
+    Map<String, Long> found = new HashMap<>();
+    for (String table : spec.tables()) {
+      identity(table).ifPresent(identity -> found.put(table, identity));
+      // The table may return under its old id.
+      if (identities.containsKey(table) && !found.containsKey(table)) {
+        missed.onUnknownRows(table, table + " was dropped");
+      }
+    }
+    identities = found;
+    unplanned =
+        spec.wholeKeyspaces().stream()
+            .flatMap(name ->
+                sessions
+                    .source()
+                    .getMetadata()
+                    .getKeyspace(CqlIdentifier.fromInternal(name))
+                    .stream())
+            .flatMap(keyspace -> keyspace.getTables().values().stream())
+            .map(table -> table.getKeyspace().asInternal() + "." + table.getName().asInternal())
+            .filter(name -> !spec.tables().contains(name))
+            .findFirst()
+            .map(name ->
+                "the copy lacks the new table "
+                    + name
+                    + "; start a new copy, or list the other tables in the file and plan again");
+  }
+
+  private Optional<Long> identity(String table) {
+    Optional<Long> inSource = id(sessions.source(), table);
+    return spec.into().isPresent()
+        ? inSource
+        : sessions
+            .target()
+            .flatMap(target -> id(target, table))
+            .flatMap(inTarget -> inSource.map(id -> 31 * id + inTarget));
+  }
+
+  private static Optional<Long> id(CqlSession session, String table) {
+    return CopySessions.table(session, table)
+        .map(found -> found.getId().orElse(new UUID(0, 1)))
+        .map(id -> id.getMostSignificantBits() ^ id.getLeastSignificantBits());
+  }
+
   /** The driver's equality of tables leaves their options out. */
   private List<?> schemas() {
     return Stream.concat(Stream.of(sessions.source()), sessions.target().stream())
@@ -77,26 +143,24 @@ final class Copiers {
         .toList();
   }
 
-  private Copier build(String name) {
+  private TableCopier build(String name) {
     CqlTable source = side(sessions.source(), name, "source");
     TableShape shape = source.shape();
-    TableCopier rows =
-        spec.into()
-            .map(into ->
-                host.messages()
-                    .copier(source.session(), shape.keyspace(), shape.name(), into, pacer))
-            .orElseGet(
-                () -> between(source, side(sessions.target().orElseThrow(), name, "target")));
-    return new Copier(rows, shape.partitionKey().size());
+    return spec.into()
+        .map(into ->
+            host.messages().copier(source.session(), shape.keyspace(), shape.name(), into, pacer))
+        .orElseGet(() ->
+            between(
+                source, side(sessions.target().orElseThrow(), name, "target"), spec.rules(name)));
   }
 
-  private TableCopier between(CqlTable source, CqlTable target) {
-    var rules = spec.rules(source.shape().keyspace() + "." + source.shape().name());
+  private TableCopier between(CqlTable source, CqlTable target, TableRules rules) {
     List<String> obstacles = SchemaComparison.of(source.shape(), target.shape(), rules).obstacles();
     if (!obstacles.isEmpty()) {
       throw Problems.refused(String.join("; ", obstacles));
     }
-    return new CqlTableCopier(source, target, rules, () -> false, pacer, host.clock());
+    return new CqlTableCopier(
+        source, target, rules, () -> WeakWrites.areAbsent(lease), pacer, host.clock());
   }
 
   private static CqlTable side(CqlSession session, String table, String side) {

@@ -2,12 +2,10 @@ package dev.weir.node.copy;
 
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Pass;
-import dev.weir.node.copy.state.Plan;
 import dev.weir.node.copy.state.Proof;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * A step of a copy, for the log and the console's timeline.
@@ -22,8 +20,7 @@ public record CopyEvent(String text, String detail) {
     CopyRecord before = same.orElseGet(() -> after.in(CopyRecord.State.PLANNED));
     List<CopyEvent> events = new ArrayList<>();
     if (before.state() != after.state()) {
-      String tables =
-          after.plan().tables().stream().map(Plan.Table::name).collect(Collectors.joining(", "));
+      String tables = Problems.shortened(String.join(", ", after.plan().tableNames()));
       events.add(new CopyEvent("the copy " + verb(before, after), tables));
     } else if (before.readPercent() != after.readPercent()) {
       String text = "the copy's target answers %d %% of the reads".formatted(after.readPercent());
@@ -48,7 +45,8 @@ public record CopyEvent(String text, String detail) {
       case PLANNED -> "is planned";
       case RUNNING -> before.state() == CopyRecord.State.PAUSED ? "resumed" : "started";
       case PAUSED -> "is paused";
-      case STOPPED -> "stopped";
+      case STOPPED ->
+          after.finish().filter(CopyRecord.Finish::isSafe).isPresent() ? "finished" : "stopped";
     };
   }
 

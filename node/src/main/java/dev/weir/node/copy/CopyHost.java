@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
  * What a copy needs from its node.
  *
  * @param members names the region's nodes that serve CQL drivers; does not block
+ * @param remoteMembers names those of the other regions; does not block
  * @param writeTimeout how long the source may take to apply a write of unknown outcome
  * @param random thread-safe
  */
@@ -25,6 +26,7 @@ public record CopyHost(
     Mirror mirror,
     MessageCopy messages,
     Supplier<Set<String>> members,
+    Supplier<Set<String>> remoteMembers,
     Duration writeTimeout,
     CopyClock clock,
     RandomGenerator random) {

@@ -11,9 +11,9 @@ import dev.weir.node.copy.state.CopyRecord.State;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Plan;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -29,17 +29,20 @@ public final class CopyOperations {
 
   private static final Logger log = LoggerFactory.getLogger(CopyOperations.class);
   private static final String NO_PLAN = "no copy is planned; run weir copy plan FILE";
+  private static final String ANOTHER_FILE =
+      "a copy with another file is running; it can only take added rules. Run weir copy stop first";
   private static final String NOT_ACTIVE = "no copy is running; run weir copy start";
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
 
   private final CopyHost host;
   private final CopyTables tables;
   private final CopyStatus status;
+  private final CopyEnding ending;
 
   CopyOperations(CopyHost host, CopyTables tables) {
     this.host = host;
     this.tables = tables;
     this.status = new CopyStatus(host, tables);
+    this.ending = new CopyEnding(host, tables, status);
   }
 
   /** Adds the routes of a node without a CQL endpoint, which takes no part in a copy. */
@@ -49,16 +52,17 @@ public final class CopyOperations {
           throw Problems.refused(node + " has no CQL endpoint; ask a node with cql.listen");
         };
     admin.addJson("/copy", refusal);
-    Stream.of("plan", "start", "pause", "stop", "compare", "turn")
+    Stream.of("plan", "start", "pause", "stop", "compare", "turn", "finish")
         .forEach(verb -> admin.addChange("/copy/" + verb, _ -> refusal.get()));
   }
 
   void serve(AdminServer admin) {
     admin.addJson("/copy", () -> inSource(() -> status.of(tables.control().read())));
-    admin.addUpload("/copy/plan", body -> inSource(() -> plan(CopySpec.parse(body))));
+    admin.addUpload("/copy/plan", body -> inSource(() -> plan(body)));
     addCommand(admin, "/copy/start", this::start);
     addCommand(admin, "/copy/pause", () -> changeActive(record -> record.in(State.PAUSED)));
-    addCommand(admin, "/copy/stop", this::stop);
+    admin.addChange("/copy/stop", query -> view(() -> stop(isForced(query))));
+    addCommand(admin, "/copy/finish", this::finish);
     addCommand(admin, "/copy/compare", this::compare);
     admin.addChange("/copy/turn", query -> view(() -> turn(percent(query))));
   }
@@ -94,57 +98,105 @@ public final class CopyOperations {
         .orElseThrow(() -> WeirException.invalid("use /copy/turn?reads=N with N from 0 to 100"));
   }
 
-  private CopyPlanView plan(CopySpec spec) {
-    tables.control().read().ifPresent(record -> requireFree(record, spec));
-    CopyPlanView view = CopyPlanner.plan(spec, host, false);
+  private static boolean isForced(Optional<String> query) {
+    if (query.filter(text -> !text.equals("force=true")).isPresent()) {
+      throw WeirException.invalid("POST to /copy/stop without parameters, or with force=true");
+    }
+    return query.isPresent();
+  }
+
+  /** The earlier plan goes first, so that a start after a failed plan cannot take it. */
+  private CopyPlanView plan(String file) {
+    if (tables.control().read().filter(record -> record.state() == State.PLANNED).isPresent()) {
+      replace(found ->
+          found.map(it -> it.state() == State.PLANNED ? it.in(State.STOPPED) : it).orElseThrow());
+    }
+    CopySpec spec = CopySpec.parse(file);
+    Optional<CopyRecord> running = tables.control().read().filter(CopyRecord::active);
+    running.ifPresentOrElse(record -> requireAmendment(record, spec), this::requireNoOtherRegion);
+    CopyPlanView view = CopyPlanner.plan(spec, host, running.isPresent());
     if (view.obstacles().isEmpty()) {
       List<Plan.Table> parts =
           view.tables().stream()
-              .map(table -> new Plan.Table(table.name(), table.ranges()))
+              .map(table -> new Plan.Table(table.name(), table.ranges(), 0))
               .toList();
-      CopyRecord planned = planned(new Plan(spec.json(), parts));
+      Plan plan = new Plan(spec.json(), parts, Plan.REVISION);
       tables.keyspace().create();
       replace(found -> {
-        found.ifPresent(record -> requireFree(record, spec));
-        return found.filter(CopyRecord::active).orElse(planned);
+        Optional<CopyRecord> active = found.filter(CopyRecord::active);
+        if (!active.map(CopyRecord::id).equals(running.map(CopyRecord::id))) {
+          throw Problems.refused("a copy has started or stopped meanwhile; repeat the command");
+        }
+        return active.map(record -> amended(record, plan)).orElseGet(() -> planned(plan));
       });
     }
     return view;
   }
 
-  private static void requireFree(CopyRecord record, CopySpec spec) {
-    if (record.active() && !record.plan().spec().equals(spec.json())) {
-      throw Problems.refused("a copy with another file is running; run weir copy stop first");
+  private static void requireAmendment(CopyRecord record, CopySpec spec) {
+    if (!CopySpec.of(record.plan()).isAmendedBy(spec)) {
+      throw Problems.refused(ANOTHER_FILE);
     }
+  }
+
+  /** A running copy keeps its ranges, and takes the file's added rules. */
+  private static CopyRecord amended(CopyRecord record, Plan next) {
+    Plan plan = record.plan();
+    requireAmendment(record, CopySpec.of(next));
+    if (!Set.copyOf(plan.tableNames()).equals(Set.copyOf(next.tableNames()))) {
+      throw Problems.refused(ANOTHER_FILE);
+    }
+    return record.withPlan(new Plan(next.spec(), plan.tables(), plan.revision()));
+  }
+
+  /** Two copies would both add a counter's difference, and a node can serve only one. */
+  private void requireNoOtherRegion() {
+    tables
+        .control()
+        .activeElsewhere()
+        .ifPresent(copy -> {
+          throw Problems.refused(
+              "region %s runs a copy; finish or stop it first".formatted(copy.getKey()));
+        });
   }
 
   private CopyRecord planned(Plan plan) {
     return CopyRecord.planned(host.newId(), plan, host.millis());
   }
 
-  /** A stopped copy has missed writes, so its plan starts from the beginning. */
+  /** After a stop, the target may be the application's database. So only a new plan can start. */
   private CopyRecord start() {
+    CopyRecord seen = tables.control().read().orElseThrow(() -> Problems.refused(NO_PLAN));
+    if (seen.state() == State.PLANNED) {
+      requireNoOtherRegion();
+      List<String> obstacles = CopyPlanner.obstaclesToStart(CopySpec.of(seen.plan()), host);
+      if (!obstacles.isEmpty()) {
+        throw Problems.refused(Problems.shortened(String.join("; ", obstacles)));
+      }
+    }
     return replace(found -> {
-      CopyRecord record = found.orElseThrow(() -> Problems.refused(NO_PLAN));
-      return (record.state() == State.STOPPED ? planned(record.plan()) : record).in(State.RUNNING);
+      CopyRecord record = found.orElseThrow();
+      if (record.state() == State.STOPPED || !record.id().equals(seen.id())) {
+        throw Problems.refused("the last plan was stopped or replaced; run weir copy plan FILE");
+      }
+      // The history's wait for the nodes counts from here.
+      return (record.state() == State.PLANNED
+              ? CopyRecord.planned(record.id(), record.plan(), host.millis())
+              : record)
+          .in(State.RUNNING);
     });
   }
 
-  /** Reads return first, or one node could read what another no longer mirrors. */
-  private CopyRecord stop() {
-    Optional<CopyRecord> active = tables.control().read().filter(CopyRecord::active);
-    if (active.isPresent()) {
-      awaitReadsBack(tables.control().update(active.get().id(), record -> record.turned(0)));
-    }
-    return replace(found -> found.orElseThrow(() -> Problems.refused(NO_PLAN)).in(State.STOPPED));
+  private CopyRecord stop(boolean force) {
+    CopyRecord record = tables.control().read().orElseThrow(() -> Problems.refused(NO_PLAN));
+    return record.active()
+        ? ending.stop(record, force)
+        : replace(found -> found.map(it -> it.active() ? it : it.in(State.STOPPED)).orElseThrow());
   }
 
-  /** A node that does not answer has turned its reads back by the deadline. */
-  private void awaitReadsBack(CopyRecord record) {
-    long deadlineNanos = host.nanos() + ReadTurner.MAX_POLL_AGE.toNanos();
-    while (roster(record).effectivePercent(0) > 0 && host.nanos() - deadlineNanos < 0) {
-      host.clock().pause().accept(BETWEEN_LOOKS);
-    }
+  private CopyRecord finish() {
+    CopyRecord record = tables.control().read().orElseThrow(() -> Problems.refused(NO_PLAN));
+    return record.active() ? ending.finish(record) : record;
   }
 
   private CopyRecord compare() {
@@ -164,7 +216,7 @@ public final class CopyOperations {
       return replace(found -> found.orElseThrow(() -> Problems.refused(NO_PLAN)).turned(0));
     }
     return changeActive(record -> {
-      if (CopySpec.parse(record.plan().spec()).into().isPresent()) {
+      if (CopySpec.of(record.plan()).into().isPresent()) {
         throw Problems.refused("CQL reads cannot turn to Weir's tables; use Weir's client");
       }
       Optional<String> doubt = record.proof().doubt();
@@ -173,10 +225,6 @@ public final class CopyOperations {
       }
       return record.turned(percent);
     });
-  }
-
-  private Roster roster(CopyRecord record) {
-    return new Roster(tables.participants().read(record.id()));
   }
 
   private CopyRecord changeActive(UnaryOperator<CopyRecord> change) {

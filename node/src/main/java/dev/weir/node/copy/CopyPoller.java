@@ -16,13 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a node join and leave the region's copy. Before the first plan it sends no statement, and
- * without an active copy one a second. Thread-safe.
+ * Makes a node join and leave the region's copy, or watch another region's. Before the first plan
+ * it sends no statement, and without an active copy one a second. Thread-safe.
  */
 public final class CopyPoller implements AutoCloseable {
 
   private static final Logger log = LoggerFactory.getLogger(CopyPoller.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /** The search for another region's copy scans a table, so only every fifth poll does it. */
+  private static final int POLLS_PER_SEARCH = 5;
+
   private static final int MAX_EVENTS = 100;
 
   private final CopyHost host;
@@ -30,7 +34,8 @@ public final class CopyPoller implements AutoCloseable {
   private final CopyMetrics metrics;
   private final BlockingQueue<CopyEvent> events = new ArrayBlockingQueue<>(MAX_EVENTS);
   private Optional<Loop> loop = Optional.empty();
-  private Optional<CopyRun> run = Optional.empty();
+  private Optional<CopyPart> run = Optional.empty();
+  private long polls;
   private boolean closed;
 
   /** Sends no statement until {@link #start}. */
@@ -63,17 +68,23 @@ public final class CopyPoller implements AutoCloseable {
       return;
     }
     if (run.isEmpty()) {
-      run =
-          tables
-              .control()
-              .read()
-              .filter(CopyRecord::active)
-              .map(record -> new CopyRun(record, host, tables, metrics));
+      run = join();
     }
     if (run.isPresent() && !run.orElseThrow().poll(serving)) {
       run.orElseThrow().abandon();
       run = Optional.empty();
     }
+  }
+
+  private Optional<CopyPart> join() {
+    Optional<CopyRecord> own = tables.control().read().filter(CopyRecord::active);
+    if (own.isPresent() || polls++ % POLLS_PER_SEARCH != 0) {
+      return own.map(record -> new CopyRun(record, host, tables, metrics));
+    }
+    return tables
+        .control()
+        .activeElsewhere()
+        .map(copy -> new RemoteCopyWatch(copy.getKey(), copy.getValue(), host, tables));
   }
 
   /** Adds the routes under {@code /copy}. */
@@ -93,7 +104,7 @@ public final class CopyPoller implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     loop.ifPresent(Loop::stop);
-    run.ifPresent(CopyRun::leave);
+    run.ifPresent(CopyPart::leave);
     run = Optional.empty();
   }
 }

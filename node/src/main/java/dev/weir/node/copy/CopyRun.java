@@ -4,13 +4,13 @@ import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.Participant;
 import dev.weir.node.copy.state.Pass;
+import dev.weir.node.copy.state.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe; methods block.
  */
-final class CopyRun {
+final class CopyRun implements CopyPart {
 
   private static final Logger log = LoggerFactory.getLogger(CopyRun.class);
 
@@ -40,37 +40,39 @@ final class CopyRun {
   private final ReadTurner reads;
   private final Repairs repairs;
   private final RunCounts counts;
-  private final SilenceDetector silence = new SilenceDetector(SilenceDetector.GIVE_UP);
+  private final GapRecorder gaps;
   private final List<Loop> loops = new ArrayList<>();
   private final long mirroringSinceNanos;
 
   private boolean registered;
-  private long recordedGaps;
+  private Optional<CopyRecord.Finish> servedFinish = Optional.empty();
   private long beats;
   private int acknowledgedRound;
   private ReadTurner.Share reported = new ReadTurner.Share(0, Optional.empty());
 
   /** Connects to the source, and starts to mirror. The first {@link #poll} must follow at once. */
   CopyRun(CopyRecord record, CopyHost host, CopyTables tables, CopyMetrics metrics) {
-    CopySpec spec = CopySpec.parse(record.plan().spec());
+    CopySpec spec = CopySpec.of(record.plan());
     UUID incarnation = host.newId();
     this.host = host;
     this.tables = tables;
     this.sessions = new CopySessions(spec, host);
+    var lease = new Lease(record, host::nanos);
+    var keys = new KeyRanges(record.plan(), sessions.source());
+    var missed = new MissedKeys(host, tables, keys, record.id(), incarnation);
+    var copiers = new Copiers(lease, sessions, missed, host);
     this.run =
-        new RunParts(
-            host,
-            tables,
-            metrics,
-            record.id(),
-            incarnation,
-            new Lease(record, host::nanos),
-            new Copiers(spec, sessions, host),
-            new MissedKeys(host, tables, record.id(), incarnation));
+        new RunParts(host, tables, metrics, record.id(), incarnation, lease, copiers, keys, missed);
     this.reads = new ReadTurner(run);
     this.repairs = new Repairs(run);
+    this.gaps = new GapRecorder(run);
     this.counts = new RunCounts(host, metrics);
     this.mirrorPlans = new MirrorPlans(spec, sessions, run.missed(), host);
+    missed.weak.follow(
+        record,
+        record.proof().history().stage() == Pass.Stage.WAITING,
+        host.millis(),
+        same -> same);
     mirrorPlans.refresh();
     this.mirroringSinceNanos = host.nanos();
     startLoops();
@@ -94,13 +96,8 @@ final class CopyRun {
     sessions.findMissingTables();
   }
 
-  /**
-   * Reads the shared state, records what follows from it, and sends a heartbeat.
-   *
-   * @param serving whether the endpoint may have taken writes
-   * @return false if the copy is over
-   */
-  boolean poll(boolean serving) {
+  @Override
+  public boolean poll(boolean serving) {
     long began = host.nanos();
     try {
       Optional<CopyRecord> record =
@@ -108,7 +105,7 @@ final class CopyRun {
       record.ifPresent(found -> follow(found, serving, began));
       return record.isPresent();
     } catch (RuntimeException e) {
-      silence.reset();
+      gaps.onFailedPoll();
       throw e;
     }
   }
@@ -123,25 +120,28 @@ final class CopyRun {
     if (!roster.holdsLeases(run.incarnation())) {
       // Its last statements may have overtaken a comparison, and its record may be outdated.
       run.lease().end();
-      recordGap(host.node() + " returned after a long silence");
+      run.recordGap(host.node() + " returned after a long silence");
       beat();
       return;
     }
-    CopyRecord record = recordOwnGap(found);
-    record = recordOthersGaps(record, roster, members);
+    run.missed().onPoll(roster);
+    boolean acknowledges = !serving || beganNanos - mirroringSinceNanos >= SETTLING.toNanos();
+    followRecentWrites(found, acknowledges);
+    CopyRecord record = followWeakWrites(found, roster, acknowledges);
+    record = gaps.recordAll(record, roster, members);
     record = advance(record, roster, members);
-    if (!serving || beganNanos - mirroringSinceNanos >= SETTLING.toNanos()) {
+    if (acknowledges) {
       acknowledgedRound = found.proof().latest().round();
     }
     beat();
     run.lease().renew(record, beganNanos);
-    reads.onPoll(roster, recordedGaps);
+    reads.onPoll(roster, gaps.recordedOwn());
     if (!reads.apply().equals(reported)) {
       // The operator waits for this change.
       beat();
     }
     run.metrics().proven = record.proof().proven();
-    run.metrics().missedKeys = roster.all().stream().mapToLong(Participant::backlog).sum();
+    run.metrics().missedKeys = roster.backlog();
   }
 
   /** {@code record} was read after the mirror started. */
@@ -153,7 +153,7 @@ final class CopyRun {
     for (Participant earlier : run.roster().all()) {
       if (earlier.node().equals(host.node()) && !isSelf(earlier) && !earlier.ended()) {
         if (earlier.open()) {
-          recordGap(host.node() + " ended without a clean stop");
+          run.recordGap(host.node() + " ended without a clean stop");
         }
         tables.participants().end(run.copy(), earlier.incarnation());
       }
@@ -165,54 +165,44 @@ final class CopyRun {
     return participant.incarnation().equals(run.incarnation());
   }
 
-  private CopyRecord recordOwnGap(CopyRecord record) {
-    MissedKeys.Gaps gaps = run.missed().gaps();
-    if (gaps.count() == recordedGaps) {
-      return record;
+  /** A comparison from the beginning covers the writes so far. So does the last comparison. */
+  private void followRecentWrites(CopyRecord record, boolean acknowledges) {
+    Pass pass = record.proof().latest();
+    if (acknowledges
+        && acknowledgedRound < pass.round()
+        && pass.number() == pass.round()
+        && pass.stage() == Pass.Stage.WAITING) {
+      run.missed().recent.handOver(_ -> {});
     }
-    CopyRecord changed = recordGap(gaps.reason());
-    recordedGaps = gaps.count();
-    return changed;
+    if (!record.finish().equals(servedFinish)) {
+      run.missed().compareRecent();
+      // The keys are listed before a heartbeat says that no write awaits its comparison.
+      run.missed().flush();
+      servedFinish = record.finish();
+    }
   }
 
-  private CopyRecord recordOthersGaps(CopyRecord found, Roster roster, Set<String> members) {
-    CopyRecord record = found;
-    for (Participant silent : silence.silent(roster.open(), host.nanos())) {
-      if (!isSelf(silent)) {
-        record = recordGap(silent.node() + " fell silent without a clean stop");
-        tables.participants().giveUp(run.copy(), silent);
-      }
+  private CopyRecord followWeakWrites(CopyRecord record, Roster roster, boolean acknowledges) {
+    if (!roster.older().isEmpty() || record.plan().revision() < Plan.REVISION) {
+      run.missed().weak.assume();
     }
-    List<String> outsiders = roster.outsiders(members);
-    return outsiders.isEmpty()
-        ? record
-        : recordGap(String.join(", ", outsiders) + " served drivers without mirroring");
+    boolean holdsHistoryBack =
+        !acknowledges && record.proof().history().stage() == Pass.Stage.WAITING;
+    return run.missed()
+        .weak
+        .follow(
+            record,
+            holdsHistoryBack,
+            host.millis(),
+            _ -> run.update(now -> now.withWeakWrites(host.millis())));
   }
 
-  private CopyRecord recordGap(String reason) {
-    String text = Problems.shortened(reason);
-    return update(record -> record.withProof(proof -> proof.withGap(text, host.millis())));
-  }
-
-  /** Begins a pass that every node has acknowledged, and replaces a repairer that is gone. */
-  private CopyRecord advance(CopyRecord found, Roster roster, Set<String> members) {
-    CopyRecord record = found;
-    Pass pass = found.proof().latest();
-    if (pass.stage() == Pass.Stage.WAITING && roster.awaitedFor(pass.round(), members).isEmpty()) {
-      record =
-          update(latest -> latest.withProof(proof -> proof.begun(pass.round(), host.millis())));
-    }
-    Optional<UUID> repairer = found.repairer();
-    // The roster may be older than the repairer, so a second one has to confirm.
-    if (repairer.filter(roster::holdsLeases).isEmpty()
-        && repairer.filter(run.roster()::holdsLeases).isEmpty()) {
-      record = update(latest -> latest.repairedBy(run.incarnation(), repairer));
-    }
-    return record;
-  }
-
-  private CopyRecord update(UnaryOperator<CopyRecord> change) {
-    return tables.control().update(run.copy(), change);
+  /** Begins a pass that every node has acknowledged. */
+  private CopyRecord advance(CopyRecord record, Roster roster, Set<String> members) {
+    Pass pass = record.proof().latest();
+    return pass.stage() == Pass.Stage.WAITING && roster.awaitedFor(pass.round(), members).isEmpty()
+        ? run.update(latest -> latest.withProof(proof -> proof.begun(pass.round(), host.millis())))
+        : record;
   }
 
   private void beat() {
@@ -221,7 +211,20 @@ final class CopyRun {
         run.copiers()
             .problem()
             .or(repairs::problem)
+            .or(run.copiers()::unplanned)
             .or(() -> loops.stream().flatMap(loop -> loop.failure().stream()).findFirst());
+    // Read before the latest write, because a write counts as under way until it is noted.
+    long underWay = host.mirror().counts().underWay();
+    RecentWrites recent = run.missed().recent;
+    var report =
+        new Participant.Report(
+            host.region(),
+            host.millis(),
+            recent.lastMillis(),
+            underWay,
+            recent.uncompared(),
+            Optional.of(repairs.share()),
+            Optional.empty());
     var heartbeat =
         new Participant.Heartbeat(
             host.node(),
@@ -231,22 +234,32 @@ final class CopyRun {
             reported.held(),
             problem,
             repairs.repairedUpToMillis(),
-            counts.next());
+            counts.next(),
+            Optional.of(report));
     tables.participants().beat(run.copy(), run.incarnation(), heartbeat);
   }
 
-  /** Leaves a copy that is over. */
-  void abandon() {
+  /** The last heartbeat tells {@code weir copy finish} of a write at the last moment. */
+  @Override
+  public void abandon() {
     stopWork();
+    if (host.mirror().counts().underWay() > 0) {
+      run.missed().recent.add("", List.of(), 0, host.millis());
+    }
     host.mirror().stop();
-    sessions.close();
+    try {
+      beat();
+      tables.participants().end(run.copy(), run.incarnation());
+    } catch (RuntimeException e) {
+      log.warn("cannot report the end of the copy: {}", Problems.describe(e));
+    } finally {
+      sessions.close();
+    }
   }
 
-  /**
-   * Leaves a copy that goes on, after the endpoint has stopped. The row stays open unless every
-   * write is mirrored or listed, so that other nodes then record a gap.
-   */
-  void leave() {
+  /** The row stays open unless every write is mirrored or listed. Others then record a gap. */
+  @Override
+  public void leave() {
     stopWork();
     try {
       if (!registered) {
@@ -257,7 +270,7 @@ final class CopyRun {
       }
       host.mirror().stop();
       run.missed().flush();
-      recordOwnGap(run.lease().record());
+      gaps.recordOwn(run.lease().record());
       beat();
       tables.participants().end(run.copy(), run.incarnation());
     } catch (RuntimeException e) {

@@ -8,6 +8,7 @@ import dev.weir.node.copy.state.Job;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.Participant;
 import dev.weir.node.copy.state.Participant.Counts;
+import dev.weir.node.copy.state.ParticipantTable;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Plan;
 import dev.weir.node.copy.state.Proof;
@@ -17,9 +18,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -45,41 +45,55 @@ record CopyStatus(CopyHost host, CopyTables tables) {
         new CopyView.Writes(0, 0, 0, 0, 0, 0, 0),
         new CopyView.Reads(0, 0, Optional.empty(), 0, 0),
         Optional.empty(),
-        Optional.of("no copy is running"));
+        Optional.of("no copy is running"),
+        Optional.of(CopyView.Verdict.of(List.of("no copy is planned"))));
   }
 
-  private CopyView of(CopyRecord record) {
-    Roster roster = new Roster(tables.participants().read(record.id()));
+  /** Reads the rosters, and then the record again. */
+  Verdict verdict(CopyRecord earlier) {
+    Set<String> members = host.members().get();
+    Roster roster = new Roster(tables.participants().read(earlier.id()));
+    Roster watchers =
+        new Roster(tables.participants().read(ParticipantTable.watchersOf(earlier.id())));
+    CopyRecord record =
+        tables
+            .control()
+            .read()
+            .filter(now -> now.id().equals(earlier.id()))
+            .orElseGet(() -> earlier.in(CopyRecord.State.STOPPED));
+    return new Verdict(
+        record, roster, watchers, members, host.remoteMembers().get(), host.millis());
+  }
+
+  private CopyView of(CopyRecord earlier) {
+    Verdict verdict = verdict(earlier);
+    CopyRecord record = verdict.record();
+    Roster roster = verdict.roster();
     // The rows of a stopped copy stay open, but describe the past.
     Roster present = record.active() ? roster : new Roster(List.of());
     Proof proof = record.proof();
     return new CopyView(
         host.node(),
         record.state().name().toLowerCase(Locale.ROOT),
-        record.plan().tables().stream().map(Plan.Table::name).toList(),
-        CopySpec.parse(record.plan().spec()).target(),
-        record.active() ? problems(proof.latest(), present) : List.of(),
+        record.plan().tableNames(),
+        CopySpec.of(record.plan()).target(),
+        record.active() ? problems(proof, present) : List.of(),
         Optional.of(proof.history())
             .filter(history -> history.stage() != Pass.Stage.WAITING)
             .map(history -> pass(record, history, present)),
         proof.comparison().map(comparison -> pass(record, comparison, present)),
         writes(roster, present),
         reads(record, roster, present),
-        proof.gap().map(gap -> new CopyView.Gap(time(gap.atMillis()), gap.reason())),
-        record.active() ? proof.doubt() : Optional.of("no copy is running"));
+        proof
+            .gap()
+            .map(gap -> new CopyView.Gap(time(gap.atMillis()), gap.reason(), proof.isVoided())),
+        record.active() ? proof.doubt() : Optional.of("no copy is running"),
+        Optional.of(CopyView.Verdict.of(verdict.reasons())));
   }
 
-  private List<String> problems(Pass latest, Roster roster) {
-    Map<String, List<String>> nodesByProblem = new TreeMap<>();
-    for (Participant node : roster.open()) {
-      node.heartbeat()
-          .problem()
-          .ifPresent(problem ->
-              nodesByProblem.computeIfAbsent(problem, _ -> new ArrayList<>()).add(node.node()));
-    }
-    List<String> problems = new ArrayList<>();
-    nodesByProblem.forEach((problem, nodes) ->
-        problems.add(String.join(", ", nodes.stream().sorted().toList()) + ": " + problem));
+  private List<String> problems(Proof proof, Roster roster) {
+    Pass latest = proof.latest();
+    List<String> problems = new ArrayList<>(roster.problems());
     List<String> awaited = roster.awaitedFor(latest.round(), host.members().get());
     boolean late = host.millis() - latest.beganMillis() > USUAL_WAIT.toMillis();
     if (latest.stage() == Pass.Stage.WAITING && late && !awaited.isEmpty()) {
@@ -112,6 +126,8 @@ record CopyStatus(CopyHost host, CopyTables tables) {
             : Optional.empty(),
         totals.differingRows(),
         totals.changingRows(),
+        totals.guessedTtls(),
+        totals.leftOutRows(),
         totals.failed().stream()
             .flatMap(job -> failures(plan, job))
             .limit(Totals.MAX_LISTED)
@@ -157,14 +173,15 @@ record CopyStatus(CopyHost host, CopyTables tables) {
             .filter(owner -> owner.backlog() > 0)
             .flatMap(
                 owner -> tables.missedKeys().read(owner.incarnation(), owner.repaired()).stream())
+            .filter(key -> !key.isRecheck())
             .mapToLong(MissedKey::sinceMillis)
             .reduce(now, Math::min);
     return new CopyView.Writes(
         sum(roster.all(), Counts::mirrored),
         sum(roster.all(), Counts::unrepeatable),
         sum(roster.all(), Counts::dropped),
-        sum(present.open(), Counts::queued),
-        present.all().stream().mapToLong(Participant::backlog).sum(),
+        present.queued(),
+        present.backlog(),
         (now - oldest) / 1_000,
         sum(roster.all(), Counts::repairs));
   }

@@ -50,12 +50,12 @@ final class MirrorPlans {
 
   private final CopySpec spec;
   private final CopySessions sessions;
-  private final MissedKeys missed;
+  private final MirrorPlan.MissedWrites missed;
   private final CopyHost host;
   private Optional<Basis> current = Optional.empty();
   private boolean closed;
 
-  MirrorPlans(CopySpec spec, CopySessions sessions, MissedKeys missed, CopyHost host) {
+  MirrorPlans(CopySpec spec, CopySessions sessions, MirrorPlan.MissedWrites missed, CopyHost host) {
     this.spec = spec;
     this.sessions = sessions;
     this.missed = missed;

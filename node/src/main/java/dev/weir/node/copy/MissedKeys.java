@@ -4,11 +4,14 @@ import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.state.CopyTables;
 import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.MissedKeyTable;
+import dev.weir.node.copy.state.RangeSet;
 import dev.weir.node.cql.mirror.MirrorPlan;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -18,77 +21,140 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class MissedKeys implements MirrorPlan.MissedWrites {
 
-  /** How many gaps this node has met, and the latest one's reason. */
-  record Gaps(long count, String reason) {}
+  /** With this many keys waiting in a log, a comparison of their ranges costs less. */
+  static final long MAX_BACKLOG = 1_000_000;
+
+  /**
+   * The gaps that this node has met.
+   *
+   * @param reason the latest one's
+   * @param ranges those of the gaps that are not recorded yet; empty for all ranges
+   */
+  record Gaps(long count, String reason, Optional<RangeSet> ranges) {}
+
+  final RecentWrites recent = new RecentWrites();
+  final WeakWrites weak = new WeakWrites();
 
   private final CopyHost host;
   private final CopyTables tables;
+  private final KeyRanges ranges;
   private final UUID copy;
   private final UUID incarnation;
   private final MissedKeyBuffer buffer = new MissedKeyBuffer(MissedKeyBuffer.MAX_BYTES);
-  private final AtomicReference<Gaps> gaps = new AtomicReference<>(new Gaps(0, ""));
+  private final AtomicReference<Gaps> gaps =
+      new AtomicReference<>(new Gaps(0, "", Optional.of(RangeSet.NONE)));
 
   /** The rows that the source has yet to acknowledge. The first lies at {@link #position}. */
   private final Deque<List<MissedKey>> unwritten = new ArrayDeque<>();
 
   private long position;
   private long published;
+  private volatile long repaired;
+  private volatile boolean hasOlderReaders;
 
-  MissedKeys(CopyHost host, CopyTables tables, UUID copy, UUID incarnation) {
+  MissedKeys(CopyHost host, CopyTables tables, KeyRanges ranges, UUID copy, UUID incarnation) {
     this.host = host;
     this.tables = tables;
+    this.ranges = ranges;
     this.copy = copy;
     this.incarnation = incarnation;
   }
 
   @Override
-  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {}
-
-  @Override
-  public boolean admitBelowQuorum() {
-    return true;
+  public void onWrite(String table, List<List<ByteBuffer>> keys, long rowsSinceMillis) {
+    recent.add(table, keys, rowsSinceMillis, host.millis());
   }
 
   @Override
-  public void onUnknownRows(String table, String reason) {
-    onUnknownRows(reason);
+  public boolean admitBelowQuorum() {
+    return weak.admit();
   }
 
   @Override
   public void onKey(String table, List<ByteBuffer> key, MissedWrite write) {
-    boolean unsettled = write.belowQuorum();
-    if (!buffer.add(table, key, unsettled)) {
-      onUnknownRows(host.node() + " missed more keys than it could list");
+    add(MissedKey.of(table, key, write, host.millis()));
+  }
+
+  private void add(MissedKey key) {
+    if (!buffer.add(key)) {
+      onUnknownRows(key.table(), host.node() + " missed more keys than it could list");
     }
   }
 
   @Override
+  public void onUnknownRows(String table, String reason) {
+    onGap(reason, Optional.of(ranges.plan().rangesOf(table)));
+  }
+
+  @Override
   public void onUnknownRows(String reason) {
-    gaps.updateAndGet(before -> new Gaps(before.count() + 1, reason));
+    onGap(reason, Optional.empty());
+  }
+
+  private void onGap(String reason, Optional<RangeSet> touched) {
+    gaps.updateAndGet(before ->
+        new Gaps(
+            before.count() + 1, reason, before.ranges().flatMap(some -> touched.map(some::and))));
   }
 
   Gaps gaps() {
     return gaps.get();
   }
 
+  /** Forgets the ranges of recorded gaps, unless another gap has come since. */
+  void onRecorded(Gaps recorded) {
+    gaps.compareAndSet(
+        recorded, new Gaps(recorded.count(), recorded.reason(), Optional.of(RangeSet.NONE)));
+  }
+
+  /** Learns how far the log is repaired, and who reads it. */
+  void onPoll(Roster roster) {
+    roster.find(incarnation).ifPresent(own -> repaired = own.repaired());
+    hasOlderReaders = !roster.older().isEmpty();
+  }
+
   /** Adds a comparison's key. Waits for the source, so that it leaves the endpoint room. */
-  void addFound(String table, List<ByteBuffer> key) {
+  void addFound(MissedKey key) {
     if (buffer.isHalfFull()) {
       flush();
     }
-    onKey(table, key, MissedWrite.PLAIN);
+    add(key);
   }
 
-  /** Writes every key so far. */
+  /** Lists the keys of the latest writes for one recheck each. */
+  void compareRecent() {
+    recent.handOver(keys -> {
+      long now = host.millis();
+      for (RecentWrites.Key key : keys) {
+        var write =
+            new MissedWrite(
+                true, false, false, MissedWrite.NOT_LATE, Optional.empty(), key.rowsSinceMillis());
+        add(MissedKey.of(key.table(), key.values(), write, now).recheck(1, now));
+      }
+    });
+  }
+
+  /** Writes every key so far. A full log gets none; their ranges become a gap. */
   synchronized void flush() {
     // While the source fails, keys stay in the buffer, which has a limit.
     write();
-    append(buffer.drain(host.millis(), host.writeTimeout()));
+    List<MissedKey> keys = buffer.drain();
+    if (position - repaired < MAX_BACKLOG) {
+      append(keys);
+    } else if (!keys.isEmpty()) {
+      BitSet numbers = new BitSet();
+      keys.forEach(key -> numbers.set(ranges.range(key)));
+      onGap(
+          "over %,d keys of %s waited for a repair".formatted(MAX_BACKLOG, host.node()),
+          Optional.of(RangeSet.of(numbers)));
+    }
   }
 
   /** Writes keys to the end of the log. After a failure, call {@link #flush} first. */
   synchronized void append(List<MissedKey> keys) {
-    unwritten.addAll(MissedKeyTable.rows(keys));
+    // An older version is a gap as long as it takes part, so the comparison finds what is lost.
+    unwritten.addAll(
+        MissedKeyTable.rows(hasOlderReaders ? keys.stream().map(MissedKey::plain).toList() : keys));
     write();
   }
 

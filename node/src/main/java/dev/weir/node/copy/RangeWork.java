@@ -1,6 +1,7 @@
 package dev.weir.node.copy;
 
 import com.datastax.oss.driver.api.core.DriverException;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
@@ -11,14 +12,18 @@ import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Job;
 import dev.weir.node.copy.state.JobTable;
+import dev.weir.node.copy.state.MissedKey;
 import dev.weir.node.copy.state.Pass;
 import dev.weir.node.copy.state.Plan;
 import dev.weir.node.copy.state.Proof;
+import dev.weir.node.copy.state.Survey;
 import dev.weir.node.copy.state.Totals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -38,6 +43,9 @@ final class RangeWork {
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
 
   private static final Duration BETWEEN_RELEASES = Duration.ofSeconds(1);
+
+  /** After this many lost races in a row, other nodes have taken most candidates. */
+  private static final int MAX_LOST_RACES = 3;
 
   private record Task(Pass pass, Job job) {
     Slot slot() {
@@ -81,7 +89,7 @@ final class RangeWork {
   }
 
   private synchronized Optional<Task> take() {
-    while (true) {
+    for (int lost = 1; ; lost++) {
       CopyRecord record = run.lease().record();
       candidates.removeIf(task -> !wants(record, task.pass()));
       if (candidates.isEmpty() && run.host().nanos() - nextSurveyNanos >= 0) {
@@ -98,8 +106,9 @@ final class RangeWork {
         working.add(free.slot());
         return taken;
       }
-      // Other nodes have been at this block since it was read.
-      candidates.clear();
+      if (lost % MAX_LOST_RACES == 0) {
+        candidates.clear();
+      }
     }
   }
 
@@ -107,28 +116,38 @@ final class RangeWork {
   private void survey(CopyRecord record) {
     List<Pass> passes = passes(record);
     long now = run.host().millis();
+    Map<Pass, Survey> surveys = new LinkedHashMap<>();
+    passes.forEach(pass -> surveys.put(pass, jobs.survey(record, pass)));
+    surveys.forEach((pass, survey) -> endIfTried(pass, survey.totals(), record.plan().ranges()));
     boolean found =
-        passes.stream().anyMatch(pass -> offer(record, pass, job -> job.result(pass).isEmpty()))
-            || passes.stream()
-                .filter(Pass::copies)
-                .anyMatch(pass -> offer(record, pass, job -> job.isDue(pass, now)));
+        surveys.entrySet().stream()
+                .anyMatch(it ->
+                    offer(it.getKey(), it.getValue(), job -> job.result(it.getKey()).isEmpty()))
+            || surveys.entrySet().stream()
+                .filter(it -> it.getKey().copies())
+                .anyMatch(it -> offerRetries(record, it.getKey(), it.getValue(), now));
     if (!found) {
       nextSurveyNanos = run.host().nanos() + IDLE.toNanos();
     }
   }
 
-  /** Adds one block's wanted jobs to the candidates. Without any, the pass may have ended. */
-  private boolean offer(CopyRecord record, Pass pass, Predicate<Job> wanted) {
-    JobTable.Survey survey =
-        jobs.survey(record, pass, block -> free(pass, block.stream().filter(wanted).toList()));
-    if (survey.wanted().isEmpty()) {
-      endIfTried(pass, survey.totals(), record.plan().ranges());
-      return false;
-    }
-    survey.wanted().forEach(job -> candidates.add(new Task(pass, job)));
-    // In a random order, nodes rarely compete for a range.
+  /** Adds the wanted jobs of one open block. In a random order, nodes rarely compete for one. */
+  private boolean offer(Pass pass, Survey survey, Predicate<Job> wanted) {
+    List<List<Job>> blocks = new ArrayList<>(survey.openBlocks());
+    Collections.shuffle(blocks, run.host().random());
+    return blocks.stream()
+        .anyMatch(block -> offer(pass, free(pass, block.stream().filter(wanted).toList())));
+  }
+
+  private boolean offerRetries(CopyRecord record, Pass pass, Survey survey, long nowMillis) {
+    return offer(pass, jobs.retries(record, pass, nowMillis, due -> free(pass, due)))
+        || offer(pass, survey, job -> job.isDue(pass, nowMillis));
+  }
+
+  private boolean offer(Pass pass, List<Job> free) {
+    free.forEach(job -> candidates.add(new Task(pass, job)));
     Collections.shuffle(candidates, run.host().random());
-    return true;
+    return !free.isEmpty();
   }
 
   private List<Job> free(Pass pass, List<Job> due) {
@@ -153,10 +172,7 @@ final class RangeWork {
     boolean succeeded = totals.rangesDone() == ranges;
     if (totals.rangesTried() == ranges && (succeeded || !pass.ended())) {
       long now = run.host().millis();
-      run.tables()
-          .control()
-          .update(
-              run.copy(), record -> record.withProof(proof -> proof.ended(pass, succeeded, now)));
+      run.update(record -> record.withProof(proof -> proof.ended(pass, succeeded, now)));
     }
   }
 
@@ -185,7 +201,7 @@ final class RangeWork {
   private Job.Outcome work(Task task, Runnable guard) {
     Pass pass = task.pass();
     Plan.Range range = run.lease().record().plan().range(task.job().number());
-    TableCopier copier = run.copiers().of(range.table()).rows();
+    TableCopier copier = run.copiers().of(range.table());
     RangeProgress progress = progress(pass, range.table(), guard);
     List<RangeResult> results =
         task.job().parts(pass, range.tokens()).stream()
@@ -193,12 +209,14 @@ final class RangeWork {
             .toList();
     // A stopping node closes its sessions. That is no failure of the range.
     guard.run();
-    if (!pass.copies()) {
-      // A range with changing rows counts as equal only because their keys are listed.
-      run.missed().flush();
-    }
+    // A range with changing rows counts as done only because their keys are listed.
+    run.missed().flush();
     if (results.stream().anyMatch(result -> result.differing() > 0)) {
-      run.tables().control().update(run.copy(), record -> record.withProof(Proof::refuted));
+      run.update(record -> record.withProof(Proof::refuted));
+    }
+    if (pass.copies() && task.job().outcome().isPresent()) {
+      int number = task.job().number();
+      run.update(record -> record.withProof(proof -> proof.withRetry(number, run.host().millis())));
     }
     return task.job().after(pass, results, run.host().millis());
   }
@@ -228,7 +246,10 @@ final class RangeWork {
 
       @Override
       public void onRepairNeeded(KeyPrefix key) {
-        run.missed().addFound(table, key.values());
+        long now = run.host().millis();
+        MissedKey found = MissedKey.of(table, key.values(), MissedWrite.BELOW_QUORUM, now);
+        // A comparison's key stays open until one look finds its rows equal.
+        run.missed().addFound(pass.copies() ? found : found.recheck(1, now));
       }
     };
   }

@@ -1,16 +1,16 @@
 package dev.weir.node.copy;
 
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.state.MissedKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Decides which repairs a batch of missed keys needs, and what is left afterwards. Thread-safe and
@@ -21,138 +21,109 @@ final class RepairRound {
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final int MAX_DOUBLINGS = 6;
 
-  /** The rows under a key prefix. */
-  record Rows(String table, List<ByteBuffer> values) {}
-
   /**
-   * One repair, which stands for all equal or narrower keys.
-   *
-   * @param oldestMillis when the first of them was missed
+   * The rechecks of a write that may still be applied. The first succeeds only when all replicas
+   * answer. The second comes after a replica that had stood still has caught up.
    */
-  record Repair(Rows rows, long oldestMillis, long dueMillis, int tries) {
+  private static final int RECHECKS = 2;
 
-    private Repair and(Repair other) {
-      return new Repair(
-          rows,
-          Math.min(oldestMillis, other.oldestMillis),
-          Math.min(dueMillis, other.dueMillis),
-          Math.max(tries, other.tries));
+  /** Keys with the same rows need one repair, and one recheck. */
+  private record Rows(String table, List<ByteBuffer> values, boolean isRecheck) {
+
+    static Rows of(MissedKey key) {
+      return new Rows(key.table(), key.values(), key.isRecheck());
     }
   }
 
-  private final List<MissedKey> unsettled = new ArrayList<>();
-  private final Map<Rows, MissedKey> failed = new LinkedHashMap<>();
-  private final Map<Rows, Repair> untried = new LinkedHashMap<>();
-  private final List<List<Repair>> due = new ArrayList<>();
-  private final Map<String, Integer> errorsInARow = new HashMap<>();
-  private final int maxErrorsInARow;
-  private boolean hasRepaired;
+  private final Map<Rows, MissedKey> untried = new LinkedHashMap<>();
+  private final List<MissedKey> again = new ArrayList<>();
+  private final List<List<MissedKey>> due = new ArrayList<>();
+  private final Duration settling;
 
   /**
    * Groups {@code keys}, which were read at {@code nowMillis}.
    *
-   * @param maxErrorsInARow after this many, the round starts no further repair of that table
+   * @param settling how long a database may take to apply a write of unknown outcome
    */
   RepairRound(
       List<MissedKey> keys,
-      ToIntFunction<String> partitionColumns,
-      int maxErrorsInARow,
+      Function<MissedKey, List<ByteBuffer>> partitionOf,
+      Duration settling,
       long nowMillis) {
-    this.maxErrorsInARow = maxErrorsInARow;
-    Map<Rows, Map<Rows, Repair>> partitions = new LinkedHashMap<>();
+    this.settling = settling;
+    Map<Rows, Map<Rows, MissedKey>> partitions = new LinkedHashMap<>();
     for (MissedKey key : keys) {
-      if (key.sinceMillis() > nowMillis) {
-        unsettled.add(key);
-        continue;
-      }
-      int columns = Math.min(partitionColumns.applyAsInt(key.table()), key.values().size());
-      Rows rows = new Rows(key.table(), key.values());
-      var repair = new Repair(rows, key.sinceMillis(), key.dueMillis(), key.tries());
       partitions
           .computeIfAbsent(
-              new Rows(key.table(), key.values().subList(0, columns)), _ -> new LinkedHashMap<>())
-          .merge(rows, repair, Repair::and);
+              new Rows(key.table(), partitionOf.apply(key), false), _ -> new LinkedHashMap<>())
+          .merge(Rows.of(key), key, MissedKey::and);
     }
     partitions.forEach((partition, repairs) -> add(merged(partition, repairs), nowMillis));
   }
 
-  private static Collection<Repair> merged(Rows partition, Map<Rows, Repair> repairs) {
-    if (!repairs.containsKey(partition)) {
-      return repairs.values();
+  /** The repair of a whole partition covers its rows, unless their keys say more than a read. */
+  private static List<MissedKey> merged(Rows partition, Map<Rows, MissedKey> repairs) {
+    MissedKey whole = repairs.get(partition);
+    if (whole == null || whole.write().rowsSinceMillis() != MissedWrite.ALL_ROWS) {
+      return List.copyOf(repairs.values());
     }
-    return List.of(repairs.values().stream().reduce(repairs.get(partition), Repair::and));
+    repairs.remove(partition);
+    List<MissedKey> apart = new ArrayList<>();
+    for (MissedKey key : repairs.values()) {
+      if (key.isRecheck() || key.write().unsettled() || key.write().marker().isPresent()) {
+        apart.add(key);
+      } else {
+        whole = whole.and(key);
+      }
+    }
+    apart.add(whole);
+    return apart;
   }
 
-  private void add(Collection<Repair> repairs, long nowMillis) {
-    repairs.forEach(repair -> untried.put(repair.rows(), repair));
-    List<Repair> now = repairs.stream().filter(repair -> repair.dueMillis() <= nowMillis).toList();
+  private void add(List<MissedKey> repairs, long nowMillis) {
+    repairs.forEach(key -> untried.put(Rows.of(key), key));
+    List<MissedKey> now = repairs.stream().filter(key -> key.dueMillis() <= nowMillis).toList();
     if (!now.isEmpty()) {
       due.add(now);
     }
   }
 
   /** Returns the due repairs by partition. Those of one partition must run one after another. */
-  List<List<Repair>> due() {
+  List<List<MissedKey>> due() {
     return due;
   }
 
   /** Like {@link #due}, but keys that keep failing come after the others. */
-  List<List<Repair>> dueLeastTriedFirst() {
-    Comparator<Repair> order =
-        Comparator.comparingInt(Repair::tries)
-            .thenComparing(Repair::oldestMillis, Comparator.reverseOrder());
+  List<List<MissedKey>> dueLeastTriedFirst() {
+    Comparator<MissedKey> order =
+        Comparator.comparingInt(MissedKey::tries)
+            .thenComparing(MissedKey::sinceMillis, Comparator.reverseOrder());
     return due.stream().sorted(Comparator.comparing(List::getFirst, order)).toList();
   }
 
-  /** False while the repair's table is given up, so that a full target costs the source little. */
-  synchronized boolean mayStart(Repair repair) {
-    return errorsInARow.getOrDefault(repair.rows().table(), 0) < maxErrorsInARow;
+  /** Strikes a key off. One whose write may still be applied returns as a recheck. */
+  synchronized void succeeded(MissedKey key, long nowMillis) {
+    untried.remove(Rows.of(key));
+    int rechecks = key.isRecheck() ? key.rechecks() - 1 : key.write().unsettled() ? RECHECKS : 0;
+    if (rechecks > 0) {
+      again.add(key.recheck(rechecks, nowMillis + settling.toMillis()));
+    }
   }
 
-  /** Whether errors have ended the repairs of a table. */
-  synchronized boolean hasGivenUp() {
-    return errorsInARow.values().stream().anyMatch(errors -> errors >= maxErrorsInARow);
+  /**
+   * Records a repair that failed, or left a difference.
+   *
+   * @param unsettled whether the target may still apply one of the repair's own writes
+   */
+  synchronized void failed(MissedKey key, boolean unsettled, long nowMillis) {
+    long next = nowMillis + (FIRST_RETRY.toMillis() << Math.min(key.tries(), MAX_DOUBLINGS));
+    untried.remove(Rows.of(key));
+    MissedKey retry = key.retry(next);
+    again.add(unsettled ? retry.unsettled(RECHECKS) : retry);
   }
 
-  synchronized boolean hasRepaired() {
-    return hasRepaired;
-  }
-
-  synchronized void succeeded(Repair repair) {
-    untried.remove(repair.rows());
-    errorsInARow.remove(repair.rows().table());
-    hasRepaired = true;
-  }
-
-  /** Records a repair that ended with a database's error. */
-  synchronized void failedWithError(Repair repair, long nowMillis) {
-    errorsInARow.merge(repair.rows().table(), 1, Integer::sum);
-    failed(repair, nowMillis);
-  }
-
-  /** Records a repair that left a difference. */
-  synchronized void failed(Repair repair, long nowMillis) {
-    Rows rows = repair.rows();
-    long next = nowMillis + (FIRST_RETRY.toMillis() << Math.min(repair.tries(), MAX_DOUBLINGS));
-    untried.remove(rows);
-    failed.put(
-        rows,
-        new MissedKey(
-            rows.table(), rows.values(), repair.oldestMillis(), next, repair.tries() + 1));
-  }
-
-  /** Returns the keys to list again. Failed ones come last, so that they starve no others. */
+  /** Returns the keys to list again. Tried ones come last, so that they starve no others. */
   synchronized List<MissedKey> left() {
-    List<MissedKey> left = new ArrayList<>(unsettled);
-    untried.forEach((rows, repair) ->
-        left.add(
-            new MissedKey(
-                rows.table(),
-                rows.values(),
-                repair.oldestMillis(),
-                repair.dueMillis(),
-                repair.tries())));
-    left.addAll(failed.values());
-    return left;
+    return Stream.concat(untried.values().stream(), again.stream()).toList();
   }
 }

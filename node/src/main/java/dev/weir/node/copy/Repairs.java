@@ -1,69 +1,86 @@
 package dev.weir.node.copy;
 
-import dev.weir.node.copy.RepairRound.Repair;
+import dev.weir.node.breaker.ProbingBreaker;
+import dev.weir.node.copy.LogReader.Batch;
 import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.copy.rows.DatabaseFailure;
 import dev.weir.node.copy.rows.KeyPrefix;
 import dev.weir.node.copy.rows.RangeProgress;
+import dev.weir.node.copy.rows.RangeResult.Side;
+import dev.weir.node.copy.rows.TableCopier;
+import dev.weir.node.copy.rows.TokenRange;
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.MissedKey;
-import dev.weir.node.copy.state.MissedKeyTable;
 import dev.weir.node.copy.state.Participant;
+import dev.weir.node.copy.state.Pass;
+import dev.weir.node.copy.state.Survey;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 
 /**
- * Works through all nodes' logs of missed keys, while this node is the repairer. One thread calls
- * {@link #step}.
+ * Repairs the missed keys of this node's tokens. One thread calls {@link #step}.
  *
  * <p>A round reads keys, repairs them, appends what is left to this node's own log, and only then
- * moves the cursors. So a crash at any point repeats repairs, but loses none.
+ * moves its cursors. So a crash at any point repeats repairs, but loses none.
  */
 final class Repairs {
 
-  private static final int MAX_ROUND_KEYS = 10_000;
-  private static final long MAX_ROUND_BYTES = 8 << 20;
-
-  /** A round that is unlikely to repair anything stops reading the logs after this many keys. */
-  private static final int SMALL_ROUND_KEYS = 100;
+  /** The partitions that are repaired at a time. As many errors in a row open a breaker. */
+  private static final int PARALLEL_PARTITIONS = 8;
 
   /** No repair starts later in a round, so that the lag is measured this often. */
   private static final Duration ROUND = Duration.ofSeconds(3);
 
+  private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration HELD = Duration.ofSeconds(2);
+  private static final Duration FIRST_REST = Duration.ofSeconds(1);
+  private static final Duration MAX_REST = Duration.ofSeconds(8);
 
-  /** Ended participants stay for their counts, up to this number. */
-  private static final int MAX_ENDED = 100;
+  /** A busy row fails many rechecks, so a recheck reports a difference later than a repair. */
+  private static final int QUIET_RECHECKS = 6;
 
-  /**
-   * The keys of one round.
-   *
-   * @param ends the position after the last key of each log
-   * @param complete whether every log was read to its end
-   */
-  private record Batch(List<MissedKey> keys, Map<Participant, Long> ends, boolean complete) {}
+  private static final int QUIET_REPAIRS = 2;
+
+  /** A replica that is down fails the rechecks, which must not stop the repairs. */
+  private record Work(String table, boolean isRecheck) {}
 
   private final RunParts run;
   private final CopyHost host;
-  private final RepairBackoff backoff = new RepairBackoff();
+  private final RepairShares shares;
+  private final LogReader logs;
+
+  /** Each repair reads the source, which also serves the application. */
+  private final Map<Work, ProbingBreaker> breakers = new ConcurrentHashMap<>();
+
+  /** Whether the last round met an open breaker, and repaired nothing. */
+  private volatile boolean isFailing;
+
   private volatile long repairedUpToMillis;
   private volatile Optional<String> problem = Optional.empty();
 
   Repairs(RunParts run) {
     this.run = run;
     this.host = run.host();
+    this.shares = new RepairShares(run.incarnation());
+    this.logs = new LogReader(run, shares);
   }
 
-  /** Every key missed before this time is repaired; 0 until this node has been the repairer. */
+  /** Every key that any node missed before this time is repaired; 0 if unknown. */
   long repairedUpToMillis() {
     return repairedUpToMillis;
+  }
+
+  Participant.Share share() {
+    return shares.announced();
   }
 
   /** Describes a repair that has failed, until no such key is left. */
@@ -73,171 +90,174 @@ final class Repairs {
 
   /** Runs one round, and returns the pause before the next. */
   Duration step() {
-    if (!hasTurn(run.lease().record())) {
-      problem = Optional.empty();
-      return RepairBackoff.IDLE;
-    }
-    Runnable guard = run.lease().guard(record -> hasTurn(record) && mayRepair(record));
+    Runnable guard = run.lease().guard(Repairs::mayRepair);
     run.missed().flush();
     long began = host.millis();
     Roster roster = run.roster();
+    Optional<TokenRange> tokens = shares.follow(roster);
+    if (tokens.isEmpty() || run.lease().record().proof().history().stage() == Pass.Stage.WAITING) {
+      return IDLE;
+    }
     boolean isHeld = !mayRepair(run.lease().record()) || run.copiers().problem().isPresent();
-    Batch batch = read(roster, isHeld || backoff.isFailing());
-    if (isHeld) {
-      publish(batch, batch.keys(), began);
+    Batch batch = logs.read(roster, tokens.get(), isHeld || isFailing);
+    var round =
+        new RepairRound(batch.keys(), run.keys()::partition, host.writeTimeout(), host.millis());
+    boolean hasTried = !isHeld && repairAll(round, guard);
+    // Keys that only wait stay where they are, unless they keep a cursor from other keys.
+    if (batch.keys().isEmpty() || hasTried || !(isHeld || isFailing || batch.isAllOwn())) {
+      run.missed().append(round.left());
+      shares.advance(roster, batch.ends());
+    }
+    if (batch.complete()) {
+      publish(round.left(), began);
+    }
+    logs.dropPassed(roster);
+    repairedUpToMillis = Math.max(repairedUpToMillis, shares.upToMillisOfAll(roster));
+    if (isHeld || isFailing) {
       return HELD;
     }
-    var round =
-        new RepairRound(
-            batch.keys(),
-            table -> run.copiers().of(table).partitionColumns(),
-            backoff.parallelism(),
-            host.millis());
-    if (!round.due().isEmpty() || !batch.complete()) {
-      repairAll(round, guard);
-      run.missed().append(round.left());
-      batch.ends().forEach(this::moveCursor);
-    }
-    publish(batch, round.left(), began);
-    forgetEnded(roster);
-    return backoff.pauseAfter(round);
-  }
-
-  /** Before the history ends, one of its pages could bring back a row that a repair has deleted. */
-  private boolean hasTurn(CopyRecord record) {
-    return record.repairer().equals(Optional.of(run.incarnation()))
-        && record.proof().history().ended();
+    return hasTried || (batch.keys().isEmpty() && !batch.complete()) ? Duration.ZERO : IDLE;
   }
 
   private static boolean mayRepair(CopyRecord record) {
     return record.state() == CopyRecord.State.RUNNING;
   }
 
-  private Batch read(Roster roster, boolean isSmall) {
-    int maxKeys = isSmall ? SMALL_ROUND_KEYS : MAX_ROUND_KEYS;
-    MissedKeyTable logs = run.tables().missedKeys();
-    List<Participant> owners =
-        new ArrayList<>(roster.all().stream().filter(each -> each.backlog() > 0).toList());
-    // In a random order, a long log starves no other.
-    Collections.shuffle(owners, host.random());
-    List<MissedKey> keys = new ArrayList<>();
-    Map<Participant, Long> ends = new LinkedHashMap<>();
-    long bytes = 0;
-    for (Participant owner : owners) {
-      long position = owner.repaired();
-      while (position < owner.listed()) {
-        if (keys.size() >= maxKeys || bytes >= MAX_ROUND_BYTES) {
-          return new Batch(keys, ends, false);
-        }
-        List<MissedKey> more =
-            isSmall
-                ? logs.readRow(owner.incarnation(), position)
-                : logs.read(owner.incarnation(), position);
-        if (more.isEmpty()) {
-          skipIfLost(owner, position);
-          return new Batch(keys, ends, false);
-        }
-        keys.addAll(more);
-        bytes += more.stream().mapToLong(MissedKey::bytes).sum();
-        position += more.size();
-        ends.put(owner, position);
-      }
+  /**
+   * Returns whether any repair ran. A page of the history could bring back a row that a repair has
+   * deleted, so a repair counts only if no node has copied its range meanwhile.
+   */
+  private boolean repairAll(RepairRound round, Runnable guard) {
+    if (round.due().isEmpty()) {
+      isFailing = false;
+      return false;
     }
-    return new Batch(keys, ends, true);
-  }
-
-  /** A missing row is lost, unless another repairer has moved the cursor meanwhile. */
-  private void skipIfLost(Participant owner, long position) {
-    boolean stuck =
-        run.roster().all().stream()
-            .anyMatch(
-                now -> now.incarnation().equals(owner.incarnation()) && now.repaired() == position);
-    if (stuck) {
-      String reason = "the source lost keys that %s had listed".formatted(owner.node());
-      run.tables()
-          .control()
-          .update(
-              run.copy(),
-              record -> record.withProof(proof -> proof.withGap(reason, host.millis())));
-      moveCursor(owner, owner.listed());
-    }
-  }
-
-  private void repairAll(RepairRound round, Runnable guard) {
-    long deadlineNanos = host.nanos() + ROUND.toNanos();
-    try (ExecutorService threads =
-        Executors.newFixedThreadPool(
-            backoff.parallelism(), Thread.ofVirtual().name("weir-copy-repair").factory())) {
-      for (List<Repair> partition :
-          backoff.isFailing() ? round.dueLeastTriedFirst() : round.due()) {
-        threads.execute(() ->
-            partition.stream()
-                .takeWhile(repair -> host.nanos() - deadlineNanos < 0 && round.mayStart(repair))
-                .forEach(repair -> repair(repair, round, guard)));
-      }
-    }
+    Optional<Survey> before = surveyOfHistory();
+    var tries = new Tries(round, guard);
+    tries.run(key -> before.filter(it -> it.isBusy(run.keys().range(key))).isEmpty());
     guard.run();
+    Optional<Survey> after = before.map(_ -> survey());
+    for (MissedKey key : tries.equal) {
+      if (after.isEmpty() || before.orElseThrow().restsUntil(after.get(), run.keys().range(key))) {
+        round.succeeded(key, host.millis());
+        run.metrics().repaired.add(key.isRecheck() ? 0 : 1);
+      }
+    }
+    isFailing = tries.metOpenBreaker && tries.equal.isEmpty();
+    return tries.hasStarted;
   }
 
-  private void repair(Repair repair, RepairRound round, Runnable guard) {
-    String table = repair.rows().table();
-    try {
-      guard.run();
-      KeyPrefix key = new KeyPrefix(repair.rows().values());
-      if (run.copiers().of(table).rows().repair(key, MissedWrite.PLAIN, progress(table, guard))) {
-        round.succeeded(repair);
-        run.metrics().repaired.increment();
-      } else {
-        round.failed(repair, host.millis());
-        if (repair.tries() > 1) {
-          report(table, "its rows still differ; weir copy compare names them");
+  /** Empty once every range was tried. A later retry of a range is a gap of its own. */
+  private Optional<Survey> surveyOfHistory() {
+    return run.lease().record().proof().history().ended()
+        ? Optional.empty()
+        : Optional.of(survey());
+  }
+
+  private Survey survey() {
+    CopyRecord record = run.lease().record();
+    return run.tables().jobs().survey(record, record.proof().history());
+  }
+
+  private void publish(List<MissedKey> left, long beganMillis) {
+    shares.setUpTo(
+        left.stream()
+            .filter(key -> !key.isRecheck())
+            .mapToLong(MissedKey::sinceMillis)
+            .reduce(beganMillis, Math::min));
+    if (left.stream().allMatch(key -> key.tries() == 0)) {
+      problem = Optional.empty();
+    }
+  }
+
+  /** The repairs of one round. */
+  private final class Tries {
+
+    private final RepairRound round;
+    private final Runnable guard;
+    private final Queue<MissedKey> equal = new ConcurrentLinkedQueue<>();
+    private volatile boolean hasStarted;
+    private volatile boolean metOpenBreaker;
+
+    Tries(RepairRound round, Runnable guard) {
+      this.round = round;
+      this.guard = guard;
+    }
+
+    void run(Predicate<MissedKey> mayStart) {
+      long deadlineNanos = host.nanos() + ROUND.toNanos();
+      try (ExecutorService threads =
+          Executors.newFixedThreadPool(
+              PARALLEL_PARTITIONS, Thread.ofVirtual().name("weir-copy-repair").factory())) {
+        for (List<MissedKey> partition : isFailing ? round.dueLeastTriedFirst() : round.due()) {
+          threads.execute(() ->
+              partition.stream()
+                  .takeWhile(key -> host.nanos() - deadlineNanos < 0 && mayStart.test(key))
+                  .forEach(this::attempt));
         }
       }
-    } catch (CancellationException _) {
-      // The key stays untried.
-    } catch (RuntimeException e) {
-      round.failedWithError(repair, host.millis());
-      report(table, Problems.describe(e));
     }
-  }
 
-  private void report(String table, String why) {
-    problem = Optional.of("cannot repair a key of %s: %s".formatted(table, why));
-  }
-
-  private RangeProgress progress(String table, Runnable guard) {
-    return new RangeProgress() {
-      @Override
-      public void onRows(int rows) {
-        guard.run();
+    private void attempt(MissedKey key) {
+      ProbingBreaker breaker =
+          breakers.computeIfAbsent(
+              new Work(key.table(), key.isRecheck()),
+              _ -> new ProbingBreaker(host::nanos, PARALLEL_PARTITIONS, FIRST_REST, MAX_REST));
+      if (!breaker.tryAcquire()) {
+        if (!key.isRecheck()) {
+          metOpenBreaker = true;
+        }
+        return;
       }
-
-      @Override
-      public void onRepairNeeded(KeyPrefix key) {
-        run.missed().addFound(table, key.values());
-      }
-    };
-  }
-
-  private void moveCursor(Participant owner, long position) {
-    run.tables().participants().setRepaired(run.copy(), owner.incarnation(), position);
-    run.tables().missedKeys().deletePassed(owner.incarnation(), owner.repaired(), position);
-  }
-
-  private void publish(Batch batch, List<MissedKey> left, long beganMillis) {
-    if (batch.complete()) {
-      repairedUpToMillis =
-          left.stream().mapToLong(MissedKey::sinceMillis).reduce(beganMillis, Math::min);
-      if (left.stream().allMatch(key -> key.tries() == 0)) {
-        problem = Optional.empty();
+      hasStarted = true;
+      try {
+        repair(key);
+        breaker.onSuccess();
+      } catch (CancellationException _) {
+        // The key stays untried.
+        breaker.release();
+      } catch (RuntimeException e) {
+        breaker.onFailure();
+        boolean inTarget = e instanceof DatabaseFailure failure && failure.side() == Side.TARGET;
+        round.failed(key, inTarget, host.millis());
+        report(key, Problems.describe(e));
       }
     }
-  }
 
-  private void forgetEnded(Roster roster) {
-    roster.all().stream()
-        .filter(each -> each.ended() && each.backlog() == 0)
-        .skip(MAX_ENDED)
-        .forEach(each -> run.tables().delete(run.copy(), each));
+    private void repair(MissedKey key) {
+      guard.run();
+      TableCopier copier = run.copiers().of(key.table());
+      KeyPrefix rows = new KeyPrefix(key.values());
+      RangeProgress progress = progress(key.table());
+      if (key.isRecheck()
+          ? copier.recheck(rows, key.write(), progress)
+          : copier.repair(rows, key.write(), progress)) {
+        equal.add(key);
+        return;
+      }
+      round.failed(key, false, host.millis());
+      if (key.tries() >= (key.isRecheck() ? QUIET_RECHECKS : QUIET_REPAIRS)) {
+        report(key, "its rows still differ; weir copy compare names them");
+      }
+    }
+
+    private void report(MissedKey key, String why) {
+      problem = Optional.of("cannot repair a key of %s: %s".formatted(key.table(), why));
+    }
+
+    private RangeProgress progress(String table) {
+      return new RangeProgress() {
+        @Override
+        public void onRows(int rows) {
+          guard.run();
+        }
+
+        @Override
+        public void onRepairNeeded(KeyPrefix key) {
+          run.missed()
+              .addFound(MissedKey.of(table, key.values(), MissedWrite.BELOW_QUORUM, host.millis()));
+        }
+      };
+    }
   }
 }

@@ -4,9 +4,12 @@ import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Participant;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The participants of a copy at one moment, and what follows from them. */
@@ -17,6 +20,44 @@ record Roster(List<Participant> all) {
 
   List<Participant> open() {
     return all.stream().filter(Participant::open).toList();
+  }
+
+  Optional<Participant> find(UUID incarnation) {
+    return all.stream().filter(each -> each.incarnation().equals(incarnation)).findAny();
+  }
+
+  /** Names the open nodes that run an older version. */
+  List<String> older() {
+    return open().stream()
+        .filter(each -> each.heartbeat().report().isEmpty())
+        .map(Participant::node)
+        .sorted()
+        .toList();
+  }
+
+  /** The writes on their way to the target. */
+  long queued() {
+    return open().stream().mapToLong(each -> each.heartbeat().counts().queued()).sum();
+  }
+
+  /** The keys that wait for a repair. */
+  long backlog() {
+    return all.stream().mapToLong(Participant::backlog).sum();
+  }
+
+  /** Returns each problem of the open nodes once, after their names. */
+  List<String> problems() {
+    Map<String, List<String>> nodes =
+        open().stream()
+            .filter(each -> each.heartbeat().problem().isPresent())
+            .collect(
+                Collectors.groupingBy(
+                    each -> each.heartbeat().problem().orElseThrow(),
+                    TreeMap::new,
+                    Collectors.mapping(Participant::node, Collectors.toList())));
+    return nodes.entrySet().stream()
+        .map(it -> String.join(", ", it.getValue().stream().sorted().toList()) + ": " + it.getKey())
+        .toList();
   }
 
   /** Whether an incarnation still holds the ranges, or the repairs, that it has taken. */

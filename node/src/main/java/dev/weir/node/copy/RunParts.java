@@ -1,9 +1,13 @@
 package dev.weir.node.copy;
 
+import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.CopyTables;
+import dev.weir.node.copy.state.RangeSet;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 
-/** What the threads of one {@link CopyRun} share. */
+/** What the threads of one {@link CopyRun} share. The methods block. */
 record RunParts(
     CopyHost host,
     CopyTables tables,
@@ -12,10 +16,24 @@ record RunParts(
     UUID incarnation,
     Lease lease,
     Copiers copiers,
+    KeyRanges keys,
     MissedKeys missed) {
 
-  /** Reads the participants. Blocks. */
   Roster roster() {
     return new Roster(tables.participants().read(copy));
+  }
+
+  CopyRecord update(UnaryOperator<CopyRecord> change) {
+    return tables.control().update(copy, change);
+  }
+
+  CopyRecord recordGap(String reason) {
+    return recordGap(reason, Optional.empty());
+  }
+
+  /** Records a gap in these ranges, or in all. */
+  CopyRecord recordGap(String reason, Optional<RangeSet> ranges) {
+    String text = Problems.shortened(reason);
+    return update(record -> record.withProof(proof -> proof.withGap(text, ranges, host.millis())));
   }
 }

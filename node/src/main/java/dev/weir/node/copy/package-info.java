@@ -5,7 +5,8 @@
  * <pre>
  *   operator ─► CopyOperations ─► CopyRecord ◄─ CopyPoller ─► CopyRun ─┬─► Mirror ─► MissedKeys
  *               CopyPlanner       in the source    every node          ├─► RangeWork
- *               CopyStatus                                             └─► Repairs
+ *               CopyStatus, Verdict                                    ├─► Repairs
+ *               CopyEnding                                             └─► GapRecorder
  * </pre>
  *
  * <p>All work blocks, on threads of its own. Event loops call only {@code MissedKeys}.

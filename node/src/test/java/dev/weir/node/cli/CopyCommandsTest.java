@@ -1,5 +1,6 @@
 package dev.weir.node.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.weir.messages.ErrorCode;
@@ -95,7 +96,7 @@ class CopyCommandsTest {
               CREATE TABLE (
               )
 
-            This plan is not saved; an earlier one stays.
+            This plan is not saved.
             """);
     assertThat(posts).containsExactly("/copy/plan");
   }
@@ -229,9 +230,47 @@ class CopyCommandsTest {
   void wrongArguments_changeNothing() {
     assertThat(fixture.run("copy", "turn", "--reads", "1,101")).isEqualTo(ExitStatus.USAGE);
     assertThat(fixture.run("copy", "start", "--into", "weir")).isEqualTo(ExitStatus.USAGE);
+    assertThat(posts).isEmpty();
+  }
+
+  @Test
+  void unreadableFile_failsThePlanOnTheNodeToo() {
+    answers.add(HttpAnswer.text(400, "tables: missing"));
+
     assertThat(fixture.run("copy", "plan", "missing.yaml")).isEqualTo(ExitStatus.FAILED);
     assertThat(fixture.err()).contains(ErrorCode.FILE_UNREADABLE.name(), "no such file");
-    assertThat(posts).isEmpty();
+    assertThat(posts).containsExactly("/copy/plan");
+  }
+
+  @Test
+  void finish_repeatsItsStepUntilTheCopyStops() {
+    answer(
+        proven(UNTURNED),
+        view(CopyView.STOPPED, WHOLE, Optional.of(WHOLE), UNTURNED, Optional.empty()));
+
+    assertThat(fixture.run("copy", "finish")).isZero();
+    assertThat(fixture.out()).contains("3 TTLs").endsWith("\nsafe to leave the source\n");
+    assertThat(posts).containsExactly("/copy/finish", "/copy/finish");
+  }
+
+  @Test
+  void finish_failsAtOnceWithoutAProof_andWhenTheTimeIsUp() {
+    answer(running(WHOLE, Optional.of(WHOLE)), proven(UNTURNED));
+
+    assertThat(fixture.run("copy", "finish")).isEqualTo(ExitStatus.FAILED);
+    assertThat(fixture.out()).endsWith("not ready to leave the source:\n  a node has crashed\n");
+    assertThat(fixture.run("copy", "finish", "--within", "0s")).isEqualTo(ExitStatus.FAILED);
+  }
+
+  @Test
+  void statusOfANodeWithoutAVerdict_isNeverSafe() {
+    String older =
+        new String(AdminJson.write(proven(UNTURNED)), UTF_8)
+            .replaceAll(",.(guessed_ttls|left_out_rows).:.|,.verdict.:[^}]*}", "");
+    answers.add(new HttpAnswer(200, "application/json", older.getBytes(UTF_8), Map.of()));
+
+    assertThat(fixture.run("copy", "status")).isZero();
+    assertThat(fixture.out()).endsWith("eu-1 runs an older version, which gives no verdict\n");
   }
 
   @Test
@@ -269,7 +308,8 @@ class CopyCommandsTest {
         new CopyView.Writes(0, 0, 0, 0, 0, 0, 0),
         reads,
         Optional.empty(),
-        why);
+        why,
+        Optional.of(CopyView.Verdict.of(why.stream().toList())));
   }
 
   private static Pass pass(
@@ -286,6 +326,8 @@ class CopyCommandsTest {
         2_500,
         Optional.of(80L),
         differences.size(),
+        0,
+        3,
         0,
         failures,
         differences);

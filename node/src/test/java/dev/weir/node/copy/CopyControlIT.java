@@ -52,6 +52,7 @@ class CopyControlIT {
   private static final int ROWS = 200;
   private static final int REFUSED_ROWS = 150;
   private static final String KEYSPACE = "copy_control_it";
+  private static final String COLUMNS = " (id int PRIMARY KEY, text text, spots set<frozen<spot>>)";
   private static final String TABLE = "copy_control_app.notes";
 
   private final HttpClient http = HttpClient.newHttpClient();
@@ -92,7 +93,8 @@ class CopyControlIT {
     comparison_findsADifference_andResumes();
     turnedReads_surviveACleanRestart_butNoGap(database.contactPoints().getFirst());
     refusedRepairs_spareTheSource_andGoOnLater();
-    stop_endsTheWork();
+    recreatedTable_voidsTheProof();
+    finish_endsTheWork(database.contactPoints().getFirst());
   }
 
   private void plan_printsWhatTheTargetLacks(InetSocketAddress address) {
@@ -121,7 +123,6 @@ class CopyControlIT {
     CopyRecord copy = record();
     Job first = new Job(0, 0, Optional.empty(), Optional.empty());
     assertThat(tables.jobs().take(copy.id(), copy.proof().history(), first, dead)).isPresent();
-    tables.control().update(copy.id(), now -> now.repairedBy(dead, now.repairer()));
     awaitStatus(view -> view.history().isPresent() && view.problems().isEmpty());
     application.execute("UPDATE " + TABLE + " SET text = 'plain' WHERE id = 1");
     application.execute("DELETE FROM " + TABLE + " WHERE id = 2 IF EXISTS");
@@ -129,6 +130,7 @@ class CopyControlIT {
         awaitStatus(view -> view.writes().missedKeys() > 0 && view.writes().mirrored() == 1);
     assertThat(paused.history().orElseThrow().rangesDone()).isZero();
     assertThat(rows(target)).hasSize(1);
+    assertThat(refusal("/copy/stop")).contains("wait for a repair", "--force");
 
     post("/copy/start");
     CopyView copied = awaitStatus(view -> view.history().orElseThrow().ended());
@@ -156,8 +158,7 @@ class CopyControlIT {
 
   private void turnedReads_surviveACleanRestart_butNoGap(InetSocketAddress targetAddress) {
     target.execute("UPDATE " + TABLE + " SET text = 'target' WHERE id = 5");
-    assertThat(plan(targetAddress, "eu").tables().getFirst().notKept())
-        .anyMatch(note -> note.contains("the target has rows"));
+    assertThat(plan(targetAddress, "eu").obstacles()).as("the rows are the copy's own").isEmpty();
     post("/copy/turn?reads=100");
     await().until(() -> textOf(5).equals("target"));
 
@@ -220,14 +221,39 @@ class CopyControlIT {
   private UUID plantRowOfKilled(String name) {
     UUID incarnation = UUID.randomUUID();
     var counts = new Participant.Counts(0, 0, 0, 0, 0, 0, 0, 0);
+    var report = new Participant.Report("eu", 0, 0, 0, 0, Optional.empty(), Optional.empty());
     var last =
-        new Participant.Heartbeat(name, 1, 1, 0, Optional.empty(), Optional.empty(), 0, counts);
+        new Participant.Heartbeat(
+            name, 1, 1, 0, Optional.empty(), Optional.empty(), 0, counts, Optional.of(report));
     tables.participants().beat(record().id(), incarnation, last);
     return incarnation;
   }
 
-  private void stop_endsTheWork() {
-    assertThat(post("/copy/stop").reads().percent()).isZero();
+  private void recreatedTable_voidsTheProof() {
+    await().until(() -> compare().unproven().isEmpty());
+    target.execute("DROP TABLE " + TABLE);
+    target.execute("CREATE TABLE " + TABLE + COLUMNS);
+    awaitStatus(view ->
+        view.problems().isEmpty() && view.gap().orElseThrow().reason().contains("created again"));
+    assertThat(post("/copy/finish").state()).isEqualTo(CopyView.RUNNING);
+    await().until(() -> compare().unproven().isEmpty());
+  }
+
+  private void finish_endsTheWork(InetSocketAddress targetAddress) {
+    application.execute("UPDATE " + TABLE + " SET text = 'last' WHERE id = 6");
+    awaitStatus(
+        view -> view.verdict().orElseThrow().reasons().toString().contains("last comparison"));
+    source.execute("UPDATE " + TABLE + " SET text = 'past the mirror' WHERE id = 6");
+    CopyView last =
+        await().until(() -> post("/copy/finish"), view -> view.state().equals(CopyView.STOPPED));
+    assertThat(last.verdict().orElseThrow().reasons()).isEmpty();
+    assertThat(last.reads().percent()).isZero();
+    assertThat(rows(target)).isEqualTo(rows(source));
+    assertThat(refusal("/copy/start")).contains("weir copy plan FILE");
+    assertThat(plan(targetAddress, "eu").obstacles())
+        .singleElement()
+        .asString()
+        .contains("--overwrite");
     await().until(CopyControlIT::noCopyThreadRuns);
     assertThat(refusal("/copy/compare")).contains("no copy is running");
     await()
@@ -235,7 +261,7 @@ class CopyControlIT {
             assertThat(node.snapshot().events())
                 .map(TimelineEvent::text)
                 .contains(
-                    "the copy started", "the copy's comparison succeeded", "the copy stopped"));
+                    "the copy started", "the copy's comparison succeeded", "the copy finished"));
   }
 
   private static boolean noCopyThreadRuns() {
@@ -248,8 +274,7 @@ class CopyControlIT {
         "CREATE KEYSPACE copy_control_app"
             + " WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 1}");
     source.execute("CREATE TYPE copy_control_app.spot (x int, y int)");
-    source.execute(
-        "CREATE TABLE " + TABLE + " (id int PRIMARY KEY, text text, spots set<frozen<spot>>)");
+    source.execute("CREATE TABLE " + TABLE + COLUMNS);
     for (int id = 0; id < ROWS; id++) {
       source.execute("INSERT INTO " + TABLE + " (id, text) VALUES (?, ?)", id, "note " + id);
     }

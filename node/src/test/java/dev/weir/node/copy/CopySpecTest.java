@@ -58,7 +58,8 @@ class CopySpecTest {
   @Test
   void savedPlan_namesTheTablesOfAWholeKeyspace() {
     String json = parse("{'tables': ['a.*'], 'to': {ADDRESS}}").json();
-    CopySpec saved = CopySpec.of(new Plan(json, List.of(new Plan.Table("a.t", 1))));
+    CopySpec saved =
+        CopySpec.of(new Plan(json, List.of(new Plan.Table("a.t", 1, 0)), Plan.REVISION));
     assertThat(saved.tables()).containsExactly("a.t");
     assertThat(saved.wholeKeyspaces()).containsExactly("a");
   }

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.type.DataTypes;
-import dev.weir.node.copy.RepairRound.Repair;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.state.MissedKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -19,18 +19,20 @@ import org.junit.jupiter.api.Test;
 class MissedKeysTest {
 
   private static final long NOW = 1_000;
-  private static final int MAX_ERRORS_IN_A_ROW = 3;
+  private static final Duration SETTLING = Duration.ofSeconds(10);
+  private static final MissedWrite LATE =
+      new MissedWrite(false, true, false, 77, Optional.empty(), MissedWrite.ALL_ROWS);
 
   private static List<ByteBuffer> key(String path) {
     return Stream.of(path.split("/")).map(UTF_8::encode).toList();
   }
 
   private static MissedKey missed(String path, long since) {
-    return MissedKey.of("k.t", key(path), since);
+    return MissedKey.of("k.t", key(path), MissedWrite.PLAIN, since);
   }
 
   private static RepairRound round(MissedKey... keys) {
-    return new RepairRound(List.of(keys), _ -> 1, MAX_ERRORS_IN_A_ROW, NOW);
+    return new RepairRound(List.of(keys), key -> key.values().subList(0, 1), SETTLING, NOW);
   }
 
   @Test
@@ -47,13 +49,11 @@ class MissedKeysTest {
   @Test
   void fullBuffer_refusesOnlyNewKeys() {
     MissedKeyBuffer buffer = new MissedKeyBuffer(1);
-    assertThat(buffer.add("k.t", key("a"), true)).isTrue();
-    assertThat(buffer.add("k.t", key("a"), false)).isTrue();
-    assertThat(buffer.add("k.t", key("b"), false)).isFalse();
-
-    assertThat(buffer.drain(NOW, Duration.ofSeconds(10)))
-        .containsExactly(missed("a", NOW), missed("a", NOW + 10_000));
-    assertThat(buffer.add("k.t", key("b"), false)).isTrue();
+    assertThat(buffer.add(MissedKey.of("k.t", key("a"), LATE, 1))).isTrue();
+    assertThat(buffer.add(missed("a", 2))).isTrue();
+    assertThat(buffer.add(missed("b", 3))).isFalse();
+    assertThat(buffer.drain()).containsExactly(MissedKey.of("k.t", key("a"), LATE, 1));
+    assertThat(buffer.add(missed("b", 4))).isTrue();
   }
 
   @Test
@@ -62,25 +62,64 @@ class MissedKeysTest {
         round(
             missed("a/1", 1), missed("b/1", 2), missed("a/2", 3), missed("b", 4), missed("a/1", 5));
     assertThat(round.due())
-        .map(repairs -> repairs.stream().map(repair -> repair.rows().values()).toList())
+        .map(repairs -> repairs.stream().map(MissedKey::values).toList())
         .containsExactly(List.of(key("a/1"), key("a/2")), List.of(key("b")));
     assertThat(round.left()).containsExactly(missed("a/1", 1), missed("a/2", 3), missed("b", 2));
   }
 
   @Test
-  void unsettledKey_outlastsARepairThatComesTooEarly() {
-    RepairRound round = round(missed("a", NOW), missed("a", NOW + 1));
-    round.succeeded(round.due().getFirst().getFirst());
-    assertThat(round.left()).containsExactly(missed("a", NOW + 1));
+  void unsettledKey_returnsForTwoRechecks() {
+    MissedKey key = MissedKey.of("k.t", key("a"), LATE, 1);
+    for (int rechecks = 2; rechecks > 0; rechecks--) {
+      RepairRound round = round(key);
+      round.succeeded(key, NOW);
+      assertThat(round.left()).containsExactly(key.recheck(rechecks, NOW + 10_000));
+      key = round.left().getFirst();
+    }
+    RepairRound last = round(key);
+    assertThat(last.due()).isEmpty();
+    last.succeeded(key, NOW);
+    assertThat(last.left()).isEmpty();
+  }
+
+  @Test
+  void repairThatTheTargetFailed_isUnsettled() {
+    RepairRound round = round(missed("a", 1));
+    round.failed(missed("a", 1), true, NOW);
+
+    assertThat(round.left()).singleElement().matches(key -> key.write().unsettled());
+  }
+
+  @Test
+  void wholePartition_keepsRowsApartWhoseKeysSayMore() {
+    MissedKey late = MissedKey.of("k.t", key("a/1"), LATE, 1);
+    MissedKey weak = MissedKey.of("k.t", key("a/2"), MissedWrite.BELOW_QUORUM, 1);
+
+    assertThat(round(late, weak, missed("a", 1)).left())
+        .containsExactly(late, MissedKey.of("k.t", key("a"), MissedWrite.BELOW_QUORUM, 1));
+  }
+
+  @Test
+  void recentWrites_keepTheLatestKeys_untilAComparisonTakesThem() {
+    RecentWrites recent = new RecentWrites();
+    for (int i = 0; i <= RecentWrites.MAX_KEYS; i++) {
+      recent.add("k.t", List.of(key("p" + i)), MissedWrite.ALL_ROWS, i);
+    }
+    Set<RecentWrites.Key> taken = new HashSet<>();
+    assertThat(recent.uncompared()).isEqualTo(RecentWrites.MAX_KEYS + 1);
+
+    recent.handOver(taken::addAll);
+
+    assertThat(taken).hasSize(RecentWrites.MAX_KEYS).noneMatch(it -> it.values().equals(key("p0")));
+    assertThat(recent.uncompared()).isZero();
   }
 
   @Test
   void failedKey_keepsItsAge_waits_andGoesLast() {
     RepairRound round = round(missed("a", 1), missed("a", 9), missed("b", 2));
-    round.failed(round.due().getFirst().getFirst(), NOW);
+    round.failed(round.due().getFirst().getFirst(), false, NOW);
     List<MissedKey> left = round.left();
-    assertThat(left)
-        .containsExactly(missed("b", 2), new MissedKey("k.t", key("a"), 1, NOW + 500, 1));
+    assertThat(left).containsExactly(missed("b", 2), missed("a", 1).retry(NOW + 500));
 
     RepairRound next = round(left.getLast());
     assertThat(next.due()).isEmpty();
@@ -88,58 +127,11 @@ class MissedKeysTest {
   }
 
   @Test
-  void errorsInARow_endTheRepairsOfTheirTable_andLoseNoKey() {
-    List<MissedKey> keys = new ArrayList<>();
-    for (int i = 0; i < 2 * MAX_ERRORS_IN_A_ROW + 1; i++) {
-      keys.add(missed("p" + i, 1));
-    }
-    keys.add(MissedKey.of("k.other", key("a"), 1));
-    RepairRound round = new RepairRound(keys, _ -> 1, MAX_ERRORS_IN_A_ROW, NOW);
-    Iterator<Repair> due = round.due().stream().map(List::getFirst).iterator();
-
-    for (int i = 1; i < MAX_ERRORS_IN_A_ROW; i++) {
-      round.failedWithError(due.next(), NOW);
-    }
-    round.succeeded(due.next());
-    for (int i = 0; i < MAX_ERRORS_IN_A_ROW; i++) {
-      assertThat(round.hasGivenUp()).isFalse();
-      round.failedWithError(due.next(), NOW);
-    }
-
-    assertThat(round.hasGivenUp()).isTrue();
-    assertThat(round.mayStart(due.next())).isFalse();
-    assertThat(round.mayStart(due.next())).as("another table").isTrue();
-    assertThat(round.left()).hasSize(keys.size() - 1);
-  }
-
-  @Test
-  void failedRounds_becomeRare_untilARepairSucceeds() {
-    MissedKey[] keys =
-        IntStream.range(0, MAX_ERRORS_IN_A_ROW)
-            .mapToObj(i -> missed("p" + i, i))
-            .toArray(MissedKey[]::new);
-    RepairRound failed = round(keys);
-    failed.due().forEach(partition -> failed.failedWithError(partition.getFirst(), NOW));
-    RepairBackoff backoff = new RepairBackoff();
-
-    assertThat(Stream.generate(() -> backoff.pauseAfter(failed).toSeconds()).limit(5))
-        .containsExactly(1L, 2L, 4L, 8L, 8L);
-    assertThat(backoff.pauseAfter(round())).isEqualTo(RepairBackoff.IDLE);
-    assertThat(backoff.parallelism()).isOne();
-
-    RepairRound mended = round(keys);
-    mended.succeeded(mended.due().getFirst().getFirst());
-    assertThat(backoff.pauseAfter(mended)).isZero();
-    assertThat(backoff.isFailing()).isFalse();
-  }
-
-  @Test
   void afterFailedRounds_theLeastTriedKeyComesFirst_andAmongThoseTheNewest() {
-    RepairRound round =
-        round(new MissedKey("k.t", key("tried"), 9, NOW, 1), missed("old", 1), missed("new", 2));
+    RepairRound round = round(missed("tried", 9).retry(NOW), missed("old", 1), missed("new", 2));
 
     assertThat(round.dueLeastTriedFirst())
-        .map(repairs -> repairs.getFirst().rows().values())
+        .map(repairs -> repairs.getFirst().values())
         .containsExactly(key("new"), key("old"), key("tried"));
   }
 }

@@ -1,17 +1,15 @@
 package dev.weir.node.copy;
 
+import static dev.weir.node.copy.Nodes.STARTED;
+import static dev.weir.node.copy.Nodes.givenUp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.weir.node.copy.state.CopyRecord;
 import dev.weir.node.copy.state.Participant;
-import dev.weir.node.copy.state.Plan;
-import dev.weir.node.copy.state.Proof;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -19,26 +17,21 @@ import org.junit.jupiter.api.Test;
 /** What nodes conclude from each other's heartbeats, and from their own. */
 class RosterTest {
 
-  private static final CopyRecord PLANNED =
-      CopyRecord.planned(new UUID(0, 0), new Plan("", List.of()), 0);
   private static final long LIMIT = SilenceDetector.GIVE_UP.toNanos();
 
   private static Participant node(String name, long beat, int round, int percent, long upTo) {
-    var counts = new Participant.Counts(0, 0, 0, 0, 0, 0, 0, 0);
     var heartbeat =
         new Participant.Heartbeat(
-            name, beat, round, percent, Optional.empty(), Optional.empty(), upTo, counts);
-    UUID id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-    return new Participant(id, heartbeat, 0, 0, 0);
-  }
-
-  private static Participant givenUp(Participant node) {
-    return new Participant(node.incarnation(), node.heartbeat(), node.heartbeat().number(), 0, 0);
-  }
-
-  private static Proof finish(Proof proof) {
-    Proof running = proof.begun(proof.latest().round(), 0);
-    return running.ended(running.latest(), true, 0);
+            name,
+            beat,
+            round,
+            percent,
+            Optional.empty(),
+            Optional.empty(),
+            upTo,
+            Nodes.IDLE,
+            Optional.empty());
+    return new Participant(Nodes.id(name), heartbeat, 0, 0, 0);
   }
 
   @Test
@@ -53,11 +46,11 @@ class RosterTest {
   @Test
   void reads_turnOnlyWhileProven_andRepairsKeepUp() {
     Roster roster = new Roster(List.of(node("a", 1, 1, 0, 0), node("b", 1, 1, 0, 50_000)));
-    CopyRecord proven = PLANNED.withProof(proof -> finish(finish(proof).comparing(0)));
+    CopyRecord proven = Nodes.PROVEN;
     assertThat(roster.whyReadsStay(proven, 60_000)).isEmpty();
     assertThat(roster.whyReadsStay(proven, 60_001)).contains("the repairs are over 10 s behind");
     assertThat(roster.whyReadsStay(proven, 30_000)).as("a clock that was ahead").isPresent();
-    assertThat(roster.whyReadsStay(PLANNED, 50_000)).contains("the history has not ended");
+    assertThat(roster.whyReadsStay(STARTED, 50_000)).contains("the history has not ended");
   }
 
   @Test
@@ -85,14 +78,14 @@ class RosterTest {
   @Test
   void work_endsBeforeOthersMayTakeIt_evenIfTheLeaseReturns() {
     AtomicLong nanos = new AtomicLong();
-    Lease lease = new Lease(PLANNED, nanos::get);
-    lease.renew(PLANNED, 0);
+    Lease lease = new Lease(STARTED, nanos::get);
+    lease.renew(STARTED, 0);
     Runnable guard = lease.guard(_ -> true);
     guard.run();
 
     nanos.set(LIMIT - 1);
     assertThatThrownBy(guard::run).isInstanceOf(CancellationException.class);
-    lease.renew(PLANNED, nanos.get());
+    lease.renew(STARTED, nanos.get());
     assertThatThrownBy(guard::run).isInstanceOf(CancellationException.class);
     lease.guard(_ -> true).run();
   }

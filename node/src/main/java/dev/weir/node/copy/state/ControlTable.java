@@ -3,6 +3,7 @@ package dev.weir.node.copy.state;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.weir.messages.ErrorCode;
 import dev.weir.messages.WeirException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -36,6 +37,21 @@ public final class ControlTable {
   /** Returns the region's record; empty before its first plan. */
   public Optional<CopyRecord> read() {
     return row().flatMap(ControlTable::record);
+  }
+
+  /** Returns another region and its active copy. It scans the table, so call it seldom. */
+  public Optional<Map.Entry<String, CopyRecord>> activeElsewhere() {
+    if (!keyspace.exists() || !keyspace.spansDatacenters()) {
+      return Optional.empty();
+    }
+    for (Row row : keyspace.run("SELECT region, record FROM copy_control")) {
+      String other = String.valueOf(row.getString("region"));
+      Optional<CopyRecord> active = record(row).filter(CopyRecord::active);
+      if (active.isPresent() && !other.equals(region)) {
+        return Optional.of(Map.entry(other, active.get()));
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<Row> row() {

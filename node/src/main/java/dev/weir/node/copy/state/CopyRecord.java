@@ -8,10 +8,19 @@ import java.util.function.UnaryOperator;
  * A region's latest copy.
  *
  * @param readPercent the share of the reads that the operator has turned to the target
- * @param repairer the incarnation that repairs the missed keys
+ * @param repairer the node that repairs while older versions take part; only they set it
+ * @param weakSinceMillis when a node announced writes below a quorum; 0 if before the history
+ * @param finish the operator's request to leave the source
  */
 public record CopyRecord(
-    UUID id, Plan plan, State state, Proof proof, int readPercent, Optional<UUID> repairer) {
+    UUID id,
+    Plan plan,
+    State state,
+    Proof proof,
+    int readPercent,
+    Optional<UUID> repairer,
+    Optional<Long> weakSinceMillis,
+    Optional<Finish> finish) {
 
   /** What the operator has asked for. */
   public enum State {
@@ -21,9 +30,18 @@ public record CopyRecord(
     STOPPED
   }
 
+  /**
+   * A step of {@code weir copy finish}.
+   *
+   * @param isSafe false for the request of a last comparison; true if the copy has stopped safely
+   */
+  public record Finish(long atMillis, boolean isSafe) {}
+
   /** Returns a copy that has not started. */
   public static CopyRecord planned(UUID id, Plan plan, long nowMillis) {
-    return new CopyRecord(id, plan, State.PLANNED, Proof.starting(nowMillis), 0, Optional.empty());
+    Proof proof = Proof.starting(nowMillis);
+    return new CopyRecord(
+        id, plan, State.PLANNED, proof, 0, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Whether nodes mirror their writes. */
@@ -33,21 +51,31 @@ public record CopyRecord(
 
   public CopyRecord in(State next) {
     int percent = next == State.STOPPED ? 0 : readPercent;
-    return new CopyRecord(id, plan, next, proof, percent, repairer);
+    return new CopyRecord(id, plan, next, proof, percent, repairer, weakSinceMillis, finish);
+  }
+
+  public CopyRecord withPlan(Plan next) {
+    return new CopyRecord(id, next, state, proof, readPercent, repairer, weakSinceMillis, finish);
   }
 
   public CopyRecord withProof(UnaryOperator<Proof> change) {
-    return new CopyRecord(id, plan, state, change.apply(proof), readPercent, repairer);
+    Proof next = change.apply(proof);
+    return new CopyRecord(id, plan, state, next, readPercent, repairer, weakSinceMillis, finish);
   }
 
   public CopyRecord turned(int percent) {
-    return new CopyRecord(id, plan, state, proof, percent, repairer);
+    return new CopyRecord(id, plan, state, proof, percent, repairer, weakSinceMillis, finish);
   }
 
-  /** Replaces the repairer, unless another node has replaced {@code gone} first. */
-  public CopyRecord repairedBy(UUID successor, Optional<UUID> gone) {
-    return repairer.equals(gone)
-        ? new CopyRecord(id, plan, state, proof, readPercent, Optional.of(successor))
-        : this;
+  /** Announces writes below a quorum. Before the history, no node needs time to learn of them. */
+  public CopyRecord withWeakWrites(long nowMillis) {
+    long at = proof.history().stage() == Pass.Stage.WAITING ? 0 : nowMillis;
+    Optional<Long> since = weakSinceMillis.or(() -> Optional.of(at));
+    return new CopyRecord(id, plan, state, proof, readPercent, repairer, since, finish);
+  }
+
+  public CopyRecord with(Finish step) {
+    return new CopyRecord(
+        id, plan, state, proof, readPercent, repairer, weakSinceMillis, Optional.of(step));
   }
 }

@@ -30,6 +30,8 @@ public record CopyTables(
     jobs.delete(old.id(), old.proof().history());
     old.proof().comparison().ifPresent(pass -> jobs.delete(old.id(), pass));
     participants.read(old.id()).forEach(participant -> delete(old.id(), participant));
+    UUID watchers = ParticipantTable.watchersOf(old.id());
+    participants.read(watchers).forEach(each -> participants.delete(watchers, each.incarnation()));
   }
 
   /** Deletes a participant and its log. */

@@ -5,6 +5,7 @@ import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.TokenRange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -27,7 +28,7 @@ public record Job(int number, int version, Optional<UUID> owner, Optional<Outcom
     return new Job(number, 0, Optional.empty(), Optional.empty());
   }
 
-  /** Whether the range is copied, or equal. Changing rows are left to the repairs. */
+  /** Whether the range is copied, or equal. Changing rows are left to their rechecks. */
   public boolean done() {
     return outcome
         .map(Outcome::result)
@@ -37,17 +38,24 @@ public record Job(int number, int version, Optional<UUID> owner, Optional<Outcom
 
   /** Returns the result that counts in the present round of {@code pass}. */
   public Optional<RangeResult> result(Pass pass) {
-    return outcome.filter(last -> done() || last.round() == pass.round()).map(Outcome::result);
+    return outcome
+        .filter(last -> last.round() == pass.round() || (done() && pass.keeps(number)))
+        .map(Outcome::result);
   }
 
-  /** Whether the range needs work now. The history retries after 2 s, and at most after 128 s. */
   public boolean isDue(Pass pass, long nowMillis) {
+    long due = dueMillis(pass);
+    return due != Long.MAX_VALUE && nowMillis >= due;
+  }
+
+  /** When the range needs work. The history retries after 2 s, and at most after 128 s. */
+  long dueMillis(Pass pass) {
     if (result(pass).isEmpty()) {
-      return true;
+      return Long.MIN_VALUE;
     }
     Outcome last = outcome.orElseThrow();
     long pause = FIRST_RETRY.toMillis() << Math.min(last.tries() - 1, MAX_DOUBLINGS);
-    return pass.copies() && !done() && nowMillis >= last.atMillis() + pause;
+    return pass.copies() && !done() ? last.atMillis() + pause : Long.MAX_VALUE;
   }
 
   /** Returns the tokens to work on. The history repeats only what failed. */
@@ -60,16 +68,19 @@ public record Job(int number, int version, Optional<UUID> owner, Optional<Outcom
 
   /** Sums the results of the {@link #parts}. */
   public Outcome after(Pass pass, List<RangeResult> results, long nowMillis) {
-    long earlier = outcome.filter(_ -> pass.copies()).map(last -> last.result().rows()).orElse(0L);
+    List<RangeResult> counted = new ArrayList<>(results);
+    outcome.filter(_ -> pass.copies()).map(Outcome::result).ifPresent(counted::add);
     FailureList failures = new FailureList();
     results.forEach(result -> result.failures().forEach(failures::add));
     var sum =
         new RangeResult(
-            earlier + results.stream().mapToLong(RangeResult::rows).sum(),
+            counted.stream().mapToLong(RangeResult::rows).sum(),
             failures.toList(),
             results.stream().mapToLong(RangeResult::differing).sum(),
             results.stream().flatMap(result -> result.examples().stream()).toList(),
-            results.stream().mapToLong(RangeResult::changing).sum());
+            results.stream().mapToLong(RangeResult::changing).sum(),
+            counted.stream().mapToLong(RangeResult::guessed).sum(),
+            counted.stream().mapToLong(RangeResult::leftOut).sum());
     return new Outcome(pass.round(), outcome.map(Outcome::tries).orElse(0) + 1, nowMillis, sum);
   }
 }

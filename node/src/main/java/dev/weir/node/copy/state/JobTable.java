@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 /**
  * Holds one row per range and pass, from the moment at which a node first takes it.
  *
- * <p>A partition is a block of {@value #BLOCK} ranges. Nodes take from the first block that has
- * work, so the first empty block ends a walk. A finished block never changes, and is read once.
+ * <p>A partition is a block of {@value #BLOCK} ranges. Nodes take from the first few blocks that
+ * have work. {@link BlockMemory} keeps a look at a pass from reading the others.
  */
 public final class JobTable {
 
@@ -25,66 +25,61 @@ public final class JobTable {
 
   static final int BLOCK = 256;
 
-  /** Enough for two passes of the largest plan. */
-  private static final int MAX_CACHED_BLOCKS = 32_768;
+  /** The history, the comparison, and what a late caller still asks for. */
+  private static final int MAX_ROUNDS = 8;
 
   private static final String IN_BLOCK = " WHERE copy = ? AND pass = ? AND block = ?";
 
-  private record Block(UUID copy, int pass, int index) {}
-
-  /**
-   * The outcome of a walk.
-   *
-   * @param totals covers all ranges only if {@code wanted} is empty
-   */
-  public record Survey(Totals totals, List<Job> wanted) {}
+  private record Round(UUID copy, int pass, int round, boolean hasBegun) {}
 
   private final StateKeyspace keyspace;
-  private final Cache<Block, Totals> finished =
-      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_CACHED_BLOCKS).build();
+  private final Cache<Round, BlockMemory> rounds =
+      Caffeine.newBuilder().executor(Runnable::run).maximumSize(MAX_ROUNDS).build();
 
   public JobTable(StateKeyspace keyspace) {
     this.keyspace = keyspace;
   }
 
-  /** Sums all ranges of a pass. */
+  /** Sums the ranges of a pass. Failures that another node has mended may show a little longer. */
   public Totals totals(CopyRecord copy, Pass pass) {
-    return survey(copy, pass, _ -> List.of()).totals();
-  }
-
-  /** Walks the unfinished blocks, until {@code choice} wants some jobs of one. */
-  public Survey survey(CopyRecord copy, Pass pass, UnaryOperator<List<Job>> choice) {
-    Totals totals = Totals.NONE;
-    int ranges = copy.plan().ranges();
-    for (int index = 0; index * BLOCK < ranges; index++) {
-      Block block = new Block(copy.id(), pass.number(), index);
-      Totals known = finished.getIfPresent(block);
-      if (known != null) {
-        totals = totals.plus(known);
-        continue;
-      }
-      List<Job> jobs = read(block, ranges);
-      Totals sums = Totals.of(jobs, pass);
-      if (sums.rangesDone() == jobs.size()) {
-        finished.put(block, sums);
-      }
-      totals = totals.plus(sums);
-      List<Job> wanted = choice.apply(jobs);
-      if (!wanted.isEmpty() || jobs.stream().allMatch(job -> job.version() == 0)) {
-        return new Survey(totals, wanted);
-      }
+    BlockMemory memory = memory(copy, pass);
+    if (pass.stage() == Pass.Stage.SUCCEEDED) {
+      memory.refreshAll();
+    } else {
+      memory.refreshOne();
     }
-    return new Survey(totals, List.of());
+    return memory.survey().totals();
   }
 
-  private List<Job> read(Block block, int ranges) {
-    int first = block.index() * BLOCK;
+  public Survey survey(CopyRecord copy, Pass pass) {
+    return memory(copy, pass).survey();
+  }
+
+  /** Returns some due retries that {@code choice} wants, outside the open blocks of a survey. */
+  public List<Job> retries(
+      CopyRecord copy, Pass pass, long nowMillis, UnaryOperator<List<Job>> choice) {
+    return memory(copy, pass).retries(nowMillis, choice);
+  }
+
+  /** The ranges that a round has to redo are known only once it has begun. */
+  private BlockMemory memory(CopyRecord copy, Pass pass) {
+    UUID id = copy.id();
+    int ranges = copy.plan().ranges();
+    return rounds.get(
+        new Round(id, pass.number(), pass.round(), pass.stage() != Pass.Stage.WAITING),
+        _ ->
+            new BlockMemory(
+                pass, Math.ceilDiv(ranges, BLOCK), block -> read(id, pass, block, ranges)));
+  }
+
+  private List<Job> read(UUID copy, Pass pass, int block, int ranges) {
+    int first = block * BLOCK;
     List<Job> jobs =
         IntStream.range(first, Math.min(first + BLOCK, ranges))
             .mapToObj(Job::untouched)
             .collect(Collectors.toCollection(ArrayList::new));
     String cql = "SELECT number, version, owner, outcome FROM copy_ranges" + IN_BLOCK;
-    for (Row row : keyspace.run(cql, block.copy(), block.pass(), block.index())) {
+    for (Row row : keyspace.run(cql, copy, pass.number(), block)) {
       int number = row.getInt("number");
       jobs.set(
           number - first,
@@ -128,8 +123,13 @@ public final class JobTable {
   /** Deletes the rows of a pass that no longer counts. */
   public void delete(UUID copy, Pass pass) {
     String any = "SELECT number FROM copy_ranges" + IN_BLOCK + " LIMIT 1";
-    for (int block = 0; keyspace.run(any, copy, pass.number(), block).one() != null; block++) {
-      keyspace.run("DELETE FROM copy_ranges" + IN_BLOCK, copy, pass.number(), block);
+    for (int block = 0, empty = 0; empty < BlockMemory.WINDOW; block++) {
+      if (keyspace.run(any, copy, pass.number(), block).one() == null) {
+        empty++;
+      } else {
+        keyspace.run("DELETE FROM copy_ranges" + IN_BLOCK, copy, pass.number(), block);
+      }
     }
+    rounds.asMap().keySet().removeIf(it -> it.copy().equals(copy) && it.pass() == pass.number());
   }
 }

@@ -2,50 +2,124 @@ package dev.weir.node.copy.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.weir.node.copy.missed.MissedWrite;
+import dev.weir.node.copy.missed.MissedWrite.Marker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Rows that the target may lack.
  *
  * @param values the partition key and any leading clustering columns
- * @param sinceMillis when they were missed; in the future while the source may still apply a write
+ * @param sinceMillis when they were missed
  * @param dueMillis the earliest time of the next repair
  * @param tries the repairs that failed
+ * @param rechecks 0 for a repair; else the looks at all replicas that still have to find them equal
  */
 public record MissedKey(
-    String table, List<ByteBuffer> values, long sinceMillis, long dueMillis, int tries) {
+    String table,
+    List<ByteBuffer> values,
+    MissedWrite write,
+    long sinceMillis,
+    long dueMillis,
+    int tries,
+    int rechecks) {
 
   private static final int FIXED_BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
+  private static final int DETAIL_BYTES = 2 + 4 * Long.BYTES;
+
+  private static final int BELOW_QUORUM = 1;
+  private static final int UNSETTLED = 2;
+  private static final int OPEN_CONDITION = 4;
+  private static final int HAS_MARKER = 8;
 
   /** Returns a key that no repair has tried. */
-  public static MissedKey of(String table, List<ByteBuffer> values, long sinceMillis) {
-    return new MissedKey(table, values, sinceMillis, sinceMillis, 0);
+  public static MissedKey of(
+      String table, List<ByteBuffer> values, MissedWrite write, long sinceMillis) {
+    return new MissedKey(table, values, write, sinceMillis, sinceMillis, 0, 0);
+  }
+
+  public boolean isRecheck() {
+    return rechecks > 0;
+  }
+
+  /** Returns a key for both. A repair is due with the first, and a recheck with the last. */
+  public MissedKey and(MissedKey other) {
+    return new MissedKey(
+        table,
+        values,
+        write.and(other.write),
+        Math.min(sinceMillis, other.sinceMillis),
+        isRecheck() ? Math.max(dueMillis, other.dueMillis) : Math.min(dueMillis, other.dueMillis),
+        Math.max(tries, other.tries),
+        Math.max(rechecks, other.rechecks));
+  }
+
+  public MissedKey retry(long atMillis) {
+    return new MissedKey(table, values, write, sinceMillis, atMillis, tries + 1, rechecks);
+  }
+
+  public MissedKey recheck(int looks, long atMillis) {
+    return new MissedKey(table, values, write, sinceMillis, atMillis, 0, looks);
+  }
+
+  /** Notes that a write may still be applied, which a recheck needs {@code looks} to rule out. */
+  public MissedKey unsettled(int looks) {
+    var late =
+        new MissedWrite(
+            false, true, false, MissedWrite.NOT_LATE, Optional.empty(), write.rowsSinceMillis());
+    return new MissedKey(
+        table, values, write.and(late), sinceMillis, dueMillis, tries, isRecheck() ? looks : 0);
+  }
+
+  /** Returns the key without what older versions cannot read. */
+  public MissedKey plain() {
+    return new MissedKey(table, values, MissedWrite.PLAIN, sinceMillis, dueMillis, tries, 0);
+  }
+
+  private boolean hasDetails() {
+    return isRecheck() || !write.equals(MissedWrite.PLAIN);
   }
 
   /** Returns the encoded size. Table names are ASCII. */
   public int bytes() {
-    int bytes = FIXED_BYTES + table.length();
+    int bytes = FIXED_BYTES + table.length() + (hasDetails() ? DETAIL_BYTES : 0);
     for (ByteBuffer value : values) {
       bytes += Integer.BYTES + value.remaining();
     }
     return bytes;
   }
 
+  /** A negative number of values says that details follow them. */
   static ByteBuffer encode(List<MissedKey> keys) {
     ByteBuffer out = ByteBuffer.allocate(keys.stream().mapToInt(MissedKey::bytes).sum());
     for (MissedKey key : keys) {
       out.putLong(key.sinceMillis).putLong(key.dueMillis).putInt(key.tries);
       put(out, UTF_8.encode(key.table));
-      out.putInt(key.values.size());
+      out.putInt(key.hasDetails() ? -key.values.size() : key.values.size());
       key.values.forEach(value -> put(out, value));
+      if (key.hasDetails()) {
+        put(out.put((byte) key.rechecks), key.write);
+      }
     }
     return out.flip();
   }
 
   private static void put(ByteBuffer out, ByteBuffer value) {
     out.putInt(value.remaining()).put(value.duplicate());
+  }
+
+  private static void put(ByteBuffer out, MissedWrite write) {
+    int flags =
+        (write.belowQuorum() ? BELOW_QUORUM : 0)
+            | (write.unsettled() ? UNSETTLED : 0)
+            | (write.openCondition() ? OPEN_CONDITION : 0)
+            | (write.marker().isPresent() ? HAS_MARKER : 0);
+    Marker marker = write.marker().orElse(new Marker(0, 0));
+    out.put((byte) flags).putLong(marker.writeMicros()).putLong(marker.expirySeconds());
+    out.putLong(write.lateMicros()).putLong(write.rowsSinceMillis());
   }
 
   static List<MissedKey> decode(ByteBuffer encoded) {
@@ -56,11 +130,14 @@ public record MissedKey(
       long due = in.getLong();
       int tries = in.getInt();
       String table = UTF_8.decode(take(in)).toString();
+      int count = in.getInt();
       List<ByteBuffer> values = new ArrayList<>();
-      for (int left = in.getInt(); left > 0; left--) {
+      while (values.size() < Math.abs(count)) {
         values.add(take(in));
       }
-      keys.add(new MissedKey(table, List.copyOf(values), since, due, tries));
+      int rechecks = count < 0 ? in.get() : 0;
+      MissedWrite write = count < 0 ? takeWrite(in) : MissedWrite.PLAIN;
+      keys.add(new MissedKey(table, List.copyOf(values), write, since, due, tries, rechecks));
     }
     return keys;
   }
@@ -70,5 +147,17 @@ public record MissedKey(
     ByteBuffer value = in.slice(in.position(), length);
     in.position(in.position() + length);
     return value;
+  }
+
+  private static MissedWrite takeWrite(ByteBuffer in) {
+    int flags = in.get();
+    Marker marker = new Marker(in.getLong(), in.getLong());
+    return new MissedWrite(
+        (flags & BELOW_QUORUM) != 0,
+        (flags & UNSETTLED) != 0,
+        (flags & OPEN_CONDITION) != 0,
+        in.getLong(),
+        Optional.of(marker).filter(_ -> (flags & HAS_MARKER) != 0),
+        in.getLong());
   }
 }

@@ -10,7 +10,7 @@ import java.util.UUID;
  * Holds each participant's log of missed keys. A row has many keys, so a failed target costs the
  * source few writes. Its position is the number of keys before it.
  *
- * <p>The repairer reads from a cursor, and deletes whole partitions. So no read meets a tombstone.
+ * <p>Nodes read from their cursors, and delete whole partitions. So no read meets a tombstone.
  */
 public final class MissedKeyTable {
 

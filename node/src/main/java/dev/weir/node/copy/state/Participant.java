@@ -1,5 +1,6 @@
 package dev.weir.node.copy.state;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -8,7 +9,7 @@ import java.util.UUID;
  *
  * @param closedAt the last heartbeat whose possible losses are recorded as a gap
  * @param listed the length of its log of missed keys
- * @param repaired the position up to which the repairer has worked through that log
+ * @param repaired the position up to which all nodes have worked through that log
  */
 public record Participant(
     UUID incarnation, Heartbeat heartbeat, long closedAt, long listed, long repaired) {
@@ -23,6 +24,7 @@ public record Participant(
    * @param round the latest round before which the node mirrors, and has recorded its gaps
    * @param held why the node turns no reads, although the operator asks for it
    * @param repairedUpToMillis every key missed before this time is repaired; 0 if unknown
+   * @param report empty if the node runs an older version
    */
   public record Heartbeat(
       String node,
@@ -32,7 +34,40 @@ public record Participant(
       Optional<String> held,
       Optional<String> problem,
       long repairedUpToMillis,
-      Counts counts) {}
+      Counts counts,
+      Optional<Report> report) {}
+
+  /**
+   * What the verdict and the division of the repairs need from a heartbeat.
+   *
+   * @param lastWriteMillis of the latest write to a copied table; 0 before the first
+   * @param underWay the writes that await the source's answer
+   * @param uncompared the writes that await the last comparison
+   * @param share empty for a watcher: a node of another region
+   * @param written the ranges of the tables that a watcher has seen writes to; empty for all
+   */
+  public record Report(
+      String region,
+      long atMillis,
+      long lastWriteMillis,
+      long underWay,
+      long uncompared,
+      Optional<Share> share,
+      Optional<RangeSet> written) {}
+
+  /**
+   * How far a node is with the repairs of its tokens.
+   *
+   * @param division stands for the nodes that share the ring
+   * @param cursors by the incarnation of each log in which the node is ahead of the others
+   * @param upToMillis every key of its tokens missed before this time is repaired; 0 if unknown
+   */
+  public record Share(UUID division, Map<UUID, Long> cursors, long upToMillis) {
+
+    public long cursor(Participant log) {
+      return Math.max(log.repaired(), cursors.getOrDefault(log.incarnation(), 0L));
+    }
+  }
 
   /** An incarnation's counts since it joined; {@code queued} and the rate are present values. */
   public record Counts(
@@ -58,6 +93,15 @@ public record Participant(
   /** Returns the number of its missed keys that wait for a repair. */
   public long backlog() {
     return Math.max(0, listed - repaired);
+  }
+
+  /** For a watcher: whether it has seen writes that no gap covers yet. */
+  public boolean hasUnrecordedWrites() {
+    return heartbeat.counts().unrepeatable() > repaired;
+  }
+
+  public Optional<Share> share() {
+    return heartbeat.report().flatMap(Report::share);
   }
 
   public String node() {

@@ -23,6 +23,11 @@ public final class ParticipantTable {
     this.keyspace = keyspace;
   }
 
+  /** Returns what stands in place of a copy's id for the nodes of other regions that watch it. */
+  public static UUID watchersOf(UUID copy) {
+    return new UUID(~copy.getMostSignificantBits(), copy.getLeastSignificantBits());
+  }
+
   /** Returns every participant that has sent a heartbeat. */
   public List<Participant> read(UUID copy) {
     List<Participant> all = new ArrayList<>();

@@ -1,13 +1,17 @@
 package dev.weir.node.copy.state;
 
+import java.util.Optional;
+
 /**
  * One walk over all ranges: the history or a comparison.
  *
  * @param number names its rows in the table of ranges; a resumed comparison keeps it
  * @param round counts the requests for a pass; each node acknowledges the latest
- * @param gaps the number of gaps before it began; {@value #NOT_BEGUN} until then
+ * @param gaps the number of gaps before its latest round began; {@value #NOT_BEGUN} until then
+ * @param redo the ranges whose results of earlier rounds a gap has voided
  */
-public record Pass(int number, int round, int gaps, long beganMillis, Stage stage) {
+public record Pass(
+    int number, int round, int gaps, long beganMillis, Stage stage, Optional<RangeSet> redo) {
 
   static final int NOT_BEGUN = -1;
   private static final int HISTORY = 1;
@@ -27,7 +31,7 @@ public record Pass(int number, int round, int gaps, long beganMillis, Stage stag
   }
 
   static Pass requested(int round, long nowMillis) {
-    return new Pass(round, round, NOT_BEGUN, nowMillis, Stage.WAITING);
+    return new Pass(round, round, NOT_BEGUN, nowMillis, Stage.WAITING, Optional.empty());
   }
 
   public boolean copies() {
@@ -44,18 +48,31 @@ public record Pass(int number, int round, int gaps, long beganMillis, Stage stag
     return stage == Stage.RUNNING || (stage == Stage.ENDED && copies());
   }
 
-  /** A resumed pass keeps its equal ranges only if no gap came after its first begin. */
-  Pass begun(int gapsSoFar, long nowMillis) {
-    return gaps == gapsSoFar
-        ? at(Stage.RUNNING)
-        : new Pass(round, round, gapsSoFar, nowMillis, Stage.RUNNING);
+  /**
+   * Begins the round. A resumed pass keeps the equal ranges that no gap has touched.
+   *
+   * @param voided the ranges of the gaps since the last round began; empty for all
+   */
+  Pass begun(int gapsSoFar, Optional<RangeSet> voided, long nowMillis) {
+    if (gaps == gapsSoFar) {
+      return at(Stage.RUNNING);
+    }
+    return gaps == NOT_BEGUN || voided.isEmpty()
+        ? new Pass(round, round, gapsSoFar, nowMillis, Stage.RUNNING, Optional.empty())
+        : new Pass(number, round, gapsSoFar, beganMillis, Stage.RUNNING, voided);
   }
 
+  /** The round has ended, so it has a new result for each range that it had to redo. */
   Pass resumed() {
-    return new Pass(number, round + 1, gaps, beganMillis, Stage.WAITING);
+    return new Pass(number, round + 1, gaps, beganMillis, Stage.WAITING, Optional.empty());
   }
 
   Pass at(Stage next) {
-    return new Pass(number, round, gaps, beganMillis, next);
+    return new Pass(number, round, gaps, beganMillis, next, redo);
+  }
+
+  /** Whether this round keeps an earlier round's finding that the range is equal. */
+  boolean keeps(int range) {
+    return redo.filter(ranges -> ranges.contains(range)).isEmpty();
   }
 }

@@ -5,14 +5,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is known about the equality of the two databases. A copy is proven when a comparison that
- * began after the last gap has found every range equal.
+ * What is known about the equality of the two databases. A copy is proven when each range was found
+ * equal in a round that began after the last gap in that range.
  *
  * <p>Each transition may be repeated, or come late, without harm.
  *
  * @param gap the latest one
+ * @param voided the ranges of the gaps since the latest round began; empty for all
  */
-public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, boolean proven) {
+public record Proof(
+    Pass history,
+    Optional<Pass> comparison,
+    Optional<Gap> gap,
+    boolean proven,
+    Optional<RangeSet> voided) {
 
   /** A cause that lasts is recorded this often, unless it spoils a comparison. */
   private static final Duration SAME_GAP = Duration.ofMinutes(1);
@@ -25,7 +31,8 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
   public record Gap(int number, long atMillis, String reason) {}
 
   static Proof starting(long nowMillis) {
-    return new Proof(Pass.history(nowMillis), Optional.empty(), Optional.empty(), false);
+    return new Proof(
+        Pass.history(nowMillis), Optional.empty(), Optional.empty(), false, Optional.empty());
   }
 
   /** Returns the pass that was requested last. */
@@ -37,9 +44,17 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
     return gap.map(Gap::number).orElse(0);
   }
 
-  /** Records a gap. Before the history begins there is none, because the history reads all rows. */
-  public Proof withGap(String reason, long nowMillis) {
-    boolean spoils = proven || comparison.filter(pass -> pass.gaps() == gaps()).isPresent();
+  /**
+   * Records a gap. Before the history begins there is none, because the history reads all rows.
+   *
+   * @param ranges those that the gap can have touched; empty for all
+   */
+  public Proof withGap(String reason, Optional<RangeSet> ranges, long nowMillis) {
+    Optional<RangeSet> wider = voided.flatMap(some -> ranges.map(some::and));
+    boolean spoils =
+        proven
+            || !wider.equals(voided)
+            || comparison.filter(pass -> pass.gaps() == gaps()).isPresent();
     boolean repeats =
         gap.filter(last -> last.reason().equals(reason))
             .filter(last -> nowMillis - last.atMillis() < SAME_GAP.toMillis())
@@ -48,7 +63,15 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
       return this;
     }
     return new Proof(
-        history, comparison, Optional.of(new Gap(gaps() + 1, nowMillis, reason)), false);
+        history, comparison, Optional.of(new Gap(gaps() + 1, nowMillis, reason)), false, wider);
+  }
+
+  /** Records a retry of the history, whose page may bring back a row that was seen deleted. */
+  public Proof withRetry(int range, long nowMillis) {
+    String reason = "the history copied ranges after a comparison began";
+    return comparison.isEmpty()
+        ? this
+        : withGap(reason, Optional.of(RangeSet.of(range, range + 1)), nowMillis);
   }
 
   /** Requests a comparison, or resumes one whose equal ranges still count. */
@@ -58,13 +81,14 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
     if (last.copies()) {
       return with(fresh);
     }
-    boolean counts = last.gaps() == gaps();
+    boolean hasGap = last.gaps() != gaps();
+    boolean counts = !hasGap || voided.isPresent();
     return with(
         switch (last.stage()) {
           case WAITING -> last;
           case RUNNING -> counts ? last : fresh;
           case ENDED -> counts ? last.resumed() : fresh;
-          case SUCCEEDED -> fresh;
+          case SUCCEEDED -> hasGap && counts ? last.resumed() : fresh;
         });
   }
 
@@ -72,7 +96,13 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
   public Proof begun(int round, long nowMillis) {
     Pass last = latest();
     boolean waits = last.stage() == Stage.WAITING && last.round() == round;
-    return waits ? with(last.begun(gaps(), nowMillis)) : this;
+    if (!waits) {
+      return this;
+    }
+    Pass running = last.begun(gaps(), voided, nowMillis);
+    return last.copies()
+        ? with(running)
+        : new Proof(history, Optional.of(running), gap, proven, Optional.of(RangeSet.NONE));
   }
 
   /** Records that every range of {@code pass} was tried. */
@@ -84,23 +114,27 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
     Pass ended = current.at(succeeded ? Stage.SUCCEEDED : Stage.ENDED);
     if (!pass.copies()) {
       boolean proves = succeeded && ended.gaps() == gaps() && history.stage() == Stage.SUCCEEDED;
-      return new Proof(history, Optional.of(ended), gap, proves);
+      return new Proof(history, Optional.of(ended), gap, proves, voided);
     }
-    // A retried page can bring back a row that a comparison has already seen deleted.
-    return succeeded && comparison.isPresent()
-        ? with(ended).withGap("the history copied ranges after a comparison began", nowMillis)
-        : with(ended);
+    return with(ended);
   }
 
   /** Records that a comparison has found a difference, before that comparison ends. */
   public Proof refuted() {
-    return new Proof(history, comparison, gap, false);
+    return new Proof(history, comparison, gap, false, voided);
   }
 
   private Proof with(Pass pass) {
     return pass.copies()
-        ? new Proof(pass, comparison, gap, proven)
-        : new Proof(history, Optional.of(pass), gap, proven);
+        ? new Proof(pass, comparison, gap, proven, voided)
+        : new Proof(history, Optional.of(pass), gap, proven, voided);
+  }
+
+  /** Whether a gap has come after the latest comparison began. */
+  public boolean isVoided() {
+    return comparison
+        .filter(last -> last.gaps() != Pass.NOT_BEGUN && last.gaps() != gaps())
+        .isPresent();
   }
 
   /** Says why the copy is not proven; empty if it is. */
@@ -116,7 +150,7 @@ public record Proof(Pass history, Optional<Pass> comparison, Optional<Gap> gap, 
     if (last.copies()) {
       return Optional.of("no comparison has run; run weir copy compare");
     }
-    if (last.gaps() != Pass.NOT_BEGUN && last.gaps() != gaps()) {
+    if (isVoided()) {
       return gap.map(latest ->
           "writes may be missing, because %s; run weir copy compare".formatted(latest.reason()));
     }

@@ -24,9 +24,12 @@ public final class StateKeyspace {
   private static final List<String> SCHEMA =
       List.of(JobTable.SCHEMA, ParticipantTable.SCHEMA, MissedKeyTable.SCHEMA, ControlTable.SCHEMA);
 
-  /** Newer nodes may add fields. */
+  /** Newer nodes may add fields, and older ones leave some out. */
   private static final JsonMapper JSON =
-      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+      JsonMapper.builder()
+          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .build();
 
   private final CqlSession session;
 
@@ -41,6 +44,16 @@ public final class StateKeyspace {
         .getKeyspace()
         .flatMap(session.getMetadata()::getKeyspace)
         .flatMap(keyspace -> keyspace.getTable(ControlTable.NAME))
+        .isPresent();
+  }
+
+  /** Whether the nodes of other regions can read the tables. It sends no statement. */
+  public boolean spansDatacenters() {
+    return session
+        .getKeyspace()
+        .flatMap(session.getMetadata()::getKeyspace)
+        .filter(it ->
+            it.getReplication().keySet().stream().filter(key -> !key.equals("class")).count() > 1)
         .isPresent();
   }
 
@@ -59,6 +72,10 @@ public final class StateKeyspace {
   }
 
   static <T> Optional<T> document(Row row, String column, Class<T> type) {
-    return Optional.ofNullable(row.getString(column)).map(json -> JSON.readValue(json, type));
+    return Optional.ofNullable(row.getString(column)).map(json -> document(json, type));
+  }
+
+  static <T> T document(String json, Class<T> type) {
+    return JSON.readValue(json, type);
   }
 }

@@ -17,12 +17,14 @@ public record Totals(
     long rows,
     long differingRows,
     long changingRows,
+    long guessedTtls,
+    long leftOutRows,
     List<Job> failed,
     List<Job> differing) {
 
   public static final int MAX_LISTED = 20;
 
-  static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0, List.of(), List.of());
+  static final Totals NONE = new Totals(0, 0, 0, 0, 0, 0, 0, 0, List.of(), List.of());
 
   static Totals of(List<Job> jobs, Pass pass) {
     return jobs.stream()
@@ -40,6 +42,8 @@ public record Totals(
         result.rows(),
         result.differing(),
         result.changing(),
+        result.guessed(),
+        result.leftOut(),
         failed ? List.of(job) : List.of(),
         differs ? List.of(job) : List.of());
   }
@@ -52,12 +56,16 @@ public record Totals(
         rows + other.rows,
         differingRows + other.differingRows,
         changingRows + other.changingRows,
+        guessedTtls + other.guessedTtls,
+        leftOutRows + other.leftOutRows,
         first(failed, other.failed),
         first(differing, other.differing));
   }
 
   private static List<Job> first(List<Job> some, List<Job> more) {
-    return Stream.concat(some.stream(), more.stream()).limit(MAX_LISTED).toList();
+    return more.isEmpty() || some.size() == MAX_LISTED
+        ? some
+        : Stream.concat(some.stream(), more.stream()).limit(MAX_LISTED).toList();
   }
 
   public int rangesTried() {

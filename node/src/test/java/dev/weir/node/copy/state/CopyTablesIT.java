@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.weir.node.copy.missed.MissedWrite;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.embedded.SharedCassandra;
 import java.time.Duration;
@@ -29,7 +30,7 @@ class CopyTablesIT {
   private final CopyRecord copy =
       CopyRecord.planned(
               UUID.randomUUID(),
-              new Plan("{}", List.of(new Plan.Table("k.t", JobTable.BLOCK + 1))),
+              new Plan("{}", List.of(new Plan.Table("k.t", JobTable.BLOCK + 1, 0)), Plan.REVISION),
               0)
           .in(CopyRecord.State.RUNNING);
   private final Pass pass = copy.proof().history();
@@ -103,7 +104,22 @@ class CopyTablesIT {
     List<MissedKey> keys =
         IntStream.range(0, 2 * MissedKeyTable.BLOCK + 5)
             .mapToObj(i ->
-                new MissedKey("k.t", List.of(UTF_8.encode("p" + i), UTF_8.encode("")), i, i + 1, 2))
+                new MissedKey(
+                    "k.t",
+                    List.of(UTF_8.encode("p" + i), UTF_8.encode("")),
+                    i % 2 == 0
+                        ? MissedWrite.PLAIN
+                        : new MissedWrite(
+                            i % 3 == 0,
+                            i % 5 == 0,
+                            i % 7 == 0,
+                            i,
+                            Optional.of(new MissedWrite.Marker(i + 1, i + 2)),
+                            i + 3),
+                    i,
+                    i + 1,
+                    2,
+                    i % 3))
             .toList();
     long position = 0;
     for (List<MissedKey> row : MissedKeyTable.rows(keys)) {
@@ -137,7 +153,8 @@ class CopyTablesIT {
   private Participant beat(long number) {
     var counts = new Participant.Counts(0, 0, 0, 0, 0, 0, 0, 0);
     var heartbeat =
-        new Participant.Heartbeat("a", number, 1, 0, Optional.empty(), Optional.empty(), 0, counts);
+        new Participant.Heartbeat(
+            "a", number, 1, 0, Optional.empty(), Optional.empty(), 0, counts, Optional.empty());
     tables.participants().beat(copy.id(), node, heartbeat);
     return tables.participants().read(copy.id()).getFirst();
   }

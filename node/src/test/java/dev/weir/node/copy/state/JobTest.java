@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.rows.RangeResult.Failure;
 import dev.weir.node.copy.rows.TokenRange;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -13,8 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class JobTest {
 
-  private static final Pass HISTORY = Pass.history(0).begun(0, 0);
-  private static final Pass COMPARISON = Pass.requested(2, 0).begun(0, 0);
+  private static final Pass HISTORY = Pass.history(0).begun(0, Optional.empty(), 0);
+  private static final Pass COMPARISON = Pass.requested(2, 0).begun(0, Optional.empty(), 0);
   private static final TokenRange WHOLE = new TokenRange(0, 100);
   private static final TokenRange BAD = new TokenRange(40, 50);
   private static final RangeResult FAILED =
@@ -63,14 +64,34 @@ class JobTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 33, 1_000})
   void ranges_coverEachTablesRingOnce(int ranges) {
-    Plan plan = new Plan("", List.of(new Plan.Table("k.a", 3), new Plan.Table("k.b", ranges)));
+    Plan plan =
+        new Plan(
+            "",
+            List.of(new Plan.Table("k.a", 3, 0), new Plan.Table("k.b", ranges, 0)),
+            Plan.REVISION);
     long reached = Long.MIN_VALUE;
     for (int number = 3; number < plan.ranges(); number++) {
       Plan.Range range = plan.range(number);
       assertThat(range.table()).isEqualTo("k.b");
       assertThat(range.tokens().after()).isEqualTo(reached);
+      assertThat(plan.number("k.b", reached + 1)).isEqualTo(number);
       reached = range.tokens().upTo();
+      assertThat(plan.number("k.b", reached)).isEqualTo(number);
     }
     assertThat(reached).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void setWithTooManyRuns_joinsTheClosest_andLosesNoRange() {
+    BitSet numbers = new BitSet();
+    for (int i = 0; i < 3 * RangeSet.MAX_RUNS; i++) {
+      numbers.set(2 * i);
+    }
+    RangeSet set = RangeSet.of(numbers).and(RangeSet.of(100_000, 100_001));
+
+    assertThat(set.runs()).hasSizeLessThanOrEqualTo(RangeSet.MAX_RUNS);
+    assertThat(numbers.stream()).allMatch(set::contains);
+    assertThat(set.contains(100_000)).isTrue();
+    assertThat(set.contains(99_999)).isFalse();
   }
 }

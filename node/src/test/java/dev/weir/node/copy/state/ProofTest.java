@@ -2,12 +2,17 @@ package dev.weir.node.copy.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.weir.node.copy.rows.RangeResult;
 import dev.weir.node.copy.state.Pass.Stage;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class ProofTest {
 
+  private static final Optional<RangeSet> ALL = Optional.empty();
   private static final Proof COPYING = begin(Proof.starting(0));
   private static final Proof COPIED = end(COPYING, true);
   private static final Proof COMPARING = begin(COPIED.comparing(0));
@@ -29,29 +34,30 @@ class ProofTest {
     assertThat(COMPARING.doubt()).contains("the comparison has not ended");
     assertThat(end(COMPARING, false).doubt().orElseThrow()).contains("failed or differing");
     assertThat(PROVEN.doubt()).isEmpty();
-    assertThat(PROVEN.withGap("a died", 0).doubt().orElseThrow()).contains("because a died");
+    assertThat(PROVEN.withGap("a died", ALL, 0).doubt().orElseThrow()).contains("because a died");
   }
 
   @Test
   void gapDuringAComparison_spoilsIt() {
-    assertThat(end(COMPARING.withGap("a died", 0), true).proven()).isFalse();
+    assertThat(end(COMPARING.withGap("a died", ALL, 0), true).proven()).isFalse();
   }
 
   @Test
   void gapWhileAComparisonWaits_comesBeforeIt() {
-    assertThat(end(begin(COPIED.comparing(0).withGap("a died", 0)), true).proven()).isTrue();
+    assertThat(end(begin(COPIED.comparing(0).withGap("a died", ALL, 0)), true).proven()).isTrue();
   }
 
   @Test
   void gapBeforeTheHistory_isNone() {
-    assertThat(Proof.starting(0).withGap("a died", 0).gap()).isEmpty();
+    assertThat(Proof.starting(0).withGap("a died", ALL, 0).gap()).isEmpty();
   }
 
   @Test
   void lastingCause_isRecordedOnceUntilItSpoilsAComparison() {
-    Proof once = COPIED.withGap("old node", 0);
-    assertThat(once.withGap("old node", 1_000)).isEqualTo(once);
-    assertThat(end(begin(once.comparing(0)).withGap("old node", 1_000), true).proven()).isFalse();
+    Proof once = COPIED.withGap("old node", ALL, 0);
+    assertThat(once.withGap("old node", ALL, 1_000)).isEqualTo(once);
+    assertThat(end(begin(once.comparing(0)).withGap("old node", ALL, 1_000), true).proven())
+        .isFalse();
   }
 
   @Test
@@ -59,8 +65,10 @@ class ProofTest {
     Proof failed = end(COMPARING, false);
     int number = failed.latest().number();
     assertThat(begin(failed.comparing(0)).latest().number()).isEqualTo(number);
-    assertThat(begin(failed.withGap("x", 0).comparing(0)).latest().number()).isNotEqualTo(number);
-    assertThat(begin(failed.comparing(0).withGap("x", 0)).latest().number()).isNotEqualTo(number);
+    assertThat(begin(failed.withGap("x", ALL, 0).comparing(0)).latest().number())
+        .isNotEqualTo(number);
+    assertThat(begin(failed.comparing(0).withGap("x", ALL, 0)).latest().number())
+        .isNotEqualTo(number);
   }
 
   @Test
@@ -74,52 +82,88 @@ class ProofTest {
 
   @Test
   void lateVerdict_ofAnEarlierRound_changesNothing() {
-    Proof next = begin(COMPARING.withGap("x", 0).comparing(0));
+    Proof next = begin(COMPARING.withGap("x", ALL, 0).comparing(0));
     assertThat(next.ended(COMPARING.latest(), true, 0)).isEqualTo(next);
   }
 
   @Test
-  void historyThatSucceedsAfterAComparisonBegan_needsANewOne() {
-    Proof comparing = begin(end(COPYING, false).comparing(0));
+  void retryAfterAComparisonBegan_voidsItsRange() {
+    Proof copied = end(COPYING, false);
+    assertThat(copied.withRetry(7, 0)).isEqualTo(copied);
+    Proof comparing = begin(copied.comparing(0));
     assertThat(end(comparing, true).proven()).isFalse();
-    Proof retried = comparing.ended(comparing.history(), true, 0);
+
+    Proof retried = end(comparing.withRetry(7, 0).ended(comparing.history(), true, 0), true);
     assertThat(retried.history().stage()).isEqualTo(Stage.SUCCEEDED);
-    assertThat(end(retried, true).proven()).isFalse();
+    assertThat(retried.proven()).isFalse();
+    assertThat(begin(retried.comparing(0)).latest().redo()).contains(RangeSet.of(7, 8));
   }
 
-  /** The model remembers the step of the last gap, and the step at which each pass first began. */
   @Test
-  void inAnyOrder_onlyAComparisonAfterTheLastGapProves() {
-    Random random = new Random(1);
+  void gapInSomeRanges_repeatsOnlyThose() {
+    Proof altered = PROVEN.withGap("altered", Optional.of(RangeSet.of(32, 64)), 0);
+    assertThat(altered.proven()).isFalse();
+
+    Proof again = begin(altered.comparing(0));
+    assertThat(again.latest().number()).isEqualTo(PROVEN.latest().number());
+    assertThat(again.latest().redo()).contains(RangeSet.of(32, 64));
+    assertThat(end(again, true).proven()).isTrue();
+  }
+
+  /** The model keeps each range's job, and whether a gap has come since its last look. */
+  @Test
+  void inAnyOrder_noRangeIsProvenWithoutALookAfterItsLastGap() {
+    Random random = new Random(2);
     Proof proof = COPIED;
-    int lastGap = 0;
-    int passBegan = 0;
-    int provingPassBegan = -1;
-    int begunNumber = 0;
+    Job[] jobs = new Job[4];
+    boolean[] isDamaged = new boolean[jobs.length];
+    int number = 0;
     int proofs = 0;
-    for (int step = 1; step < 20_000; step++) {
-      switch (random.nextInt(5)) {
+    for (int step = 0; step < 50_000; step++) {
+      int range = random.nextInt(jobs.length);
+      switch (random.nextInt(12)) {
         case 0 -> {
-          proof = proof.withGap("always the same", step);
-          lastGap = step;
+          proof = proof.withGap("the same", Optional.of(RangeSet.of(range, range + 1)), step);
+          isDamaged[range] = true;
         }
-        case 1 -> proof = proof.comparing(step);
-        case 2 -> proof = begin(proof);
-        default -> {
-          boolean runs = proof.latest().stage() == Stage.RUNNING;
-          proof = end(proof, random.nextBoolean());
-          provingPassBegan = runs ? passBegan : provingPassBegan;
+        case 1 -> {
+          if (range == 0) {
+            proof = proof.withGap("the same", ALL, step);
+            Arrays.fill(isDamaged, true);
+          }
         }
+        case 2 -> proof = proof.comparing(step);
+        case 3 -> proof = begin(proof);
+        default -> proof = look(proof, jobs, isDamaged, range, random.nextInt(5) == 0);
       }
-      if (proof.latest().stage() == Stage.RUNNING && proof.latest().number() != begunNumber) {
-        begunNumber = proof.latest().number();
-        passBegan = step;
+      if (proof.latest().number() != number) {
+        number = proof.latest().number();
+        Arrays.setAll(jobs, Job::untouched);
       }
       if (proof.proven()) {
         proofs++;
-        assertThat(provingPassBegan).isGreaterThan(lastGap);
+        assertThat(isDamaged).doesNotContain(true);
       }
     }
-    assertThat(proofs).isPositive();
+    assertThat(proofs).isGreaterThan(100);
+  }
+
+  private static Proof look(
+      Proof proof, Job[] jobs, boolean[] isDamaged, int range, boolean differs) {
+    Pass pass = proof.latest();
+    if (pass.stage() != Stage.RUNNING) {
+      return proof;
+    }
+    if (jobs[range].result(pass).isEmpty()) {
+      var result = new RangeResult(1, List.of(), differs ? 1 : 0, List.of(), 0);
+      jobs[range] =
+          new Job(
+              range, 1, Optional.empty(), Optional.of(jobs[range].after(pass, List.of(result), 0)));
+      isDamaged[range] &= differs;
+    }
+    Totals totals = Totals.of(List.of(jobs), pass);
+    return totals.rangesTried() < jobs.length
+        ? proof
+        : end(proof, totals.rangesDone() == jobs.length);
   }
 }

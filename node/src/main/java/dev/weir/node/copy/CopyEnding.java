@@ -1,0 +1,100 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.CopyRecord.Finish;
+import dev.weir.node.copy.state.CopyRecord.State;
+import dev.weir.node.copy.state.CopyTables;
+import dev.weir.node.copy.state.Participant;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * The two ways in which a running copy ends. Each method returns the present record, and blocks.
+ */
+record CopyEnding(CopyHost host, CopyTables tables, CopyStatus status) {
+
+  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(100);
+
+  /** Stops the copy. Without {@code force}, it is refused if that would drop writes. */
+  CopyRecord stop(CopyRecord record, boolean force) {
+    if (!force) {
+      Predicate<Roster> isPresent = newerThanNow(record);
+      Roster roster = await(record, isPresent.and(now -> now.queued() + now.backlog() == 0));
+      long waiting = roster.queued() + roster.backlog();
+      if (waiting > 0) {
+        throw Problems.refused(
+            "the target lacks up to %,d writes, which are queued or wait for a repair;"
+                    .formatted(waiting)
+                + " run weir copy finish, or drop them with weir copy stop --force");
+      }
+    }
+    turnReadsBack(record);
+    return tables.control().update(record.id(), now -> now.in(State.STOPPED));
+  }
+
+  /** Takes the next step towards leaving the source, if the verdict allows one. */
+  CopyRecord finish(CopyRecord record) {
+    Verdict verdict = status.verdict(record);
+    if (!verdict.reasonsBeforeLastComparison().isEmpty()) {
+      return record;
+    }
+    if (!verdict.reasons().isEmpty()) {
+      return tables
+          .control()
+          .update(record.id(), now -> now.with(new Finish(host.millis(), false)));
+    }
+    turnReadsBack(record);
+    await(record, newerThanNow(record));
+    Verdict last = status.verdict(record);
+    if (!last.reasons().isEmpty()) {
+      return last.record();
+    }
+    CopyRecord after =
+        tables
+            .control()
+            .update(
+                record.id(),
+                now ->
+                    now.equals(last.record())
+                        ? now.with(new Finish(last.nowMillis(), true)).in(State.STOPPED)
+                        : now);
+    // Each node's last heartbeat tells of a write that came at the last moment.
+    await(record, roster -> after.active() || roster.open().isEmpty());
+    return after;
+  }
+
+  /** Reads return first, or one node could read what another no longer mirrors. */
+  private void turnReadsBack(CopyRecord record) {
+    tables.control().update(record.id(), now -> now.turned(0));
+    await(record, roster -> roster.effectivePercent(0) == 0);
+  }
+
+  /** The next heartbeat may have been on its way, so only the one after it is surely newer. */
+  private Predicate<Roster> newerThanNow(CopyRecord record) {
+    Map<UUID, Long> beats =
+        roster(record).open().stream()
+            .collect(Collectors.toMap(Participant::incarnation, each -> each.heartbeat().number()));
+    return roster ->
+        roster.open().stream()
+            .allMatch(
+                each -> each.heartbeat().number() > beats.getOrDefault(each.incarnation(), 0L) + 1);
+  }
+
+  /** Returns the last roster. A node that does not answer in time has turned its reads back. */
+  private Roster await(CopyRecord record, Predicate<Roster> condition) {
+    long deadlineNanos = host.nanos() + ReadTurner.MAX_POLL_AGE.toNanos();
+    Roster roster = roster(record);
+    while (!condition.test(roster) && host.nanos() - deadlineNanos < 0) {
+      host.clock().pause().accept(BETWEEN_LOOKS);
+      roster = roster(record);
+    }
+    return roster;
+  }
+
+  private Roster roster(CopyRecord record) {
+    return new Roster(tables.participants().read(record.id()));
+  }
+}

@@ -1,0 +1,115 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.Participant;
+import dev.weir.node.copy.state.ParticipantTable;
+import dev.weir.node.copy.state.Plan;
+import dev.weir.node.copy.state.RangeSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Records the gaps that a node's poll finds. Each method returns the present record. Not
+ * thread-safe; methods block.
+ */
+final class GapRecorder {
+
+  private final RunParts run;
+  private final SilenceDetector silence = new SilenceDetector(SilenceDetector.GIVE_UP);
+  private final SilenceDetector silenceOfWatchers = new SilenceDetector(SilenceDetector.GIVE_UP);
+  private long recordedOwn;
+
+  GapRecorder(RunParts run) {
+    this.run = run;
+  }
+
+  /** The number of this node's own gaps that the record includes. */
+  long recordedOwn() {
+    return recordedOwn;
+  }
+
+  /** Starts again after the source has failed, because that silences healthy nodes too. */
+  void onFailedPoll() {
+    silence.reset();
+    silenceOfWatchers.reset();
+  }
+
+  CopyRecord recordAll(CopyRecord found, Roster roster, Set<String> members) {
+    CopyRecord record = recordNewTables(recordOwn(found));
+    record = recordSilent(record, run.copy(), roster, silence);
+    record = record(record, roster.outsiders(members), "served drivers without mirroring");
+    record = record(record, roster.older(), "took part with an older version");
+    return run.tables().keyspace().spansDatacenters() ? recordOtherRegions(record) : record;
+  }
+
+  CopyRecord recordOwn(CopyRecord found) {
+    MissedKeys.Gaps gaps = run.missed().gaps();
+    if (gaps.count() == recordedOwn) {
+      return found;
+    }
+    CopyRecord changed = run.recordGap(gaps.reason(), gaps.ranges());
+    run.missed().onRecorded(gaps);
+    recordedOwn = gaps.count();
+    return changed;
+  }
+
+  private CopyRecord record(CopyRecord found, List<String> nodes, String deed) {
+    return nodes.isEmpty() ? found : run.recordGap(String.join(", ", nodes) + " " + deed);
+  }
+
+  private CopyRecord recordSilent(
+      CopyRecord found, UUID rows, Roster roster, SilenceDetector detector) {
+    CopyRecord record = found;
+    for (Participant silent : detector.silent(roster.open(), run.host().nanos())) {
+      if (!silent.incarnation().equals(run.incarnation())) {
+        record = run.recordGap(silent.node() + " fell silent without a clean stop");
+        run.tables().participants().giveUp(rows, silent);
+      }
+    }
+    return record;
+  }
+
+  /** A table that was dropped and created again has lost its rows, on either side. */
+  private CopyRecord recordNewTables(CopyRecord found) {
+    Map<String, Long> identities = run.copiers().identities();
+    return found.plan().identifiedBy(identities).equals(found.plan())
+        ? found
+        : run.update(record -> withIdentities(record, identities));
+  }
+
+  private CopyRecord withIdentities(CopyRecord found, Map<String, Long> identities) {
+    CopyRecord record = found.withPlan(found.plan().identifiedBy(identities));
+    for (Plan.Table table : found.plan().tables()) {
+      // Without an identity, no comparison has seen this very table.
+      boolean wasKnown = table.identity() != 0 || found.proof().comparison().isPresent();
+      if (wasKnown && identities.getOrDefault(table.name(), table.identity()) != table.identity()) {
+        String reason = table.name() + " may have been dropped and created again";
+        Optional<RangeSet> ranges = Optional.of(found.plan().rangesOf(table.name()));
+        record = record.withProof(proof -> proof.withGap(reason, ranges, run.host().millis()));
+      }
+    }
+    return record;
+  }
+
+  /** A watcher's {@code repaired} is the number of its writes that a gap covers. */
+  private CopyRecord recordOtherRegions(CopyRecord found) {
+    UUID rows = ParticipantTable.watchersOf(run.copy());
+    Roster watchers = new Roster(run.tables().participants().read(rows));
+    CopyRecord record = recordSilent(found, rows, watchers, silenceOfWatchers);
+    for (Participant watcher : watchers.all()) {
+      if (watcher.hasUnrecordedWrites()) {
+        Participant.Report report = watcher.heartbeat().report().orElseThrow();
+        String reason =
+            "%s in region %s may have taken writes, which only %s mirrors"
+                .formatted(watcher.node(), report.region(), run.host().region());
+        record = run.recordGap(reason, report.written());
+        long writes = watcher.heartbeat().counts().unrepeatable();
+        run.tables().participants().setRepaired(rows, watcher.incarnation(), writes);
+      }
+    }
+    return record;
+  }
+}

@@ -1,0 +1,35 @@
+package dev.weir.node.copy;
+
+import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
+import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;
+import com.datastax.oss.driver.internal.core.util.RoutingKey;
+import dev.weir.node.copy.state.MissedKey;
+import dev.weir.node.copy.state.Plan;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** Finds a missed key's partition, token and range. It sends no statement. Thread-safe. */
+record KeyRanges(Plan plan, CqlSession source) {
+
+  private static final Murmur3TokenFactory TOKENS = new Murmur3TokenFactory();
+
+  /** Any answer serves for a dropped table, because all its ranges have a gap. */
+  List<ByteBuffer> partition(MissedKey key) {
+    int columns =
+        CopySessions.table(source, key.table())
+            .map(table -> table.getPartitionKey().size())
+            .orElse(1);
+    return key.values().subList(0, Math.min(columns, key.values().size()));
+  }
+
+  long token(MissedKey key) {
+    ByteBuffer[] parts =
+        partition(key).stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new);
+    return ((Murmur3Token) TOKENS.hash(RoutingKey.compose(parts))).getValue();
+  }
+
+  int range(MissedKey key) {
+    return plan.number(key.table(), token(key));
+  }
+}

@@ -1,0 +1,108 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.copy.rows.TokenRange;
+import dev.weir.node.copy.state.MissedKey;
+import dev.weir.node.copy.state.MissedKeyTable;
+import dev.weir.node.copy.state.Participant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** Reads all nodes' logs of missed keys, and deletes what every node has passed. Blocks. */
+record LogReader(RunParts run, RepairShares shares) {
+
+  private static final int MAX_ROUND_KEYS = 10_000;
+  private static final long MAX_ROUND_BYTES = 8 << 20;
+
+  /** A round that is unlikely to repair anything stops reading after this many keys. */
+  private static final int SMALL_ROUND_KEYS = 100;
+
+  /** Ended participants stay for their counts, up to this number. */
+  private static final int MAX_ENDED = 100;
+
+  /**
+   * This node's keys of one round.
+   *
+   * @param ends the position after the last key that was read, for each log
+   * @param complete whether every log was read to its end
+   * @param foreign the keys that were read, but belong to other nodes
+   */
+  record Batch(List<MissedKey> keys, Map<UUID, Long> ends, boolean complete, long foreign) {
+
+    /** Whether the logs hold nothing else behind this node's cursors. */
+    boolean isAllOwn() {
+      return complete && foreign == 0;
+    }
+  }
+
+  Batch read(Roster roster, TokenRange tokens, boolean isSmall) {
+    int maxKeys = isSmall ? SMALL_ROUND_KEYS : MAX_ROUND_KEYS;
+    MissedKeyTable logs = run.tables().missedKeys();
+    List<Participant> owners = new ArrayList<>(roster.all());
+    // In a random order, a long log starves no other.
+    Collections.shuffle(owners, run.host().random());
+    List<MissedKey> keys = new ArrayList<>();
+    Map<UUID, Long> ends = new HashMap<>();
+    long bytes = 0;
+    long read = 0;
+    for (Participant owner : owners) {
+      long position = shares.cursor(owner);
+      while (position < owner.listed()) {
+        if (keys.size() >= maxKeys || bytes >= MAX_ROUND_BYTES) {
+          return new Batch(keys, ends, false, read - keys.size());
+        }
+        List<MissedKey> more =
+            isSmall
+                ? logs.readRow(owner.incarnation(), position)
+                : logs.read(owner.incarnation(), position);
+        if (more.isEmpty()) {
+          ends.put(owner.incarnation(), skipIfLost(owner, position));
+          return new Batch(keys, ends, false, read - keys.size());
+        }
+        more.stream().filter(key -> isIn(tokens, key)).forEach(keys::add);
+        bytes += more.stream().mapToLong(MissedKey::bytes).sum();
+        read += more.size();
+        position += more.size();
+        ends.put(owner.incarnation(), position);
+      }
+    }
+    return new Batch(keys, ends, true, read - keys.size());
+  }
+
+  /** The driver gives an empty key the lowest token, which no range includes. */
+  private boolean isIn(TokenRange tokens, MissedKey key) {
+    long token = Math.max(run.keys().token(key), Long.MIN_VALUE + 1);
+    return tokens.after() < token && token <= tokens.upTo();
+  }
+
+  /** Returns where to go on. A missing row is lost, unless all nodes have passed it meanwhile. */
+  private long skipIfLost(Participant owner, long position) {
+    boolean stuck =
+        run.roster().all().stream()
+            .anyMatch(
+                now -> now.incarnation().equals(owner.incarnation()) && now.repaired() <= position);
+    if (!stuck) {
+      return position;
+    }
+    run.recordGap("the source lost keys that %s had listed".formatted(owner.node()));
+    return owner.listed();
+  }
+
+  /** The open nodes of {@code roster} agree on the division. */
+  void dropPassed(Roster roster) {
+    for (Participant owner : roster.all()) {
+      long position = shares.passedByAll(roster, owner);
+      if (position > owner.repaired()) {
+        run.tables().participants().setRepaired(run.copy(), owner.incarnation(), position);
+        run.tables().missedKeys().deletePassed(owner.incarnation(), owner.repaired(), position);
+      }
+    }
+    roster.all().stream()
+        .filter(each -> each.ended() && each.backlog() == 0)
+        .skip(MAX_ENDED)
+        .forEach(each -> run.tables().delete(run.copy(), each));
+  }
+}

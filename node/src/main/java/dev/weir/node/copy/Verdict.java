@@ -1,0 +1,130 @@
+package dev.weir.node.copy;
+
+import dev.weir.node.copy.state.CopyRecord;
+import dev.weir.node.copy.state.Participant;
+import dev.weir.node.copy.state.Participant.Report;
+import dev.weir.node.copy.state.Pass;
+import dev.weir.node.copy.state.Plan;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether it is safe to leave the source. It does no I/O.
+ *
+ * @param record read after both rosters, so that it has every gap that their heartbeats imply
+ * @param watchers the nodes of other regions
+ * @param members the names of this region's nodes that serve drivers
+ * @param remoteMembers those of the other regions, as far as the bridge knows them
+ */
+record Verdict(
+    CopyRecord record,
+    Roster roster,
+    Roster watchers,
+    Set<String> members,
+    Set<String> remoteMembers,
+    long nowMillis) {
+
+  /** After this time without a write, the application counts as stopped. */
+  static final Duration QUIET = Duration.ofSeconds(20);
+
+  /** Returns why it is not safe; empty if it is. */
+  List<String> reasons() {
+    List<String> reasons = reasonsBeforeLastComparison();
+    long uncompared = reports(roster.open()).mapToLong(Report::uncompared).sum();
+    if (record.active() && uncompared > 0) {
+      reasons.add("the latest writes await the last comparison, which weir copy finish runs");
+    }
+    return reasons;
+  }
+
+  /** Like {@link #reasons}, but leaves out that the latest writes are not compared. */
+  List<String> reasonsBeforeLastComparison() {
+    List<String> reasons = new ArrayList<>();
+    if (record.active()) {
+      addProof(reasons);
+      addNodes(reasons);
+      addWrites(reasons);
+    } else if (record.finish().filter(CopyRecord.Finish::isSafe).isEmpty()) {
+      reasons.add("no copy is running, and none was finished");
+    } else if (lastWriteMillis() > record.finish().orElseThrow().atMillis() - QUIET.toMillis()) {
+      reasons.add("a write arrived while the copy stopped; only a new copy can bring it over");
+    }
+    return reasons;
+  }
+
+  private void addProof(List<String> reasons) {
+    if (record.plan().revision() < Plan.REVISION) {
+      reasons.add("an older version planned this copy, and may have guessed TTLs; start a new one");
+    }
+    if (record.state() == CopyRecord.State.PAUSED) {
+      reasons.add("the copy is paused; run weir copy start");
+    }
+    record.proof().doubt().ifPresent(reasons::add);
+    if (record.proof().proven() && record.proof().latest().stage() != Pass.Stage.SUCCEEDED) {
+      reasons.add("the comparison has not ended");
+    }
+  }
+
+  private void addNodes(List<String> reasons) {
+    reasons.addAll(roster.problems());
+    Set<String> unheard = new TreeSet<>(roster.outsiders(members));
+    unheard.addAll(watchers.outsiders(remoteMembers));
+    Set<String> heardRegions =
+        reports(watchers.open()).map(Report::region).collect(Collectors.toSet());
+    for (Participant node : everyNode().filter(each -> !each.ended()).toList()) {
+      // A region that is cut off may take writes for any time.
+      boolean isCutOff =
+          watchers.all().contains(node)
+              && reports(List.of(node)).noneMatch(it -> heardRegions.contains(it.region()));
+      if (isCutOff || (node.open() && !isFresh(node))) {
+        unheard.add(node.node());
+      }
+    }
+    if (!unheard.isEmpty() || roster.open().isEmpty()) {
+      reasons.add(
+          "no present report from "
+              + (unheard.isEmpty() ? "any node" : String.join(", ", unheard)));
+    }
+    if (watchers.all().stream().anyMatch(Participant::hasUnrecordedWrites)) {
+      reasons.add("another region's endpoints may have taken writes");
+    }
+  }
+
+  private boolean isFresh(Participant node) {
+    return reports(List.of(node))
+        .anyMatch(it -> Math.abs(nowMillis - it.atMillis()) < ReadTurner.MAX_POLL_AGE.toMillis());
+  }
+
+  private void addWrites(List<String> reasons) {
+    List<Participant> open = everyNode().filter(Participant::open).toList();
+    long reported = reports(open).mapToLong(Report::atMillis).reduce(nowMillis, Math::min);
+    long began = record.proof().history().beganMillis();
+    if (reports(open).anyMatch(report -> report.underWay() > 0)
+        || reported - Math.max(lastWriteMillis(), began) < QUIET.toMillis()) {
+      reasons.add("the tables have not been without writes for %d s".formatted(QUIET.toSeconds()));
+    }
+    if (roster.queued() > 0) {
+      reasons.add("%,d writes are queued for the target".formatted(roster.queued()));
+    }
+    if (roster.backlog() > 0) {
+      reasons.add("%,d keys wait for a repair".formatted(roster.backlog()));
+    }
+  }
+
+  private long lastWriteMillis() {
+    return reports(everyNode().toList()).mapToLong(Report::lastWriteMillis).max().orElse(0);
+  }
+
+  private Stream<Participant> everyNode() {
+    return Stream.concat(roster.all().stream(), watchers.all().stream());
+  }
+
+  private static Stream<Report> reports(List<Participant> nodes) {
+    return nodes.stream().flatMap(node -> node.heartbeat().report().stream());
+  }
+}
