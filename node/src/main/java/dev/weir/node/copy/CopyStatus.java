@@ -86,7 +86,7 @@ record CopyStatus(CopyHost host, CopyTables tables) {
         reads(record, roster, present),
         proof
             .gap()
-            .map(gap -> new CopyView.Gap(time(gap.atMillis()), gap.reason(), proof.isVoided())),
+            .map(gap -> new CopyView.Gap(time(gap.atMillis()), gap.reason(), proof.hasLaterGap())),
         record.active() ? proof.doubt() : Optional.of("no copy is running"),
         Optional.of(CopyView.Verdict.of(verdict.reasons())));
   }

@@ -131,7 +131,7 @@ public record Proof(
   }
 
   /** Whether a gap has come after the latest comparison began. */
-  public boolean isVoided() {
+  public boolean hasLaterGap() {
     return comparison
         .filter(last -> last.gaps() != Pass.NOT_BEGUN && last.gaps() != gaps())
         .isPresent();
@@ -150,7 +150,7 @@ public record Proof(
     if (last.copies()) {
       return Optional.of("no comparison has run; run weir copy compare");
     }
-    if (isVoided()) {
+    if (hasLaterGap()) {
       return gap.map(latest ->
           "writes may be missing, because %s; run weir copy compare".formatted(latest.reason()));
     }

@@ -30,6 +30,12 @@ class OlderDocumentsTest {
     assertThat(record.finish()).isEmpty();
     Proof proof = record.proof().withGap("altered", Optional.of(RangeSet.of(0, 1)), 7).comparing(8);
     assertThat(proof.latest().number()).isEqualTo(3);
+    CopyRecord next =
+        record
+            .withProof(_ -> proof.begun(3, 9))
+            .withWeakWrites(9)
+            .with(new CopyRecord.Finish(9, true));
+    assertThat(StateKeyspace.document(StateKeyspace.json(next), CopyRecord.class)).isEqualTo(next);
   }
 
   @Test
