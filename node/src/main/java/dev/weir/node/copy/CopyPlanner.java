@@ -3,50 +3,88 @@ package dev.weir.node.copy;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.DriverException;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
+import com.datastax.oss.driver.api.core.servererrors.InvalidQueryException;
 import com.datastax.oss.driver.api.core.servererrors.QueryValidationException;
-import com.datastax.oss.driver.api.core.type.DataType;
-import com.datastax.oss.driver.api.core.type.ListType;
-import com.datastax.oss.driver.api.core.type.MapType;
-import com.datastax.oss.driver.api.core.type.SetType;
-import com.datastax.oss.driver.api.core.type.TupleType;
-import com.datastax.oss.driver.api.core.type.UserDefinedType;
-import com.datastax.oss.driver.api.core.type.VectorType;
 import dev.weir.node.admin.CopyPlanView;
-import dev.weir.node.copy.messages.MessageCopy;
-import dev.weir.node.copy.rows.schema.SchemaComparison;
+import dev.weir.node.copy.rows.schema.Column;
 import dev.weir.node.copy.rows.schema.TableShape;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Looks at both databases, and says what a copy would move. It changes nothing. */
 final class CopyPlanner {
 
-  private static final int USUAL_REPLICAS = 3;
+  private static final int TABLES_AT_A_TIME = 8;
 
+  /** The samples of all tables share this time. The command line waits for a minute. */
+  private static final Duration SAMPLE_TIME = Duration.ofSeconds(20);
+
+  /** No check of a table starts after this time. */
+  private static final Duration PLAN_TIME = Duration.ofSeconds(40);
+
+  private final List<String> obstacles = new ArrayList<>();
   private final CopySpec spec;
   private final CopyHost host;
   private final CopySessions sessions;
-  private final List<String> obstacles = new ArrayList<>();
+  private final long deadlineNanos;
+  private final Optional<CqlSession> target;
+  private final List<TablePlanner> tables;
 
   /** Tables share keyspaces and types, whose statements are printed once. */
-  private final Set<String> printed = new LinkedHashSet<>();
+  private final Set<String> printed = new HashSet<>();
 
-  private double readSeconds;
+  private final Set<String> printedKeyspaces = new HashSet<>();
 
-  private CopyPlanner(CopySpec spec, CopyHost host, CopySessions sessions) {
-    this.spec = spec;
+  private CopyPlanner(CopySpec file, CopyHost host, CopySessions sessions) {
     this.host = host;
     this.sessions = sessions;
+    this.deadlineNanos = host.nanos() + PLAN_TIME.toNanos();
+    sessions.connectTarget();
+    Optional<String> unfit =
+        sessions
+            .targetProblem()
+            .or(() ->
+                sessions
+                    .target()
+                    .flatMap(other ->
+                        TargetChecks.mistakenIdentity(
+                            sessions.source(), other, host.source().keyspace()))
+                    .map(what -> "the target at %s %s".formatted(file.target(), what)));
+    unfit.ifPresent(obstacles::add);
+    this.target = sessions.target().filter(_ -> unfit.isEmpty());
+    CopySpec expanded = file.withTables(expand(file, host, sessions.source(), obstacles));
+    this.spec = expanded;
+    this.tables =
+        expanded.tables().stream()
+            .map(name -> new TablePlanner(name, expanded, host, sessions.source()))
+            .toList();
   }
 
   /** Says why a saved plan cannot start now, such as rows in the target. Blocks. */
   static List<String> obstaclesToStart(CopySpec spec, CopyHost host) {
-    return List.of();
+    if (spec.to().isEmpty()) {
+      return List.of();
+    }
+    try (CopySessions sessions = new CopySessions(spec, host)) {
+      CopyPlanner planner = new CopyPlanner(spec, host, sessions);
+      planner.forEachTable(table -> table.check(planner.target, false));
+      return planner.allObstacles();
+    }
   }
 
   /**
@@ -56,12 +94,7 @@ final class CopyPlanner {
    */
   static CopyPlanView plan(CopySpec spec, CopyHost host, boolean isRunning) {
     try (CopySessions sessions = new CopySessions(spec, host)) {
-      sessions.connectTarget();
-      List<String> obstacles = new ArrayList<>();
-      CopySpec expanded = spec.withTables(expand(spec, host, sessions.source(), obstacles));
-      CopyPlanner planner = new CopyPlanner(expanded, host, sessions);
-      planner.obstacles.addAll(obstacles);
-      return planner.view();
+      return new CopyPlanner(spec, host, sessions).view(isRunning);
     }
   }
 
@@ -101,141 +134,144 @@ final class CopyPlanner {
     return names;
   }
 
-  private CopyPlanView view() {
-    sessions.targetProblem().ifPresent(obstacles::add);
-    if (sessions.target().filter(this::isSource).isPresent()) {
-      obstacles.add("the target at %s is the source itself".formatted(spec.target()));
-    }
-    Optional<CqlSession> target = sessions.target().filter(_ -> obstacles.isEmpty());
-    List<CopyPlanView.Table> tables = new ArrayList<>();
-    for (String name : spec.tables()) {
-      Copiers.shape(sessions.source(), name)
-          .ifPresentOrElse(
-              shape -> tables.add(table(name, shape, target)),
-              () -> obstacles.add(Copiers.missing("source", name)));
-    }
+  private CopyPlanView view(boolean isRunning) {
+    long shareNanos =
+        SAMPLE_TIME.toNanos() / Math.max(1, Math.ceilDiv(tables.size(), TABLES_AT_A_TIME));
+    forEachTable(table -> {
+      table.check(target, isRunning);
+      table.sample(host.nanos() + shareNanos);
+    });
+    List<TablePlanner> found = tables.stream().filter(table -> table.inSource.isPresent()).toList();
+    found.stream()
+        .collect(
+            Collectors.groupingBy(
+                table -> CopySessions.keyspaceOf(table.name), TreeMap::new, Collectors.toList()))
+        .forEach(this::checkKeyspace);
+    List<CopyPlanView.Table> views = found.stream().map(this::view).toList();
     int nodes = Math.max(1, host.members().get().size());
-    long seconds = (long) Math.ceil(readSeconds / nodes);
-    return new CopyPlanView(spec.target(), obstacles, tables, seconds, nodes);
+    double readSeconds = found.stream().mapToDouble(table -> table.size.readSeconds()).sum();
+    return new CopyPlanView(
+        spec.target(), allObstacles(), views, (long) Math.ceil(readSeconds / nodes), nodes);
   }
 
-  private boolean isSource(CqlSession target) {
-    return !Collections.disjoint(
-        target.getMetadata().getNodes().keySet(),
-        sessions.source().getMetadata().getNodes().keySet());
+  private void forEachTable(Consumer<TablePlanner> work) {
+    Set<String> unchecked = ConcurrentHashMap.newKeySet();
+    Consumer<TablePlanner> inTime =
+        table -> {
+          if (host.nanos() - deadlineNanos < 0) {
+            work.accept(table);
+          } else {
+            unchecked.add(table.name);
+          }
+        };
+    try (ExecutorService threads =
+        Executors.newFixedThreadPool(TABLES_AT_A_TIME, Thread.ofVirtual().factory())) {
+      tables.stream()
+          .map(table -> CompletableFuture.runAsync(() -> inTime.accept(table), threads))
+          .toList()
+          .forEach(CompletableFuture::join);
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+    if (!unchecked.isEmpty()) {
+      obstacles.add(
+          "the databases are too slow: %d tables are unchecked after %d s; try again, or copy fewer tables"
+              .formatted(unchecked.size(), PLAN_TIME.toSeconds()));
+    }
   }
 
-  private CopyPlanView.Table table(String name, TableShape shape, Optional<CqlSession> target) {
-    List<String> notKept = new ArrayList<>();
-    List<String> create = new ArrayList<>();
-    if (spec.into().isPresent()) {
-      MessageCopy.Plan into =
-          host.messages()
-              .plan(sessions.source(), shape.keyspace(), shape.name(), spec.into().get());
-      obstacles.addAll(into.obstacles());
-      notKept.addAll(into.notKept());
-    } else if (target.isPresent()) {
-      Optional<TableShape> other = Copiers.shape(target.get(), name);
-      // A missing table will be created like the source's, so the same losses apply.
-      SchemaComparison comparison =
-          SchemaComparison.of(shape, other.orElse(shape), spec.rules(name));
-      obstacles.addAll(comparison.obstacles());
-      notKept.addAll(comparison.losses());
-      if (other.isPresent() && !isEmpty(target.get(), shape)) {
-        notKept.add(name + ": the target has rows; repairs delete those that the source lacks");
-      }
-      if (other.isEmpty()) {
-        obstacles.add(Copiers.missing("target", name));
-        statements(name, shape, target.get()).filter(printed::add).forEach(create::add);
-      }
-    }
-    if (hasMasks(shape)) {
-      notKept.add(
-          name
-              + ": has masked columns; database.username needs UNMASK, and turned reads show the"
-              + " values to every user");
-    }
-    if (spansDatacenters(name)) {
-      notKept.add(
-          "%s: only the endpoints of region %s mirror writes".formatted(name, host.region()));
-    }
-    TableEstimate size =
-        shape.obstacles().isEmpty()
-            ? TableEstimate.of(sessions.source(), shape, host::nanos)
-            : new TableEstimate(0, 0, 0);
-    readSeconds += size.readSeconds();
-    int ranges = size.ranges(spec.rangeBytes(), spec.tables().size());
-    return new CopyPlanView.Table(name, size.rows(), size.bytes(), ranges, notKept, create);
+  private List<String> allObstacles() {
+    return Stream.concat(
+            obstacles.stream(), tables.stream().flatMap(table -> table.obstacles.stream()))
+        .toList();
   }
 
-  /** A table that cannot be read may hold rows. */
-  private static boolean isEmpty(CqlSession database, TableShape table) {
+  /** A keyspace's notes go with its first table. */
+  private void checkKeyspace(String keyspace, List<TablePlanner> members) {
+    TablePlanner first = members.getFirst();
+    Map<String, String> replication =
+        CopySessions.keyspace(sessions.source(), first.name).orElseThrow().getReplication();
+    if (replication.keySet().stream().filter(key -> !key.equals("class")).count() > 1) {
+      first.notes.add(
+          "%s: spans several data centres; a write through an endpoint outside region %s voids the proof"
+              .formatted(keyspace, host.region()));
+    }
+    List<TableShape> candidates =
+        members.stream()
+            .flatMap(table -> table.inTarget.stream())
+            .filter(shape -> !shape.has(Column.Kind.COUNTER))
+            .toList();
+    if (!candidates.isEmpty()) {
+      tryCondition(keyspace, candidates)
+          .ifPresent(why ->
+              first.notes.add(
+                  "%s: the plan could not try a conditional write in the target: %s"
+                      .formatted(keyspace, why)));
+    }
+  }
+
+  /**
+   * The mirror sends no conditions, so a refusal would show only after the application has moved.
+   *
+   * @return why the answer is unknown
+   */
+  private Optional<String> tryCondition(String keyspace, List<TableShape> candidates) {
+    Optional<String> cql =
+        candidates.stream()
+            .flatMap(shape -> TargetChecks.futileCondition(shape).stream())
+            .findFirst();
+    if (cql.isEmpty()) {
+      return Optional.of("no table has a simple key and a further column");
+    }
+    if (host.nanos() - deadlineNanos >= 0) {
+      return Optional.of("the databases are too slow");
+    }
     try {
-      return database.execute("SELECT * FROM " + table.quoted() + " LIMIT 1").one() == null;
-    } catch (DriverException _) {
-      return false;
+      target.orElseThrow().execute(TargetChecks.statement(cql.get()));
+    } catch (InvalidQueryException e) {
+      obstacles.add(
+          ("%s: the target refuses conditional writes (%s); ScyllaDB's tablets are the usual cause,"
+                  + " so create the keyspace again with tablets = {'enabled': false}")
+              .formatted(keyspace, Problems.describe(e)));
+    } catch (QueryValidationException e) {
+      obstacles.add(
+          "%s: the target refuses a conditional write: %s"
+              .formatted(keyspace, Problems.describe(e)));
+    } catch (DriverException e) {
+      return Optional.of(Problems.describe(e));
     }
+    return Optional.empty();
   }
 
-  private boolean hasMasks(TableShape shape) {
-    String cql =
-        "SELECT column_name FROM system_schema.column_masks"
-            + " WHERE keyspace_name = ? AND table_name = ? LIMIT 1";
-    try {
-      return sessions.source().execute(cql, shape.keyspace(), shape.name()).one() != null;
-    } catch (QueryValidationException _) {
-      // Only Cassandra 5 has masks.
-      return false;
-    }
-  }
-
-  private boolean spansDatacenters(String table) {
-    KeyspaceMetadata keyspace = CopySessions.keyspace(sessions.source(), table).orElseThrow();
-    return keyspace.getReplication().keySet().stream().filter(key -> !key.equals("class")).count()
-        > 1;
+  private CopyPlanView.Table view(TablePlanner table) {
+    List<String> create =
+        target.filter(_ -> table.inTarget.isEmpty()).stream()
+            .flatMap(database -> statements(table.name, table.inSource.orElseThrow(), database))
+            .filter(printed::add)
+            .toList();
+    int ranges = table.size.ranges(spec.rangeBytes(), tables.size());
+    return new CopyPlanView.Table(
+        table.name, table.size.rows(), table.size.bytes(), ranges, table.notes, create);
   }
 
   /** Returns the statements for what the target lacks: the keyspace, types, and the table. */
-  private Stream<String> statements(String name, TableShape shape, CqlSession target) {
-    Optional<KeyspaceMetadata> keyspace = CopySessions.keyspace(target, name);
-    Stream<String> types =
-        shape.columns().stream()
-            .flatMap(column -> userTypes(column.type()))
-            .filter(
-                type -> keyspace.flatMap(has -> has.getUserDefinedType(type.getName())).isEmpty())
-            .map(type -> type.describe(true));
-    String table = CopySessions.table(sessions.source(), name).orElseThrow().describe(true);
-    Stream<String> first = keyspace.isEmpty() ? Stream.of(keyspace(shape, target)) : Stream.empty();
-    return Stream.concat(Stream.concat(first, types), Stream.of(table));
-  }
-
-  /** The source's replication names data centres that the target may not have. */
-  private String keyspace(TableShape shape, CqlSession target) {
-    String datacenter = spec.to().orElseThrow().datacenter();
-    long nodes =
-        target.getMetadata().getNodes().values().stream()
-            .filter(node -> datacenter.equals(node.getDatacenter()))
-            .count();
-    String replication =
-        "{'class': 'NetworkTopologyStrategy', '%s': %d}"
-            .formatted(datacenter, Math.min(nodes, USUAL_REPLICAS));
-    return "CREATE KEYSPACE \"%s\" WITH replication = %s;".formatted(shape.keyspace(), replication);
-  }
-
-  /** Returns the user types within a type, each after those that it needs. */
-  private static Stream<UserDefinedType> userTypes(DataType type) {
-    List<DataType> parts =
-        switch (type) {
-          case UserDefinedType user -> user.getFieldTypes();
-          case TupleType tuple -> tuple.getComponentTypes();
-          case MapType map -> List.of(map.getKeyType(), map.getValueType());
-          case ListType list -> List.of(list.getElementType());
-          case SetType set -> List.of(set.getElementType());
-          case VectorType vector -> List.of(vector.getElementType());
-          default -> List.of();
-        };
-    return Stream.concat(
-        parts.stream().flatMap(CopyPlanner::userTypes),
-        type instanceof UserDefinedType user ? Stream.of(user) : Stream.empty());
+  private Stream<String> statements(String name, TableShape shape, CqlSession database) {
+    Optional<KeyspaceMetadata> keyspace = CopySessions.keyspace(database, name);
+    List<String> statements = new ArrayList<>();
+    if (keyspace.isEmpty() && printedKeyspaces.add(shape.keyspace())) {
+      String datacenter = spec.to().orElseThrow().datacenter();
+      long nodes =
+          database.getMetadata().getNodes().values().stream()
+              .filter(node -> datacenter.equals(node.getDatacenter()))
+              .count();
+      statements.add(
+          TargetSchema.keyspace(
+              shape.keyspace(), datacenter, nodes, TargetChecks.hasTablets(database)));
+    }
+    TargetSchema.userTypes(shape)
+        .filter(type -> keyspace.flatMap(has -> has.getUserDefinedType(type.getName())).isEmpty())
+        .forEach(type -> statements.add(TargetSchema.type(type)));
+    statements.add(TargetSchema.table(shape));
+    return statements.stream();
   }
 }

@@ -13,6 +13,11 @@ import java.util.stream.LongStream;
  * @param name a Weir node's id
  */
 public record CqlMember(String name, String datacenter, InetSocketAddress address, State state) {
+  /** The rack that drivers see. */
+  static final String RACK = "weir";
+
+  private static final int NAME_BASED_VERSION = 3;
+
   /** Some drivers need time quadratic in the number of tokens. */
   private static final int RING_TOKENS = 256;
 
@@ -38,6 +43,11 @@ public record CqlMember(String name, String datacenter, InetSocketAddress addres
     InetAddress address =
         InetAddress.ofLiteral("ff01::db8:%x:%x".formatted(hash >>> Short.SIZE, hash & 0xffff));
     return new CqlMember(name, datacenter, new InetSocketAddress(address, port), State.ABSENT);
+  }
+
+  /** Whether a node that a driver lists is one of Weir's. A database draws its ids at random. */
+  public static boolean isMember(UUID hostId, String rack) {
+    return rack.equals(RACK) && hostId.version() == NAME_BASED_VERSION;
   }
 
   InetAddress ip() {

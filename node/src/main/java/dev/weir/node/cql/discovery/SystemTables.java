@@ -187,7 +187,7 @@ public final class SystemTables {
     PORTS.forEach(column -> cells.put(column, Cells.of(member.address().getPort())));
     cells.put("host_id", Cells.of(member.hostId()));
     cells.put("tokens", Cells.ofTokens(topology.tokensOf(member)));
-    cells.put("rack", Cells.of("weir"));
+    cells.put("rack", Cells.of(CqlMember.RACK));
     cells.put("native_protocol_version", Cells.of(Integer.toString(Frame.GREATEST_VERSION)));
     if (driver == DriverKind.NODE_JS && !member.equals(RING_OWNER)) {
       cells.put("tokens", Cells.ofTokens(List.of()));
