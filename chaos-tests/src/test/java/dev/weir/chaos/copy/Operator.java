@@ -3,13 +3,17 @@ package dev.weir.chaos.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.weir.chaos.cluster.BlockingTasks;
 import dev.weir.node.admin.AdminJson;
 import dev.weir.node.admin.CopyView;
 import dev.weir.node.cli.CommandsInProcess;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,20 +30,28 @@ final class Operator {
     }
   }
 
+  private static final int UNFINISHED = -1;
+
   private final String adminAddresses;
   private final Duration waitLimit;
+  private final PrintStream log;
 
   Operator(String adminAddresses, Duration waitLimit) {
+    this(adminAddresses, waitLimit, System.out);
+  }
+
+  Operator(String adminAddresses, Duration waitLimit, PrintStream log) {
+    this.log = log;
     this.adminAddresses = adminAddresses;
     this.waitLimit = waitLimit;
   }
 
   Result run(String... arguments) {
     Result result = runSilently(arguments);
-    System.out.printf(
+    log.printf(
         "$ weir copy %s (exit code %d)%n%s",
         String.join(" ", arguments), result.status(), result.out().indent(4));
-    result.err().lines().filter(line -> line.startsWith("weir:")).forEach(System.out::println);
+    result.err().lines().filter(line -> line.startsWith("weir:")).forEach(log::println);
     return result;
   }
 
@@ -52,8 +64,16 @@ final class Operator {
 
   private Result runSilently(String... arguments) {
     CommandsInProcess command = new CommandsInProcess(Map.of("WEIR_ADMIN", adminAddresses));
+    String[] words = Stream.concat(Stream.of("copy"), Stream.of(arguments)).toArray(String[]::new);
     int status =
-        command.run(Stream.concat(Stream.of("copy"), Stream.of(arguments)).toArray(String[]::new));
+        CompletableFuture.supplyAsync(() -> command.run(words), BlockingTasks.THREADS)
+            .completeOnTimeout(UNFINISHED, waitLimit.toSeconds(), TimeUnit.SECONDS)
+            .join();
+    if (status == UNFINISHED) {
+      command.interrupt();
+      throw new AssertionError(
+          "weir %s took over %s: %s".formatted(String.join(" ", words), waitLimit, command.out()));
+    }
     return new Result(status, command.out(), command.err());
   }
 
@@ -73,7 +93,7 @@ final class Operator {
           .atMost(waitLimit)
           .during(steady)
           .pollDelay(Duration.ZERO)
-          .pollInterval(Duration.ofMillis(waitLimit.toMinutes() > 10 ? 1_000 : 250))
+          .pollInterval(Duration.ofMillis(waitLimit.toMinutes() > 3 ? 1_000 : 250))
           .until(
               () -> view(last.updateAndGet(_ -> runSilently("status", "-o", "json"))),
               view -> view.filter(condition).isPresent())

@@ -1,10 +1,9 @@
 package dev.weir.chaos.copy;
 
+import static dev.weir.chaos.copy.Sessions.connected;
 import static org.awaitility.Awaitility.await;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.config.DefaultDriverOption;
-import com.datastax.oss.driver.api.core.config.DriverConfigLoader;
 import dev.weir.chaos.cluster.ClusterTuning;
 import dev.weir.chaos.cluster.LocalCluster;
 import dev.weir.chaos.cluster.NodePlan;
@@ -15,7 +14,6 @@ import dev.weir.node.embedded.DatabaseSpec;
 import dev.weir.node.embedded.EmbeddedCassandra;
 import dev.weir.topology.NodeAddress;
 import dev.weir.topology.Region;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -30,7 +28,6 @@ final class TwoDatabases implements AutoCloseable {
   static final String SOURCE_DATA_CENTER = "eu";
   static final String TARGET_DATA_CENTER = "new";
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int PROCESS_SLOT = (int) (ProcessHandle.current().pid() % 200);
   private static final String NETWORK = "127.29." + PROCESS_SLOT + ".";
   private static final int BASE_PORT = 25_000 + PROCESS_SLOT % 20 * 4;
@@ -75,26 +72,7 @@ final class TwoDatabases implements AutoCloseable {
   }
 
   private CqlSession connect(String host, int port, String dataCenter) {
-    DriverConfigLoader settings =
-        DriverConfigLoader.programmaticBuilder()
-            .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
-            .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, TIMEOUT)
-            .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, TIMEOUT)
-            .withDuration(DefaultDriverOption.CONTROL_CONNECTION_TIMEOUT, TIMEOUT)
-            .withString(DefaultDriverOption.RECONNECTION_POLICY_CLASS, "ConstantReconnectionPolicy")
-            .withDuration(DefaultDriverOption.RECONNECTION_BASE_DELAY, Duration.ofSeconds(1))
-            .withBoolean(DefaultDriverOption.METADATA_SCHEMA_ENABLED, false)
-            .withBoolean(DefaultDriverOption.REQUEST_LOG_WARNINGS, false)
-            .withBoolean(DefaultDriverOption.CONNECTION_WARN_INIT_ERROR, false)
-            .withInt(DefaultDriverOption.NETTY_IO_SHUTDOWN_QUIET_PERIOD, 0)
-            .withInt(DefaultDriverOption.NETTY_ADMIN_SHUTDOWN_QUIET_PERIOD, 0)
-            .build();
-    CqlSession session =
-        CqlSession.builder()
-            .addContactPoint(new InetSocketAddress(host, port))
-            .withLocalDatacenter(dataCenter)
-            .withConfigLoader(settings)
-            .build();
+    CqlSession session = Sessions.to(host, port, dataCenter).build();
     closers.push(session::close);
     return session;
   }
@@ -170,12 +148,6 @@ final class TwoDatabases implements AutoCloseable {
         .atMost(Duration.ofMinutes(2))
         .until(
             () -> connected(source) == 1 && connected(target) == 1 && connected(application) == 2);
-  }
-
-  private static long connected(CqlSession session) {
-    return session.getMetadata().getNodes().values().stream()
-        .filter(node -> node.getOpenConnections() > 0)
-        .count();
   }
 
   @Override
