@@ -83,7 +83,7 @@ final class CopyTarget implements AutoCloseable {
             List.of(ADDRESS + ":" + MEMBER.cqlPort()),
             "local-datacenter",
             MEMBER.dataCenter());
-    byte[] file = AdminJson.write(Map.of("tables", List.of(table), "to", to));
+    byte[] file = AdminJson.write(Map.of("tables", List.of(table), "row-ttl", "none", "to", to));
     List<String> obstacles =
         admin.post(node, "/copy/plan", file, CopyPlanView.class, TIMEOUT).obstacles();
     if (!obstacles.isEmpty()) {
@@ -121,7 +121,7 @@ final class CopyTarget implements AutoCloseable {
   }
 
   void stopCopy() {
-    admin.post(node, "/copy/stop", CopyView.class);
+    admin.post(node, "/copy/stop?force=true", CopyView.class);
   }
 
   /**

@@ -89,7 +89,9 @@ final class Migration {
     var back = new Migration(databases, history, random.split(), databases.adminAddressOnTarget());
     Path file = directory.resolve("back.yaml");
     back.weir.must(
-        "plan", writeFile(file, databases.sourceAddress(), TwoDatabases.SOURCE_DATA_CENTER));
+        "plan",
+        writeFile(file, databases.sourceAddress(), TwoDatabases.SOURCE_DATA_CENTER),
+        "--overwrite");
     back.weir.must("start");
     back.weir.awaitStatus("the node mirrors", view -> view.history().isPresent());
     return back;
@@ -99,6 +101,7 @@ final class Migration {
     String text =
         """
         tables: [chat.messages, chat.views]
+        row-ttl: cells
         to:
           contact-points: ["%s"]
           local-datacenter: %s
@@ -231,13 +234,10 @@ final class Migration {
     return planted;
   }
 
-  /** Waits until the last write has arrived, and reads both databases. The load must have ended. */
-  void checkRowsAndStop() {
-    weir.awaitSteadyStatus(
-        "no write is under way",
-        view -> view.writes().queued() == 0 && view.writes().missedKeys() == 0);
-    assertThat(weir.must("status").out()).containsPattern("proven +yes");
-    weir.must("stop");
+  /** Leaves the source, and reads both databases. The load must have ended. */
+  void finishAndCheckRows() {
+    weir.must("finish", "--within", "2m");
+    assertThat(weir.status().verdict().orElseThrow().safe()).isTrue();
     RowCheck check = new RowCheck(databases.source(), databases.target());
     long rows = check.run(history);
     System.out.printf(

@@ -134,7 +134,7 @@ class MigrationIT {
     }
     System.out.println(load.summary());
     assertThat(load.failures()).as("calls that failed or got wrong rows").isEmpty();
-    phase("check all rows", migration::checkRowsAndStop);
+    phase("finish and check all rows", migration::finishAndCheckRows);
   }
 
   private void phase(String name, Runnable steps) {

@@ -83,15 +83,10 @@ final class Operator {
 
   /** Returns the first status that meets the condition. */
   CopyView awaitStatus(String what, Predicate<CopyView> condition) {
-    return awaitStatus(what, condition, Duration.ZERO);
-  }
-
-  private CopyView awaitStatus(String what, Predicate<CopyView> condition, Duration steady) {
     AtomicReference<Result> last = new AtomicReference<>();
     try {
       return await(what)
           .atMost(waitLimit)
-          .during(steady)
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(waitLimit.toMinutes() > 3 ? 1_000 : 250))
           .until(
@@ -101,11 +96,6 @@ final class Operator {
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("timed out until %s; the last status: %s".formatted(what, last), e);
     }
-  }
-
-  /** Waits until the condition has held for longer than the nodes need to report a change. */
-  void awaitSteadyStatus(String what, Predicate<CopyView> condition) {
-    awaitStatus(what, condition, Duration.ofSeconds(3));
   }
 
   /** Empty if the command has failed. */
