@@ -323,6 +323,7 @@ class CopyControlIT {
   private CqlSession connect(InetSocketAddress address, String keyspace) {
     DriverConfigLoader config =
         DriverConfigLoader.programmaticBuilder()
+            .withString(DefaultDriverOption.REQUEST_CONSISTENCY, "LOCAL_QUORUM")
             .withDuration(DefaultDriverOption.REQUEST_TIMEOUT, Duration.ofMinutes(1))
             .withDuration(DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT, Duration.ofMinutes(1))
             .withStringList(
