@@ -41,7 +41,7 @@ class OtherRegionCopyIT {
       assertThat(copy(EU.getFirst(), "start", file, "--into", "weir")).startsWith("0:");
       await()
           .atMost(PATIENCE)
-          .until(() -> copy(EU.getFirst(), "status").contains("us-3 in region us"));
+          .until(() -> !copy(EU.getFirst(), "status").contains("no present report"));
       assertThat(copy(US, "plan", file, "--into", "weir")).contains("region eu runs a copy");
       prove();
 

@@ -21,7 +21,7 @@ record TableEstimate(long rows, long bytes, double readSeconds, boolean isFromSt
   static final int MIN_RANGES = 32;
 
   /** Many small tables share this many ranges, because each range costs compare-and-sets. */
-  private static final int SHARED_MIN_RANGES = 512;
+  private static final int SHARED_MIN_RANGES = 64;
 
   /** The limit for a whole copy. Beyond 256 TB, ranges grow instead. */
   static final int MAX_RANGES = 1 << 22;

@@ -230,6 +230,7 @@ class CopyControlIT {
   }
 
   private void recreatedTable_voidsTheProof() {
+    application.execute("UPDATE " + TABLE + " SET text = 'mended' WHERE id = 5");
     await().until(() -> compare().unproven().isEmpty());
     target.execute("DROP TABLE " + TABLE);
     target.execute("CREATE TABLE " + TABLE + COLUMNS);
